@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Payloads recorded from real servers and clients: hexadecimal text with a comment behind '#' on each line; an empty
- * line is between two payloads.
+ * Loads payloads recorded from real servers and clients. The files contain hexadecimal text, in which {@code #} starts
+ * a comment and an empty line separates two payloads.
  */
 public final class Golden {
     private Golden() {}
 
-    /** The one payload of {@code golden/name.hex}; unpooled, needs no release. */
+    /** Returns the first payload of {@code golden/name.hex}. The buffer is unpooled and need not be released. */
     public static ByteBuf payload(String name) {
         return payloads(name).get(0);
     }
 
-    /** All payloads of {@code golden/name.hex}; unpooled, need no release. */
+    /** Returns all payloads of {@code golden/name.hex}. The buffers are unpooled and need not be released. */
     public static List<ByteBuf> payloads(String name) {
         String text;
         try (InputStream in =
@@ -38,13 +38,13 @@ public final class Golden {
                 .toList();
     }
 
-    /** Bytes from hexadecimal text with spaces, line ends and comments; unpooled, need no release. */
+    /** Decodes hexadecimal text, ignoring whitespace and comments. The buffer is unpooled and need not be released. */
     public static ByteBuf hex(String text) {
         return Unpooled.wrappedBuffer(
                 ByteBufUtil.decodeHexDump(text.replaceAll("#[^\n]*", "").replaceAll("\\s", "")));
     }
 
-    /** Every way to cut {@code payload} short. */
+    /** Returns every proper prefix of {@code payload}. */
     public static List<ByteBuf> cuts(ByteBuf payload) {
         List<ByteBuf> cuts = new ArrayList<>();
         for (int length = 0; length < payload.readableBytes(); length++) {

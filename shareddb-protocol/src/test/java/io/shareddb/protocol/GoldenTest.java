@@ -50,8 +50,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every reader against bytes of real servers: it reads and writes them back, and whatever is cut, changed or made up
- * gives a value or a {@link MalformedPacketException}, nothing else.
+ * Tests every reader against bytes recorded from real servers. Each payload must survive a round trip. Truncated,
+ * corrupted or random input must yield either a value or a {@link MalformedPacketException}.
  */
 class GoldenTest {
     private static final Capabilities TRACK = Capabilities.of(Capability.SESSION_TRACK);
@@ -125,7 +125,8 @@ class GoldenTest {
         Payload value = reader.apply(in);
         assertThat(in.readableBytes()).isZero();
         if (name.equals("ok_set_names_mysql97")) {
-            return; // MySQL puts several variables into one change, we write one change for each
+            // MySQL packs several variables into one session change, but the codec writes one change per variable.
+            return;
         }
         ByteBuf written = Unpooled.buffer();
         value.write(written);
@@ -170,7 +171,8 @@ class GoldenTest {
         int type = EventHeader.type(event);
         for (ByteBuf cut : Golden.cuts(event)) {
             survives(name, cut, GoldenTest::readEvent);
-            if (cut.readableBytes() >= EventHeader.BYTES) { // also with a length that fits
+            // Repeat with a header length that matches the truncated event.
+            if (cut.readableBytes() >= EventHeader.BYTES) {
                 cut.setIntLE(9, cut.readableBytes());
                 survives(name, cut, GoldenTest::readEvent);
             }
@@ -225,7 +227,7 @@ class GoldenTest {
                 fail(name + " reads null from " + ByteBufUtil.hexDump(before));
             }
         } catch (MalformedPacketException | SqlException e) {
-            // what a reader of hostile bytes has to expect
+            // These exceptions are expected for malformed input.
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             fail(name + " cannot take " + ByteBufUtil.hexDump(before), e);
         }

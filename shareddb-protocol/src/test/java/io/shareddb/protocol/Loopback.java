@@ -11,11 +11,14 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Servers and clients on real sockets of this machine. Thread-safe; close ends all of them. */
+/** Runs test servers and clients on loopback sockets. Thread-safe; {@link #close} shuts all of them down. */
 public final class Loopback implements AutoCloseable {
     private final EventLoopGroup group = EventLoops.start(2, "test");
 
-    /** A server that prepares each connection's pipeline with {@code initializer}; listens on a free port. */
+    /**
+     * Starts a server on a free port and returns its address. The {@code initializer} sets up the pipeline of each
+     * connection.
+     */
     public InetSocketAddress serve(Consumer<ChannelPipeline> initializer) {
         Channel server = new ServerBootstrap()
                 .group(group)

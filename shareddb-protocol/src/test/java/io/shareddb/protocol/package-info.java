@@ -1,4 +1,4 @@
-/** Helpers of the codec's tests. */
+/** Helpers for the codec tests. */
 @NullMarked
 package io.shareddb.protocol;
 

@@ -3,16 +3,18 @@ package io.shareddb.api.admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On whose behalf a request comes. Travels between nodes, which trust each other.
+ * The identity on whose behalf a request runs. Nodes trust each other, so they pass it on with forwarded requests.
  *
- * @param name database account, name of the token, or {@code local} for who can read the node's data directory
- * @param scope what it may do
- * @param address where it comes from
- * @param login database account to work as; null: the cluster itself, for tokens and the local command line
+ * @param name the database account, the name of the API token, or {@code local} for a user who can read the node's data
+ *     directory
+ * @param scope the caller's permissions
+ * @param address the address that the request came from
+ * @param login the database account to run SQL as; null for API tokens and the local CLI, which act as the cluster
+ *     itself
  */
 public record Caller(
         String name, Scope scope, String address, @Nullable Login login) {
-    /** A database account with its password; never logged. */
+    /** A database account and its password. The password is never logged. */
     public record Login(String user, String password) {
         @Override
         public String toString() {

@@ -5,20 +5,24 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a change would do, and what stands against it: the answer to {@code ?dryRun=true}.
+ * The effects of a change and any obstacles to it, as returned for {@code ?dryRun=true}.
  *
- * @param allowed whether it would be tried
- * @param checks what is so now
+ * @param allowed whether the change would be attempted
+ * @param checks the findings, based on the current state
  */
 public record Preview(boolean allowed, List<Check> checks) {
     /**
-     * One finding.
+     * One finding of a preview.
      *
-     * @param level {@code ok}, {@code warn}, or {@code error} for what stands against it
+     * @param level {@code ok}, {@code warn}, or {@code error} if the finding prevents the change
      */
     public record Check(String level, String text) {}
 
-    /** Ends the request if something stands against the change. */
+    /**
+     * Verifies that the change is allowed.
+     *
+     * @throws ProblemException with status 409 if a check prevents the change
+     */
     public void require() {
         if (!allowed) {
             throw new ProblemException(Problem.conflict(checks.stream()
@@ -28,7 +32,7 @@ public record Preview(boolean allowed, List<Check> checks) {
         }
     }
 
-    /** Collects checks. One thread. */
+    /** Collects the checks of a preview. Not thread-safe. */
     public static final class Builder {
         private final List<Check> checks = new ArrayList<>();
 

@@ -6,13 +6,13 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error as HTTP tells it: {@code {"type": "urn:shareddb:no-such-node", "status": 404, "code": "no-such-node", …}}.
+ * An HTTP error response: {@code {"type": "urn:shareddb:no-such-node", "status": 404, "code": "no-such-node", …}}.
  *
  * @param status the HTTP status
- * @param code a name that programs can rely on, for example {@code no-such-node}
- * @param title the same for people, in one short sentence
- * @param detail what was tried, found and needed
- * @param remedy what to do about it; null where {@code detail} says it already
+ * @param code a stable identifier for programs, for example {@code no-such-node}
+ * @param title a human-readable summary in one short sentence
+ * @param detail a description of the attempted action, the actual state and the expected state
+ * @param remedy advice on how to solve the problem; null if {@code detail} already contains it
  * @see <a href="https://www.rfc-editor.org/rfc/rfc9457">RFC 9457</a>
  */
 @JsonPropertyOrder({"type", "status", "code", "title", "detail", "remedy"})
@@ -28,13 +28,13 @@ public record Problem(
         this(status, code, title, detail, null);
     }
 
-    /** The same as {@link #code}, in the form that the standard asks for. */
+    /** Returns {@link #code} as a URI, as RFC 9457 requires. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public String type() {
         return "urn:shareddb:" + code.replace(' ', '-');
     }
 
-    /** The same with advice. */
+    /** Returns a copy of this problem with the given remedy. */
     public Problem withRemedy(String advice) {
         return new Problem(status, code, title, detail, advice);
     }
@@ -47,7 +47,7 @@ public record Problem(
         return new Problem(405, "method-not-allowed", "Method not allowed", path + " does not support " + method);
     }
 
-    /** For a request that does not say on whose behalf it comes. */
+    /** Returns the problem for a request that is not authenticated. */
     public static Problem unauthorized(String detail) {
         return new Problem(401, "unauthorized", "Login required", detail);
     }
@@ -56,7 +56,7 @@ public record Problem(
         return new Problem(403, "forbidden", "Forbidden", detail);
     }
 
-    /** For a request whose {@code Host} is none of this server's names. */
+    /** Returns the problem for a request whose {@code Host} header matches none of this server's names. */
     public static Problem misdirected(String detail) {
         return new Problem(421, "misdirected", "Misdirected request", detail);
     }
@@ -69,7 +69,7 @@ public record Problem(
         return new Problem(409, "conflict", "Conflict", detail);
     }
 
-    /** For an {@code Idempotency-Key} that came with another request before. */
+    /** Returns the problem for an {@code Idempotency-Key} that was already used with a different request. */
     public static Problem keyReused() {
         return new Problem(
                 422,
@@ -83,7 +83,10 @@ public record Problem(
         return new Problem(413, "too-large", "Too large", detail);
     }
 
-    /** Only for a request of which nothing has run: it may be repeated with the same idempotency key. */
+    /**
+     * Returns the problem for a request that was rejected before any part of it ran. Use it only in that case, because
+     * the client may retry with the same idempotency key.
+     */
     public static Problem busy(String detail) {
         return new Problem(503, "busy", "Busy", detail);
     }

@@ -1,6 +1,6 @@
 package io.shareddb.api.admin;
 
-/** Ends a request with a problem. */
+/** Fails a request with a {@link Problem}. */
 public final class ProblemException extends RuntimeException {
     private final transient Problem problem;
 

@@ -2,26 +2,29 @@ package io.shareddb.api.admin;
 
 import java.util.Locale;
 
-/** What a caller may do; each includes those before it, but for {@link #SECRETS}. */
+/**
+ * The permissions of a caller. Each scope includes the preceding ones, except that only {@link #ADMIN} includes
+ * {@link #SECRETS}.
+ */
 public enum Scope {
-    /** Whatever needs no login. */
+    /** Allows only requests that need no login. */
     NONE,
-    /** Read secrets, and nothing else: for applications. */
+    /** Allows reading secrets and nothing else. This scope is intended for applications. */
     SECRETS,
-    /** Look at everything but secrets, the history and the audit log. */
+    /** Allows reading everything except secrets, the transaction history and the audit log. */
     READ,
-    /** Write data. Each database account may do that here, as far as the database lets it. */
+    /** Allows writing data. Every database account has this scope, limited by its privileges in the database. */
     WRITE,
-    /** Change the state of nodes, end sessions. */
+    /** Allows changing the state of nodes and terminating sessions. */
     OPERATE,
-    /** Change settings, members, tokens and secrets, and read these. */
+    /** Allows reading and changing settings, members, API tokens and secrets. */
     ADMIN;
 
     public boolean includes(Scope other) {
         return other == SECRETS ? this == SECRETS || this == ADMIN : compareTo(other) >= 0;
     }
 
-    /** As the API writes it. */
+    /** Returns the lowercase name that the API uses. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

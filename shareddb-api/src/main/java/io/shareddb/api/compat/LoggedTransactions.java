@@ -4,13 +4,13 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 
-/** What this node's log still holds. Thread-safe; methods read files. */
+/** The transaction history in this node's log. Thread-safe; methods read files. */
 public interface LoggedTransactions {
     /**
-     * From the oldest transaction to the newest, in milliseconds since 1970.
+     * The time range of the history, in milliseconds since the Unix epoch.
      *
-     * @param first of the oldest
-     * @param last of the newest
+     * @param first the time of the oldest transaction
+     * @param last the time of the newest transaction
      */
     record Dates(
             @JsonProperty("min_timestamp") long first,
@@ -19,14 +19,17 @@ public interface LoggedTransactions {
     /**
      * One transaction.
      *
-     * @param query kinds of statements and tables: the log holds rows, not statements
-     * @param timestamp when it was committed, milliseconds since 1970
+     * @param query a summary of the statement types and tables; the log holds rows, not statements
+     * @param timestamp the commit time, in milliseconds since the Unix epoch
      */
     record Entry(long seq, String query, long timestamp) {}
 
-    /** Empty if the log holds none. */
+    /** Returns the time range of the history, or empty if the log holds no transactions. */
     Optional<Dates> dates();
 
-    /** Those from {@code startMillis} on and before {@code endMillis}, {@code most} at most, in order. */
+    /**
+     * Returns up to {@code most} transactions in order, from {@code startMillis} (inclusive) to {@code endMillis}
+     * (exclusive).
+     */
     List<Entry> between(long startMillis, long endMillis, int most);
 }

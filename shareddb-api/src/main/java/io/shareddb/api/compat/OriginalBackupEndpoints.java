@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * The original's paths for backups. What takes long goes on as an operation, which the answer names. Thread-safe.
+ * The backup endpoints of Flux Shared DB. Long-running work continues as an operation, which the response identifies.
+ * Thread-safe.
  *
- * @param features have the present endpoints
+ * @param features the groups with the current endpoints to which requests are delegated
  */
 public record OriginalBackupEndpoints(List<EndpointGroup> features) implements EndpointGroup {
     private static final String ALL = "/v1/backups";

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The answers of the original, as far as they still mean something. Thread-safe. */
+/** The endpoints of Flux Shared DB that still have a meaning in Shared DB. Thread-safe. */
 public final class OriginalEndpoints implements EndpointGroup {
     private static final int MAX_ENTRIES = 10_000;
 
@@ -31,24 +31,28 @@ public final class OriginalEndpoints implements EndpointGroup {
     /**
      * One node.
      *
-     * @param ip its address or name
-     * @param active it answers
-     * @param seqNo the last transaction that its engine holds
-     * @param staticIp always false: nobody knows
-     * @param osUptime always 0, for the same reason
-     * @param masterIP the leader, as the node sees it
+     * @param ip the node's address or host name
+     * @param active whether the node is reachable
+     * @param seqNo the last transaction that the node's engine has applied
+     * @param staticIp always false, because the value is unknown
+     * @param osUptime always 0, because the value is unknown
+     * @param masterIP the leader's address as seen by the node
      */
     record Node(String ip, boolean active, long seqNo, boolean staticIp, long osUptime, String masterIP) {}
 
     /**
-     * The cluster.
+     * The cluster status.
      *
      * @param status {@code INIT}, {@code SYNC} or {@code OK}
-     * @param taskStatus always -1: no task
+     * @param taskStatus always -1, which means that no task is running
      */
     record Status(String status, long sequenceNumber, String masterIP, int taskStatus, List<Node> clusterStatus) {}
 
-    /** @param features have the endpoints that do today what some of the original's did */
+    /**
+     * Creates the endpoints.
+     *
+     * @param features the groups with the current endpoints to which some requests are delegated
+     */
     public OriginalEndpoints(ManagementService service, LoggedTransactions log, List<EndpointGroup> features) {
         this.service = service;
         this.log = log;
@@ -83,7 +87,7 @@ public final class OriginalEndpoints implements EndpointGroup {
         return new Endpoint(method, path, today.scope(), today.place(), today.handler());
     }
 
-    /** The value alone, as the original had it. */
+    /** Returns an endpoint for secrets. A GET responds with the bare value, as in Flux Shared DB. */
     private Endpoint secret(String method, String presentMethod) {
         Endpoint today = EndpointGroup.find(features, presentMethod, "/v1/secrets/{name}");
         return new Endpoint(method, "/secret/{key}", today.scope(), today.place(), request -> {
@@ -165,7 +169,7 @@ public final class OriginalEndpoints implements EndpointGroup {
                 return millis;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // Reported below.
         }
         throw new ProblemException(Problem.badRequest(name + ": " + text + " (expected: milliseconds)"));
     }

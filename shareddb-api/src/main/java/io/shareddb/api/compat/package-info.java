@@ -1,4 +1,4 @@
-/** Paths of Flux Shared DB, the original, for tools that ask for them. */
+/** Compatibility endpoints for tools that were written for Flux Shared DB. */
 @NullMarked
 package io.shareddb.api.compat;
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.XnioExecutor;
 
 /**
- * Notices that a client hangs up while its request is worked on and nothing is sent, which the server does not look for.
- * Thread-safe.
+ * Detects that a client disconnects while its request is being processed. The server itself does not notice a
+ * disconnect until it sends data. Thread-safe.
  */
 public final class ClientWatch {
     private static final long INTERVAL_MILLIS = 500;
@@ -28,10 +28,10 @@ public final class ClientWatch {
     }
 
     /**
-     * Begins to look.
+     * Starts polling the connection.
      *
-     * @param task executed once, on a thread that may block, if the client hangs up
-     * @return ends this; to be called before anything is sent
+     * @param task runs once, on a worker thread that may block, if the client disconnects
+     * @return an action that stops the polling; the caller must run it before sending any part of the response
      */
     public static Runnable start(HttpServerExchange exchange, Runnable task) {
         if (!(exchange.getConnection() instanceof HttpServerConnection connection)) {
@@ -48,7 +48,7 @@ public final class ClientWatch {
         }
     }
 
-    /** On the connection's own thread, so that nobody else reads from it. */
+    /** Checks the connection. Runs on the connection's I/O thread, so that no other read is concurrent. */
     private synchronized void look() {
         if (closed) {
             return;
@@ -63,7 +63,7 @@ public final class ClientWatch {
 
     private boolean isThere() {
         if (connection.getExtraBytes() != null) {
-            return true; // the next request has come already
+            return true; // The next request has already arrived.
         }
         PooledByteBuffer buffer = connection.getByteBufferPool().allocate();
         boolean kept = false;

@@ -19,27 +19,29 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what a browser on this machine sends because a page of another site wants it to. Thread-safe.
+ * Rejects requests that a browser on this machine sends on behalf of another site. Thread-safe.
  *
- * <p>Clients of this machine get more than others, and a browser is one. {@code Host} must name this
- * machine: with DNS rebinding a page's own name leads here, and only this header still tells. {@code Origin} and
- * {@code Sec-Fetch-Site} tell when a page of another name or port asks. People may still follow links from other sites.
+ * <p>Local clients have more permissions than remote ones, and a local browser is such a client. The {@code Host}
+ * header must name this machine: with DNS rebinding, another site's name resolves to this machine, and only that header
+ * reveals it. {@code Origin} and {@code Sec-Fetch-Site} reveal requests from a page with a different host or port.
+ * Users may still follow links from other sites.
  *
- * @param ownHost name or address that this machine was configured with; allowed beside those of loopback
+ * @param ownHost the configured name or address of this machine, which is allowed in addition to loopback
  * @see <a href="https://www.w3.org/TR/fetch-metadata/">Fetch Metadata Request Headers</a>
  */
 public record CrossSiteCheck(Supplier<String> ownHost) {
     private static final Pattern HOST = Pattern.compile("(\\[[0-9a-f:.]+]|[^\\[\\]:/@]+)(:[0-9]*)?");
-    private static final Set<String> OWN_SITE = Set.of("same-origin", "none"); // none: a person typed the address
+    // "none" means that the user typed the URL.
+    private static final Set<String> OWN_SITE = Set.of("same-origin", "none");
     private static final HttpString SEC_FETCH_SITE = new HttpString("Sec-Fetch-Site");
     private static final HttpString SEC_FETCH_MODE = new HttpString("Sec-Fetch-Mode");
     private static final HttpString SEC_FETCH_DEST = new HttpString("Sec-Fetch-Dest");
 
     /**
-     * Returns if the request may be answered.
+     * Checks the host and the origin of a request from a local client.
      *
-     * @throws ProblemException with 400 if {@code Host} is missing or malformed, 421 if it names another machine, 403
-     *     for another site's request
+     * @throws ProblemException with status 400 if {@code Host} is missing or malformed, 421 if it names another
+     *     machine, or 403 for a cross-site request
      */
     public void check(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
@@ -57,10 +59,10 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
     }
 
     /**
-     * The same for clients of other machines, who know this one by names that it does not know itself. They have to log
-     * in, and what a browser knows for this machine it does not send to another site's name.
+     * Checks only the origin, for remote clients, which may use host names that this machine does not know. Remote
+     * clients must log in, and a browser does not send this machine's credentials to another site's host name.
      *
-     * @throws ProblemException with 403 for another site's request
+     * @throws ProblemException with status 403 for a cross-site request
      */
     public void checkOrigin(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
@@ -77,7 +79,9 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
         }
     }
 
-    /** The value of a header that may be there once; several are one that nobody expects. */
+    /**
+     * Returns the value of a single-valued header. Repeated headers are joined, so that they match no expected value.
+     */
     private static @Nullable String only(HeaderMap headers, HttpString name) {
         HeaderValues values = headers.get(name);
         return values == null ? null : String.join(", ", values);
@@ -87,7 +91,7 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
         return origin.equalsIgnoreCase("http://" + authority) || origin.equalsIgnoreCase("https://" + authority);
     }
 
-    /** Shows the answer to a person, in a window of its own. */
+    /** Returns whether the request is a top-level navigation, whose response is only displayed to the user. */
     private static boolean followsLink(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
         return exchange.getRequestMethod().equals(Methods.GET)
@@ -103,7 +107,9 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
         return address != null && address.isLoopbackAddress();
     }
 
-    /** Null for a name, which is not looked up: its owner decides where it leads. */
+    /**
+     * Parses an IP address. Returns null for a host name, which is not resolved because its owner controls the result.
+     */
     private static @Nullable InetAddress address(String host) {
         try {
             return host.startsWith("[")

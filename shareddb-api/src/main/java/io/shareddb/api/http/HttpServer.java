@@ -41,7 +41,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int REQUEST_LIMIT_MILLIS = 30_000;
     private static final int IDLE_LIMIT_MILLIS = 120_000;
 
-    private static final int BUFFER_BYTES = (16 << 10) - 20; // Undertow's default, which fits one TLS record
+    private static final int BUFFER_BYTES = (16 << 10) - 20; // Undertow's default, which fits in one TLS record.
 
     private final XnioWorker worker;
     private final AcceptingChannel<StreamConnection> listener;
@@ -89,7 +89,10 @@ public final class HttpServer implements AutoCloseable {
                 .getMap();
     }
 
-    /** Connections beyond {@code maxConnections} wait in the kernel's queue, where they take none of the heap. */
+    /**
+     * Returns the socket options. Connections beyond {@code maxConnections} wait in the kernel's backlog, where they
+     * use no heap.
+     */
     private static OptionMap socketOptions(int maxConnections) {
         return OptionMap.builder()
                 .set(Options.TCP_NODELAY, true)
@@ -127,9 +130,9 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Starts a server for other nodes.
      *
-     * @param proxied whether each connection begins with a header of the PROXY protocol
-     * @param nodes refuses every peer without a node's certificate; empty for plain HTTP
-     * @param self the name of this node in log messages about refused peers
+     * @param proxied whether each connection begins with a PROXY protocol header
+     * @param nodes the TLS configuration, which rejects peers without a node certificate; empty for plain HTTP
+     * @param self the name of this node in log messages about rejected peers
      * @throws HttpBindException if the address cannot be bound
      */
     public static HttpServer startForNodes(
@@ -169,12 +172,12 @@ public final class HttpServer implements AutoCloseable {
         return String.valueOf(cause.getMessage());
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return address;
     }
 
-    /** Refuses new requests and ends those under way. */
+    /** Rejects new requests and terminates those in progress. */
     @Override
     public void close() {
         shutdown.shutdown();

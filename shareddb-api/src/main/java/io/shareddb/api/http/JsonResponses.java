@@ -6,16 +6,16 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import java.nio.ByteBuffer;
 
-/** Writes answers. Stateless. */
+/** Sends JSON and problem responses. Stateless. */
 public final class JsonResponses {
     private JsonResponses() {}
 
-    /** Ends {@code exchange} with {@code body} as JSON. */
+    /** Sends {@code body} as JSON and completes the exchange. */
     public static void sendJson(HttpServerExchange exchange, int status, Object body) {
         send(exchange, status, "application/json", JsonBytes.of(body));
     }
 
-    /** Ends {@code exchange} with a problem. */
+    /** Sends {@code problem} and completes the exchange. A browser receives a web page instead of JSON. */
     public static void sendProblem(HttpServerExchange exchange, Problem problem) {
         if (ProblemPage.isWanted(exchange)) {
             send(exchange, problem.status(), ProblemPage.MEDIA_TYPE, ProblemPage.of(problem));

@@ -10,7 +10,11 @@ public final class Operations {
 
     private Operations() {}
 
-    /** {@code body} as JSON; ends the request if it is none of {@code type}. */
+    /**
+     * Parses {@code body} as JSON.
+     *
+     * @throws ProblemException if the body is not a valid {@code type}
+     */
     public static <T> T read(byte[] body, Class<T> type) {
         try {
             T request = ClusterJson.mapper().readValue(body, type);

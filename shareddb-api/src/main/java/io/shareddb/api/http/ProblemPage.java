@@ -27,7 +27,7 @@ public final class ProblemPage {
 
     private ProblemPage() {}
 
-    /** Tells whether a browser wants to display the response, and no script wants to read it. */
+    /** Returns whether the request comes from a browser that will display the response, rather than from a script. */
     public static boolean isWanted(HttpServerExchange exchange) {
         String accepted = exchange.getRequestHeaders().getFirst(Headers.ACCEPT);
         return exchange.getRequestMethod().equals(Methods.GET) && accepted != null && accepted.startsWith("text/html");
@@ -37,7 +37,7 @@ public final class ProblemPage {
         return page(problem.title(), problem.detail(), problem.remedy());
     }
 
-    /** Ends {@code exchange} with a page in the same layout, for a response that is not a problem. */
+    /** Sends a page in the same layout, for a response that is not a problem, and completes the exchange. */
     public static void send(HttpServerExchange exchange, int status, String title, String text) {
         JsonResponses.send(exchange, status, MEDIA_TYPE, page(title, text, null));
     }

@@ -6,7 +6,10 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.RoutingHandler;
 import io.undertow.server.handlers.BlockingHandler;
 
-/** Paths and methods; what is not there gets a problem. Built by one thread, then thread-safe. */
+/**
+ * Routes requests by path and method. An unknown path or method gets a problem response. Must be built by one thread,
+ * and is thread-safe afterwards.
+ */
 public final class Routes {
     private final RoutingHandler routing = new RoutingHandler();
 
@@ -20,20 +23,20 @@ public final class Routes {
         });
     }
 
-    /** Answers GET and HEAD with {@code handler}, which does not block. */
+    /** Routes GET and HEAD requests to {@code handler}, which must not block. */
     public Routes get(String path, HttpHandler handler) {
         routing.get(path, new ErrorHandler(handler));
         routing.add("HEAD", path, new ErrorHandler(handler));
         return this;
     }
 
-    /** Answers {@code method} with {@code handler} on a thread that may block. */
+    /** Routes {@code method} requests to {@code handler} on a worker thread, which may block. */
     public Routes blocking(String method, String path, HttpHandler handler) {
         routing.add(method, path, new BlockingHandler(new ErrorHandler(handler)));
         return this;
     }
 
-    /** What is at no other path. */
+    /** Sets the handler for requests that match no path. */
     public Routes otherwise(HttpHandler handler) {
         routing.setFallbackHandler(handler);
         return this;

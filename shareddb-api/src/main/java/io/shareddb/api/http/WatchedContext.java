@@ -15,13 +15,16 @@ import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the engines of a server for nodes alone, and says in the log who was refused and why. Thread-safe. */
+/**
+ * Creates the TLS engines of a server that accepts only nodes, and logs each rejected peer with the reason.
+ * Thread-safe.
+ */
 final class WatchedContext extends SSLContext {
     private WatchedContext(NodeTls tls, String self) {
         super(new Spi(tls, self), tls.context().getProvider(), tls.context().getProtocol());
     }
 
-    /** Of the node that its log calls {@code self}. */
+    /** Creates a context. {@code self} is the name of this node in log messages. */
     static SSLContext of(NodeTls tls, String self) {
         return new WatchedContext(tls, self);
     }

@@ -12,7 +12,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that tells when its connection fails, which Undertow keeps to itself. Threads as the engine. */
+/**
+ * An {@link SSLEngine} wrapper that reports TLS failures, which Undertow does not expose. The threading rules of the
+ * wrapped engine apply.
+ */
 final class WatchedEngine extends SSLEngine {
     private final SSLEngine engine;
     private final Consumer<SSLException> failed;
@@ -56,7 +59,7 @@ final class WatchedEngine extends SSLEngine {
     @Override
     public void closeInbound() throws SSLException {
         if (answered && engine.getHandshakeStatus() == HandshakeStatus.NEED_UNWRAP) {
-            // A client of the JDK does not say that it refuses a certificate: it hangs up when it has seen it.
+            // A JDK client sends no alert when it rejects a certificate. It just disconnects after receiving it.
             hungUp.run();
         }
         engine.closeInbound();

@@ -45,20 +45,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster API: a node for the other nodes, to whom alone it speaks. Thread-safe.
+ * Serves the cluster API, which only other nodes may call. Thread-safe.
  *
  * <pre>
  * GET  /v1/node        PeerReport
- * POST /v1/formation   Membership → Membership that this node has agreed to; 409 if the plan is not for it
- * POST /v1/transfer    TransferRequest → TransferResult; 409 if leadership stays
- * POST /v1/drain       DrainRequest → the same; 409 if it is not for this node
- * POST /v1/remove      RemoveRequest → the same; 409 if the node stays
- * POST /v1/join        JoinRequest → JoinResult; 409 if the node is not taken in now
- * POST /v1/announce    Member → the same: where the caller is
- * POST /v1/accounts    AccountQuery → AccountAnswer, from this node's engine; 409 if it does not run
- * POST /v1/password    PasswordRequest → PasswordResult; 409 if this node does not lead
- * POST /v1/management  ForwardedRequest → ForwardedResponse: a management request for this node
- * GET  /v1/snapshot    a copy of the engine as rows, or as files with ?form=files; 503 if unavailable or busy
+ * POST /v1/formation   Membership → the accepted Membership; 409 if the plan does not apply to this node
+ * POST /v1/transfer    TransferRequest → TransferResult; 409 if the leadership is not transferred
+ * POST /v1/drain       DrainRequest → DrainRequest; 409 if it addresses another node
+ * POST /v1/remove      RemoveRequest → RemoveRequest; 409 if the node is not removed
+ * POST /v1/join        JoinRequest → JoinResult; 409 if the node cannot join now
+ * POST /v1/announce    Member → Member; announces the caller's address
+ * POST /v1/accounts    AccountQuery → AccountAnswer from the local engine; 409 if it is not running
+ * POST /v1/password    PasswordRequest → PasswordResult; 409 if this node is not the leader
+ * POST /v1/management  ForwardedRequest → ForwardedResponse; a management request for this node
+ * GET  /v1/snapshot    an engine snapshot as rows, or as files with ?form=files; 503 if unavailable or busy
  * </pre>
  */
 public final class ClusterServer implements AutoCloseable {
@@ -70,12 +70,12 @@ public final class ClusterServer implements AutoCloseable {
     private final HttpServer server;
 
     /**
-     * Listens.
+     * Starts the server.
      *
-     * @param bind port 0: any free one
-     * @param self this node's name in its log
-     * @param tls proves who is a node; without it everybody who reaches the address is taken for one
-     * @throws io.shareddb.api.http.HttpBindException if the address cannot be had
+     * @param bind the address to listen on; port 0 selects a free port
+     * @param self the name of this node in log messages
+     * @param tls authenticates nodes; if empty, any client that can reach the address is trusted as a node
+     * @throws io.shareddb.api.http.HttpBindException if the address cannot be bound
      */
     public ClusterServer(InetSocketAddress bind, String self, Optional<NodeTls> tls, ClusterService service) {
         this(bind, Optional.empty(), self, tls, service);
@@ -122,7 +122,7 @@ public final class ClusterServer implements AutoCloseable {
         });
     }
 
-    /** Without TLS a page could reach the port through a browser of this machine. */
+    /** Rejects cross-site requests. Without TLS, a web page could reach this port through a local browser. */
     private HttpHandler withoutBrowsers(HttpHandler routes) {
         CrossSiteCheck crossSite =
                 new CrossSiteCheck(() -> service.report().member().host());
@@ -132,7 +132,7 @@ public final class ClusterServer implements AutoCloseable {
         };
     }
 
-    /** Where it listens. */
+    /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return server.address();
     }
@@ -140,8 +140,8 @@ public final class ClusterServer implements AutoCloseable {
     private void management(HttpServerExchange exchange) throws Exception {
         byte[] body;
         try {
-            body = exchange.getInputStream().readAllBytes(); // bounded by the server
-        } catch (IOException e) { // the caller is stopping
+            body = exchange.getInputStream().readAllBytes(); // The server limits the size.
+        } catch (IOException e) { // The calling node is shutting down.
             log.debug("a forwarded request was cut short: {}", e.getMessage());
             exchange.getConnection().close();
             return;
@@ -149,7 +149,10 @@ public final class ClusterServer implements AutoCloseable {
         JsonResponses.sendJson(exchange, 200, management(Operations.read(body, ForwardedRequest.class)));
     }
 
-    /** Errors belong to the caller's caller: they are an answer as well. */
+    /**
+     * Handles a forwarded request. A problem is returned as a regular response, because it is meant for the original
+     * client.
+     */
     private ForwardedResponse management(ForwardedRequest request) throws Exception {
         try {
             return service.manage(request);
@@ -160,7 +163,7 @@ public final class ClusterServer implements AutoCloseable {
     }
 
     private void formation(HttpServerExchange exchange) throws IOException {
-        byte[] body = exchange.getInputStream().readAllBytes(); // bounded by the server
+        byte[] body = exchange.getInputStream().readAllBytes(); // The server limits the size.
         try {
             Membership plan = ClusterJson.mapper().readValue(body, Membership.class);
             JsonResponses.sendJson(exchange, 200, service.agree(plan));
@@ -174,8 +177,8 @@ public final class ClusterServer implements AutoCloseable {
 
     private static <T> HttpHandler operation(Class<T> type, Function<T, ? extends CompletionStage<?>> operation) {
         return exchange -> {
-            byte[] body = exchange.getInputStream().readAllBytes(); // bounded by the server
-            // The stage also catches a refusal that the operation throws instead of returning.
+            byte[] body = exchange.getInputStream().readAllBytes(); // The server limits the size.
+            // The stage also captures an exception that the operation throws synchronously.
             CompletionStage<Object> result = CompletableFuture.completedFuture(Operations.read(body, type))
                     .thenCompose(request -> operation.apply(request).thenApply(answer -> answer));
             JsonResponses.sendJson(exchange, 200, Futures.await(result));
@@ -214,12 +217,15 @@ public final class ClusterServer implements AutoCloseable {
         };
     }
 
-    /** The receiver must not take what it has for the whole: the connection ends in the middle of the body. */
+    /**
+     * Aborts a failed snapshot transfer. If the response has started, this closes the connection so that the receiver
+     * cannot mistake the partial snapshot for a complete one.
+     */
     private static void breakOff(HttpServerExchange exchange, Exception reason) {
         if (!exchange.isResponseStarted()) {
             log.warn("cannot provide a snapshot to {}: {}", exchange.getSourceAddress(), reason.getMessage());
             if (exchange.getOutputStream() instanceof UndertowOutputStream unsent) {
-                unsent.resetBuffer(); // the beginning of the copy would make the reason unreadable
+                unsent.resetBuffer(); // Buffered snapshot bytes would corrupt the error response.
             }
             throw new ProblemException(Problem.unavailable("cannot start the snapshot: " + reason.getMessage()));
         }

@@ -17,44 +17,47 @@ import io.shareddb.engine.snapshot.SnapshotSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What a node does for the others; operations are those of this node alone. Thread-safe. */
+/** The services that a node offers to its peers. The inherited operations act on this node only. Thread-safe. */
 public interface ClusterService extends OperationService {
-    /** Who this node is and how it does; does not block. */
+    /** Returns the identity and status of this node. Does not block. */
     PeerReport report();
 
     /**
-     * Agrees to a formation, on disk.
+     * Accepts a bootstrap plan and persists it.
      *
-     * @return what this node has agreed to
-     * @throws IllegalArgumentException if the plan is not for this node
+     * @return the plan that this node has accepted
+     * @throws IllegalArgumentException if the plan does not apply to this node
      */
     Membership agree(Membership plan);
 
     /**
-     * Takes a fresh node in, or passes that on to the leader; fails with
-     * {@link io.shareddb.cluster.peer.OperationException}.
+     * Adds a new node to the cluster, or forwards the request to the leader. The stage fails with
+     * {@link io.shareddb.cluster.peer.OperationException} if the node cannot join.
      */
     CompletionStage<JoinResult> join(JoinRequest request);
 
-    /** Hears where another node is. */
+    /** Records the address that another node has announced. */
     void announce(Member member);
 
     /**
-     * Accounts of this node's engine; fails with {@link io.shareddb.cluster.peer.OperationException} while it does not
-     * run.
+     * Looks up accounts in the local engine. The stage fails with {@link io.shareddb.cluster.peer.OperationException}
+     * if the engine is not running.
      */
     CompletionStage<AccountAnswer> accounts(AccountQuery query);
 
-    /** Changes a password if this node leads; fails with {@link io.shareddb.cluster.peer.OperationException}. */
+    /**
+     * Changes a password. The stage fails with {@link io.shareddb.cluster.peer.OperationException} if this node is not
+     * the leader.
+     */
     CompletionStage<PasswordResult> password(PasswordRequest request);
 
-    /** A copy of this node's engine; empty while it has none to give in this form. */
+    /** Returns a source for a snapshot of the local engine, or empty if none is currently available in this format. */
     Optional<SnapshotSource> snapshot(CopyForm form);
 
     /**
-     * Answers a request of the management API that another node passes on. Blocks.
+     * Handles a management API request that another node has forwarded. Blocks.
      *
-     * @throws io.shareddb.api.admin.ProblemException as the endpoint does
+     * @throws io.shareddb.api.admin.ProblemException if the endpoint rejects the request
      */
     ForwardedResponse manage(ForwardedRequest request) throws Exception;
 }

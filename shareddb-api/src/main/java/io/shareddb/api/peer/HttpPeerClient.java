@@ -47,7 +47,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Asks the {@link ClusterServer} of other nodes. Thread-safe. */
+/** The client for the {@link ClusterServer} of other nodes. Thread-safe. */
 public final class HttpPeerClient
         implements PeerClient, OperationClient, AccountClient, SnapshotFetcher, AutoCloseable {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
@@ -62,10 +62,10 @@ public final class HttpPeerClient
     private final HttpClient client;
 
     /**
-     * Prepares; nobody is asked yet.
+     * Creates a client without connecting to any node.
      *
-     * @param own for the names of its threads
-     * @param tls proves who is a node, as for {@link ClusterServer}
+     * @param own the id of this node, used in thread names
+     * @param tls authenticates nodes, as in {@link ClusterServer}
      */
     public HttpPeerClient(NodeId own, Optional<NodeTls> tls) {
         this.tls = tls;
@@ -130,7 +130,7 @@ public final class HttpPeerClient
         return ask(leader, "POST", "/v1/password", JsonBytes.of(request), OPERATION_LIMIT, PasswordResult.class);
     }
 
-    /** Has the node at {@code address} answer a request of the management API. */
+    /** Forwards a management API request to the node at {@code address}. */
     public CompletionStage<ForwardedResponse> manage(PeerAddress address, ForwardedRequest request) {
         Duration limit = request.method().equals("GET") ? ANSWER_LIMIT : OPERATION_LIMIT;
         return ask(address, "POST", "/v1/management", JsonBytes.of(request), limit, ForwardedResponse.class);
@@ -146,7 +146,7 @@ public final class HttpPeerClient
                     new PeerException(Reason.FAILED, address + " is not a valid address", e));
         }
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
-                // the request's own limit ends with the answer's head
+                // The request's own timeout applies only until the response headers arrive.
                 .orTimeout(limit.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
                     if (failure != null) {
@@ -232,7 +232,7 @@ public final class HttpPeerClient
                 .header("Content-Type", "application/json");
     }
 
-    /** Questions under way fail. */
+    /** Closes the client. Requests in flight fail. */
     @Override
     public void close() {
         executor.shutdownNow();

@@ -8,7 +8,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Ends a stream from which nothing comes any more. One thread reads; any thread may close. */
+/**
+ * An input stream that closes itself when a read exceeds a timeout. Only one thread may read, but any thread may close
+ * the stream.
+ */
 final class StallGuard extends FilterInputStream {
     private static final long NOT_READING = Long.MAX_VALUE;
 
@@ -18,10 +21,10 @@ final class StallGuard extends FilterInputStream {
     private volatile boolean stalled;
 
     /**
-     * Watches.
+     * Wraps a stream and starts the timeout check.
      *
-     * @param in closed with this
-     * @param limit how long one read may take
+     * @param in the underlying stream, which is closed together with this one
+     * @param limit the maximum duration of one read
      */
     StallGuard(InputStream in, Duration limit, ScheduledExecutorService timer) {
         super(in);
@@ -37,7 +40,7 @@ final class StallGuard extends FilterInputStream {
             try {
                 close();
             } catch (IOException e) {
-                stalled = true; // the reader fails all the same
+                stalled = true; // The read fails even if the stream cannot be closed.
             }
         }
     }

@@ -1,5 +1,5 @@
 /**
- * HTTP between the nodes of a cluster. Start at {@link io.shareddb.api.peer.ClusterServer} and
+ * HTTP communication between the nodes of a cluster. Start at {@link io.shareddb.api.peer.ClusterServer} and
  * {@link io.shareddb.api.peer.HttpPeerClient}.
  */
 @NullMarked

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpServerTest {
-    /** More than the server accepts at once. */
+    /** Exceeds the server's connection limit. */
     private static final int IDLE_CLIENTS = 610;
 
     @ParameterizedTest
@@ -106,7 +106,7 @@ class HttpServerTest {
     }
 
     private static void assertAnswered(Socket client, int withheldBodyBytes) throws IOException {
-        client.setSoTimeout(60_000); // shorter than the server's own limit for idle connections
+        client.setSoTimeout(60_000); // This is shorter than the server's idle timeout.
         sendHeaders(client, withheldBodyBytes);
         assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
     }

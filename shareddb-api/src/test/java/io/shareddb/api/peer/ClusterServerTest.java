@@ -198,7 +198,7 @@ class ClusterServerTest {
         throw new AssertionError("expected a failure");
     }
 
-    /** A client that connects during the start of a cluster makes its node ask the other nodes. */
+    /** A node sends this query to its peers when a client connects while the cluster is starting. */
     @Test
     void refusalThatAnOperationThrowsReachesTheCaller() {
         assertThatThrownBy(() -> get(client.accounts(address, new AccountQuery("early"))))
@@ -357,7 +357,7 @@ class ClusterServerTest {
                 writers.add(CompletableFuture.runAsync(
                         () -> {
                             byte[] own = piece.clone();
-                            new Random(table).nextBytes(own); // does not become shorter
+                            new Random(table).nextBytes(own); // Random bytes do not compress.
                             for (int j = 0; j < pieces; j++) {
                                 write(writer, new SnapshotFrame.Rows(table, 1, ByteBuffer.wrap(own)));
                             }

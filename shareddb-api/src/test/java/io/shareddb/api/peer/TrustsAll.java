@@ -7,7 +7,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** A client that has no certificate and does not mind who the server is. */
+/** A trust manager that accepts any server, for a test client that has no certificate. */
 final class TrustsAll extends X509ExtendedTrustManager {
     private TrustsAll() {}
 

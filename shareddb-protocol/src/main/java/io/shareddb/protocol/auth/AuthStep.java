@@ -4,19 +4,20 @@ import io.shareddb.protocol.wire.Bytes;
 import java.util.Optional;
 
 /**
- * What a server does next in an authentication.
+ * The server's next action in an authentication exchange.
  *
- * @param data sent as {@code AuthMoreData} before anything else; empty to send nothing
- * @param shown when accepted, what the server knows now of the password; empty if only that it was right
+ * @param data the bytes to send first as {@code AuthMoreData}; empty to send nothing
+ * @param shown the secret that the server learned from an accepted login; empty if it only learned that the password
+ *     was correct
  */
 public record AuthStep(Verdict verdict, Bytes data, Optional<LoginSecret> shown) {
-    /** How it stands. */
+    /** The outcome of the step. */
     public enum Verdict {
-        /** The client is who it says: OK. */
+        /** The client is authenticated. The server sends an OK packet. */
         ACCEPT,
-        /** Not yet known: wait for the client's answer. */
+        /** The exchange continues. The server waits for the client's next response. */
         ASK,
-        /** Wrong password. */
+        /** The password is wrong. */
         REJECT
     }
 

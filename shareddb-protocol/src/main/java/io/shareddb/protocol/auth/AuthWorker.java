@@ -12,32 +12,39 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow parts of a server's authentication, off the event loops: RSA and salted hashes. Thread-safe; one for all
- * connections of a server. Its RSA key is made when a client first asks for it, and lives as long as this object.
+ * Runs the slow parts of server-side authentication, RSA and salted hashes, outside the event loops. Thread-safe; all
+ * connections of a server share one instance.
+ *
+ * <p>The RSA key pair is generated on first use and lives as long as this object.
  */
 public final class AuthWorker {
     private static final int KEY_BITS = 2048;
 
     private final Executor executor;
-    private @Nullable CompletableFuture<KeyPair> keys; // guarded by this: asked for by many event loops, made once
+    // Guarded by this, so that concurrent event loops generate it only once.
+    private @Nullable CompletableFuture<KeyPair> keys;
 
-    /** @param executor runs work of up to a second; bound its queue */
+    /**
+     * Creates a worker.
+     *
+     * @param executor runs tasks that take up to a second; should have a bounded queue
+     */
     public AuthWorker(Executor executor) {
         this.executor = executor;
     }
 
-    /** The public key as it goes to clients: PEM. */
+    /** Returns the public key in PEM format, as sent to clients. */
     CompletionStage<Bytes> publicKey() {
         return keys().thenApply(pair ->
                 Bytes.of(PasswordEncryption.writePublicKey(pair.getPublic()).getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** The password that a client encrypted; empty if it did not use our key. */
+    /** Decrypts a client's password. The result is empty if the client did not use this worker's key. */
     CompletionStage<Optional<String>> decrypt(Bytes encrypted, Nonce nonce) {
         return keys().thenApplyAsync(pair -> PasswordEncryption.decrypt(encrypted, nonce, pair.getPrivate()), executor);
     }
 
-    /** If {@code hash} is of {@code password}. */
+    /** Checks whether {@code password} matches {@code hash}. */
     CompletionStage<Boolean> verify(Credential.Hash hash, String password) {
         return CompletableFuture.supplyAsync(() -> hash.verify(password), executor);
     }

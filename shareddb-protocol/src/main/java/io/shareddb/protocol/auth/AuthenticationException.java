@@ -1,6 +1,6 @@
 package io.shareddb.protocol.auth;
 
-/** A login that failed on this side, before the other side gave its verdict. */
+/** Thrown when a login fails locally, before the peer has accepted or rejected it. */
 public final class AuthenticationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -8,7 +8,7 @@ import io.shareddb.protocol.wire.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** The client's half of {@link CachingSha2Password}. Event loop only. */
+/** The client side of {@link CachingSha2Password}. Event loop only. */
 final class CachingSha2Client implements ClientExchange {
     private final String password;
     private final Nonce nonce;

@@ -8,43 +8,46 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * {@code caching_sha2_password}: a fast exchange while the server has the password's cache entry, a full one (which
- * shows it the password itself, through TLS or under its RSA key) while it has only the slow hash.
+ * The {@code caching_sha2_password} authentication method.
+ *
+ * <p>The server uses the fast exchange if it has a cache entry for the password. If it has only the slow hash, it uses
+ * the full exchange, in which the client sends the password itself over TLS or encrypted with the server's RSA key.
  *
  * <pre>
  * cache entry = SHA256(SHA256(password))
- * answer      = SHA256(password) XOR SHA256(cache entry, nonce); empty or a zero byte for the empty password
+ * response    = SHA256(password) XOR SHA256(cache entry, nonce); empty or a zero byte for the empty password
  *
- * client: answer  → server: 01 03, OK                                                        fast
- *                 → server: 01 04; client: password, zero byte; server: OK                   full, in TLS
- *                 → server: 01 04; client: 02; server: 01, key in PEM; client: RSA; OK       full, without TLS
+ * client: response → server: 01 03, OK                                                    fast
+ *                  → server: 01 04; client: password, zero byte; server: OK               full, with TLS
+ *                  → server: 01 04; client: 02; server: 01, key in PEM; client: RSA; OK   full, without TLS
  * </pre>
  *
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_caching_sha2_authentication_exchanges.html">manual</a>
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_caching_sha2_authentication_exchanges.html">manual</a>
  */
 public final class CachingSha2Password {
-    /** Name on the wire. */
+    /** The method's name on the wire. */
     public static final String NAME = "caching_sha2_password";
 
-    /** From the server: the answer was right, an OK follows. */
+    /** Sent by the server if the response was correct. An OK packet follows. */
     public static final int FAST_SUCCESS = 3;
 
-    /** From the server: send the password. */
+    /** Sent by the server to request the password. */
     public static final int FULL_AUTHENTICATION = 4;
 
-    /** From the client: send the public key. */
+    /** Sent by the client to request the server's public key. */
     public static final int REQUEST_PUBLIC_KEY = 2;
 
     private static final int HASH_BYTES = 32;
 
     private CachingSha2Password() {}
 
-    /** What a server keeps in memory of {@code password}: 32 bytes. */
+    /** Returns the 32 bytes that a server caches for {@code password}. */
     public static Bytes cacheEntry(String password) {
         return Bytes.of(sha256(sha256(password.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** The client's answer to {@code nonce}. */
+    /** Computes the client's response to {@code nonce}. */
     public static Bytes answer(String password, Nonce nonce) {
         if (password.isEmpty()) {
             return Bytes.EMPTY;
@@ -53,12 +56,12 @@ public final class CachingSha2Password {
         return Bytes.of(xor(once, sha256(sha256(once), nonce.bytes().toByteArray())));
     }
 
-    /** If {@code answer} says that the password is empty. */
+    /** Returns whether {@code answer} denotes the empty password. */
     public static boolean isEmptyPassword(Bytes answer) {
         return answer.isEmpty() || (answer.length() == 1 && answer.at(0) == 0);
     }
 
-    /** If {@code answer} comes from somebody who knows the password of {@code cacheEntry}. */
+    /** Returns whether {@code answer} proves knowledge of the password behind {@code cacheEntry}. */
     public static boolean verify(Bytes answer, Nonce nonce, Bytes cacheEntry) {
         if (isEmptyPassword(answer)) {
             return cacheEntry.equalsInConstantTime(cacheEntry(""));
@@ -72,7 +75,7 @@ public final class CachingSha2Password {
     }
 
     /**
-     * The password as the full exchange sends it in TLS, and as RSA hides it otherwise: with a zero byte at its end.
+     * Returns the password followed by a zero byte. The full exchange sends this form, over TLS or encrypted with RSA.
      */
     static byte[] terminated(String password) {
         byte[] text = password.getBytes(StandardCharsets.UTF_8);

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The server's half of {@link CachingSha2Password}. */
+/** The server side of {@link CachingSha2Password}. */
 final class CachingSha2Server implements ServerExchange {
-    /** What the client's next answer is. */
+    /** The kind of response that the server expects next. */
     private enum Expected {
         ANSWER_TO_NONCE,
         PASSWORD_OR_KEY_REQUEST,
         ENCRYPTED_PASSWORD
     }
 
-    /** MySQL has the same limit. The hash takes time and memory in the square of the length. */
+    /** The same limit as in MySQL. The hash's time and memory grow quadratically with the password length. */
     private static final int MAX_PASSWORD_BYTES = 256;
 
     private final Credential credential;
@@ -47,7 +47,8 @@ final class CachingSha2Server implements ServerExchange {
     private CompletionStage<AuthStep> onAnswerToNonce(Bytes answer) {
         if (credential instanceof Credential.Hash) {
             if (CachingSha2Password.isEmptyPassword(answer)) {
-                return CompletableFuture.completedFuture(AuthStep.REJECT); // an empty password is stored as no hash
+                // An account with an empty password has no stored hash.
+                return CompletableFuture.completedFuture(AuthStep.REJECT);
             }
             expected = Expected.PASSWORD_OR_KEY_REQUEST;
             return CompletableFuture.completedFuture(AuthStep.ask(step(FULL_AUTHENTICATION)));
@@ -55,7 +56,7 @@ final class CachingSha2Server implements ServerExchange {
         if (!CachingSha2Password.verify(answer, nonce, entry())) {
             return CompletableFuture.completedFuture(AuthStep.REJECT);
         }
-        // as MySQL does, no fast-success packet for the empty password
+        // Like MySQL, send no fast-success packet for the empty password.
         Bytes data = CachingSha2Password.isEmptyPassword(answer) ? Bytes.EMPTY : step(FAST_SUCCESS);
         Optional<LoginSecret> shown = credential instanceof Credential.PlainPassword known
                 ? Optional.of(new LoginSecret.Password(known.password()))
@@ -75,7 +76,7 @@ final class CachingSha2Server implements ServerExchange {
             return check(PasswordEncryption.readTerminated(answer));
         }
         if (answer.length() != 1 || answer.at(0) != REQUEST_PUBLIC_KEY) {
-            expected = Expected.ENCRYPTED_PASSWORD; // the client has our key already
+            expected = Expected.ENCRYPTED_PASSWORD; // The client already has the public key.
             return onAnswer(answer);
         }
         expected = Expected.ENCRYPTED_PASSWORD;

@@ -3,29 +3,29 @@ package io.shareddb.protocol.auth;
 import io.shareddb.protocol.wire.Bytes;
 import java.util.Optional;
 
-/** The client's half of one authentication method, for one nonce. Event loop only. */
+/** The client side of one authentication method, for one nonce. Event loop only. */
 public interface ClientExchange {
-    /** The method's name on the wire. */
+    /** Returns the method's name on the wire. */
     String method();
 
-    /** The answer to the nonce. */
+    /** Returns the response to the nonce. */
     Bytes answer();
 
     /**
-     * The answer to one {@code AuthMoreData}.
+     * Handles one {@code AuthMoreData} packet.
      *
-     * @return empty to wait for what the server says next
-     * @throws AuthenticationException if the exchange cannot go on
+     * @return the response to send, or empty to wait for the server's next packet
+     * @throws AuthenticationException if the exchange cannot continue
      */
     Optional<Bytes> onMoreData(Bytes data);
 
     /**
-     * The client's half of {@code method}.
+     * Creates the client side of {@code method}.
      *
-     * @param encrypted if the connection is under TLS, so that the password itself may be sent
-     * @param requestPublicKey if the server may be asked for its key on a connection without TLS: who sits in between
-     *     can answer with a key of his own and read the password
-     * @return empty if this codec does not know the method, or {@code secret} is no good for it
+     * @param encrypted whether the connection uses TLS, so that the password itself may be sent
+     * @param requestPublicKey whether the client may request the server's key on a connection without TLS. A man in the
+     *     middle could then substitute another key and read the password.
+     * @return empty if the method is unknown or cannot use {@code secret}
      */
     static Optional<ClientExchange> of(
             String method, LoginSecret secret, Nonce nonce, boolean encrypted, boolean requestPublicKey) {

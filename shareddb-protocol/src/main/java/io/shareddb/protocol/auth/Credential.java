@@ -5,17 +5,20 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 
-/** What a server knows of an account's password. Immutable; {@link Object#toString} shows no secret. */
+/** The form in which a server stores an account's password. Immutable; {@link Object#toString} reveals no secret. */
 public sealed interface Credential {
-    /** The methods that can check it, the preferred one first. */
+    /** Returns the authentication methods that can verify this credential, the preferred one first. */
     List<String> methods();
 
-    /** Methods that can check it as well, but ask more of the client; for those that know none of {@link #methods}. */
+    /**
+     * Returns further methods for clients that support none of {@link #methods}. They can also verify this credential,
+     * but demand more of the client.
+     */
     default List<String> fallbacks() {
         return List.of();
     }
 
-    /** The password itself: every method can check it, none needs the full exchange. */
+    /** The plaintext password. Every method can verify it, without the full exchange. */
     record PlainPassword(String password) implements Credential {
         @Override
         public List<String> methods() {
@@ -29,22 +32,26 @@ public sealed interface Credential {
     }
 
     /**
-     * A hash to which the password itself can be compared: what {@code caching_sha2_password}'s full exchange is for.
+     * A hash against which a plaintext password can be verified, as in the full exchange of
+     * {@code caching_sha2_password}.
      */
     sealed interface Hash extends Credential {
-        /** If this is the hash of {@code password}. May take milliseconds: not for an event loop. */
+        /**
+         * Returns whether this is the hash of {@code password}. May take milliseconds, so do not call it on an event
+         * loop.
+         */
         boolean verify(String password);
     }
 
     /**
-     * {@code SHA1(SHA1(password))}, as engines store it for {@code mysql_native_password}. Clients that do not know
-     * that method any more, such as MySQL's of 9.0 and newer, show their password by the full exchange of
+     * The hash {@code SHA1(SHA1(password))}, which engines store for {@code mysql_native_password}. Clients that no
+     * longer support this method, such as those of MySQL 9.0 and newer, send their password in the full exchange of
      * {@code caching_sha2_password}.
      *
-     * @param stored 20 bytes, see {@link NativePassword#stored}
+     * @param stored the 20-byte hash, see {@link NativePassword#stored}
      */
     record NativeHash(Bytes stored) implements Hash {
-        /** Reads the engine's form: '*' and 40 hexadecimal digits. */
+        /** Parses the engine's format: an asterisk followed by 40 hexadecimal digits. */
         public static NativeHash parse(String authenticationString) {
             if (!authenticationString.matches("\\*[0-9A-Fa-f]{40}")) {
                 throw new IllegalArgumentException("authenticationString: (expected: '*' and 40 hexadecimal digits)");
@@ -69,9 +76,9 @@ public sealed interface Credential {
     }
 
     /**
-     * {@code SHA256(SHA256(password))}: enough for the fast exchange of {@code caching_sha2_password}.
+     * The hash {@code SHA256(SHA256(password))}, which suffices for the fast exchange of {@code caching_sha2_password}.
      *
-     * @param entry 32 bytes, see {@link CachingSha2Password#cacheEntry}
+     * @param entry the 32-byte hash, see {@link CachingSha2Password#cacheEntry}
      */
     record CacheEntry(Bytes entry) implements Credential {
         @Override
@@ -81,17 +88,20 @@ public sealed interface Credential {
     }
 
     /**
-     * The salted hash that MySQL stores for {@code caching_sha2_password}: needs the full exchange, since only the
-     * password itself can be checked against it.
+     * The salted hash that MySQL stores for {@code caching_sha2_password}. It requires the full exchange, because only
+     * the plaintext password can be verified against it.
      *
-     * @param rounds of the hash; 5000 by default in MySQL 8, 10000 in 9.7
-     * @param salt 20 bytes
-     * @param hash 43 characters
+     * @param rounds the number of hash rounds; by default 5000 in MySQL 8 and 10000 in MySQL 9.7
+     * @param salt the 20-byte salt
+     * @param hash the encoded hash, 43 characters
      */
     record SaltedHash(int rounds, Bytes salt, String hash) implements Hash {
         private static final int SALT_BYTES = 20;
 
-        /** {@code $A$}, three hexadecimal digits of thousands of rounds, {@code $}, salt, hash: 70 bytes in all. */
+        /**
+         * Parses MySQL's 70-byte format: {@code $A$}, the rounds in thousands as three hexadecimal digits, {@code $},
+         * the salt and the hash.
+         */
         public static SaltedHash parse(Bytes authenticationString) {
             String text = authenticationString.toString(StandardCharsets.ISO_8859_1);
             if (text.length() != 70 || !text.startsWith("$A$") || text.charAt(6) != '$') {

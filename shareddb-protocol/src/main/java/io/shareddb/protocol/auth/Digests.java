@@ -5,26 +5,26 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** The digests that every Java platform has. Stateless. */
+/** Helpers for the message digests that every Java platform provides. Stateless. */
 public final class Digests {
     private Digests() {}
 
-    /** SHA-1 of the parts in a row. */
+    /** Returns the SHA-1 digest of the concatenated parts. */
     static byte[] sha1(byte[]... parts) {
         return digest("SHA-1", parts);
     }
 
-    /** SHA-256 of the parts in a row. */
+    /** Returns the SHA-256 digest of the concatenated parts. */
     public static byte[] sha256(byte[]... parts) {
         return digest("SHA-256", parts);
     }
 
-    /** SHA-256 of {@code text} in UTF-8, as 64 hexadecimal digits in lower case. */
+    /** Returns the SHA-256 digest of {@code text} in UTF-8, as 64 lower-case hexadecimal digits. */
     public static String sha256Hex(String text) {
         return HexFormat.of().formatHex(sha256(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** A SHA-256 for input that comes in pieces. */
+    /** Returns a new SHA-256 digest for incremental input. */
     public static MessageDigest newSha256() {
         return create("SHA-256");
     }
@@ -45,7 +45,7 @@ public final class Digests {
         return digest.digest();
     }
 
-    /** {@code data} with {@code key} over it, repeated. */
+    /** Returns {@code data} XOR {@code key}, repeating the key as needed. */
     static byte[] xor(byte[] data, byte[] key) {
         byte[] result = new byte[data.length];
         for (int i = 0; i < data.length; i++) {

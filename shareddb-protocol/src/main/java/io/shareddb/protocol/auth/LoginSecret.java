@@ -2,9 +2,9 @@ package io.shareddb.protocol.auth;
 
 import io.shareddb.protocol.wire.Bytes;
 
-/** What lets a client log in. Immutable; {@link Object#toString} shows no secret. */
+/** A secret with which a client can log in. Immutable; {@link Object#toString} reveals no secret. */
 public sealed interface LoginSecret {
-    /** The password itself: good for every method. */
+    /** The plaintext password, which works with every method. */
     record Password(String text) implements LoginSecret {
         @Override
         public String toString() {
@@ -13,10 +13,10 @@ public sealed interface LoginSecret {
     }
 
     /**
-     * {@code SHA1(password)}: good for {@code mysql_native_password} alone. A server learns it from an answer that was
-     * right.
+     * The hash {@code SHA1(password)}, which works only with {@code mysql_native_password}. A server can derive it from
+     * a correct response.
      *
-     * @param once 20 bytes
+     * @param once the 20-byte hash
      */
     record NativeKey(Bytes once) implements LoginSecret {
         public NativeKey {

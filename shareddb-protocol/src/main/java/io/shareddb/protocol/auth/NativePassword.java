@@ -9,29 +9,34 @@ import java.security.MessageDigest;
 import java.util.Optional;
 
 /**
- * {@code mysql_native_password}: one answer from the client, no secret on the wire.
+ * The {@code mysql_native_password} authentication method. The client sends a single response, and no secret crosses
+ * the wire.
  *
  * <pre>
- * stored = SHA1(SHA1(password))
- * answer = SHA1(password) XOR SHA1(nonce, stored); empty for the empty password
+ * stored   = SHA1(SHA1(password))
+ * response = SHA1(password) XOR SHA1(nonce, stored); empty for the empty password
  * </pre>
  *
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_authentication_methods_native_password_authentication.html">manual</a>
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_authentication_methods_native_password_authentication.html">manual</a>
  */
 public final class NativePassword {
-    /** Name on the wire. */
+    /** The method's name on the wire. */
     public static final String NAME = "mysql_native_password";
 
     static final int HASH_BYTES = 20;
 
     private NativePassword() {}
 
-    /** What a server keeps of {@code password}: 20 bytes, which engines show as 40 hexadecimal digits after a '*'. */
+    /**
+     * Returns the 20-byte hash that a server stores for {@code password}. Engines display it as an asterisk followed by
+     * 40 hexadecimal digits.
+     */
     public static Bytes stored(String password) {
         return Bytes.of(sha1(sha1(password.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** The client's answer to {@code nonce}. */
+    /** Computes the client's response to {@code nonce}. */
     public static Bytes answer(String password, Nonce nonce) {
         if (password.isEmpty()) {
             return Bytes.EMPTY;
@@ -40,18 +45,18 @@ public final class NativePassword {
         return Bytes.of(xor(once, sha1(nonce.bytes().toByteArray(), sha1(once))));
     }
 
-    /** The client's answer to {@code nonce} where it has {@code SHA1(password)}, of a password that is not empty. */
+    /** Computes the client's response to {@code nonce} from {@code SHA1(password)}. The password must not be empty. */
     static Bytes answer(LoginSecret.NativeKey key, Nonce nonce) {
         byte[] once = key.once().toByteArray();
         return Bytes.of(xor(once, sha1(nonce.bytes().toByteArray(), sha1(once))));
     }
 
-    /** If {@code answer} comes from somebody who knows the password of {@code stored}. */
+    /** Returns whether {@code answer} proves knowledge of the password behind {@code stored}. */
     public static boolean verify(Bytes answer, Nonce nonce, Bytes stored) {
         return prove(answer, nonce, stored).isPresent();
     }
 
-    /** What {@code answer} shows of the password; empty if it is not that of {@code stored}. */
+    /** Returns the secret that {@code answer} reveals, or empty if the response does not match {@code stored}. */
     static Optional<LoginSecret> prove(Bytes answer, Nonce nonce, Bytes stored) {
         if (answer.length() != HASH_BYTES || stored.length() != HASH_BYTES) {
             boolean empty = answer.isEmpty() && stored.equalsInConstantTime(NativePassword.stored(""));

@@ -3,7 +3,7 @@ package io.shareddb.protocol.auth;
 import io.shareddb.protocol.wire.Bytes;
 import java.util.Optional;
 
-/** The client's half of {@link NativePassword}. */
+/** The client side of {@link NativePassword}. */
 record NativePasswordClient(LoginSecret secret, Nonce nonce) implements ClientExchange {
     @Override
     public String method() {

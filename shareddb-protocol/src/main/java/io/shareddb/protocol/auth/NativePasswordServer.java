@@ -5,7 +5,7 @@ import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The server's half of {@link NativePassword}. */
+/** The server side of {@link NativePassword}. */
 record NativePasswordServer(Credential credential, Nonce nonce) implements ServerExchange {
     @Override
     public CompletionStage<AuthStep> onAnswer(Bytes answer) {
@@ -16,7 +16,10 @@ record NativePasswordServer(Credential credential, Nonce nonce) implements Serve
                 .orElse(AuthStep.REJECT));
     }
 
-    /** {@code 01 | SHA256(stored, nonce, SHA256(certificate))} in upper-case hexadecimal digits. */
+    /**
+     * Returns the byte {@code 01} followed by {@code SHA256(stored, nonce, SHA256(certificate))} in upper-case
+     * hexadecimal digits.
+     */
     @Override
     public String certificateProof(Bytes certificate) {
         byte[] fingerprint = Digests.sha256(certificate.toByteArray());

@@ -4,12 +4,12 @@ import io.shareddb.protocol.wire.Bytes;
 import java.security.SecureRandom;
 
 /**
- * What a server makes up for one login so that a recorded answer is worth nothing later.
+ * The random challenge that a server generates for each login, so that a recorded response cannot be replayed.
  *
- * @param bytes {@value #LENGTH} of them, on the wire followed by a zero byte
+ * @param bytes exactly {@value #LENGTH} bytes; on the wire, a zero byte follows them
  */
 public record Nonce(Bytes bytes) {
-    /** Length in bytes. */
+    /** The length in bytes. */
     public static final int LENGTH = 20;
 
     public Nonce {
@@ -18,7 +18,10 @@ public record Nonce(Bytes bytes) {
         }
     }
 
-    /** A fresh one, of printable characters other than '$', as servers use them: some clients take it for text. */
+    /**
+     * Generates a nonce of printable characters other than {@code $}, as real servers do. Some clients treat the nonce
+     * as text.
+     */
     public static Nonce random(SecureRandom random) {
         byte[] bytes = new byte[LENGTH];
         for (int i = 0; i < LENGTH; i++) {

@@ -12,8 +12,10 @@ import java.util.Optional;
 import javax.crypto.Cipher;
 
 /**
- * The password under a server's RSA key: {@code RSA-OAEP(SHA-1) of (password, zero byte) XOR nonce}, the nonce
- * repeated. Keys travel as PEM, {@code SubjectPublicKeyInfo}.
+ * Encrypts and decrypts a password with a server's RSA key.
+ *
+ * <p>The password and a trailing zero byte are XORed with the repeated nonce, then encrypted with RSA-OAEP (SHA-1).
+ * Public keys are sent as {@code SubjectPublicKeyInfo} in PEM format.
  */
 final class PasswordEncryption {
     private static final String TRANSFORMATION = "RSA/ECB/OAEPWithSHA-1AndMGF1Padding";
@@ -22,7 +24,7 @@ final class PasswordEncryption {
 
     private PasswordEncryption() {}
 
-    /** The password for the owner of the key in {@code pem}. */
+    /** Encrypts the password with the public key in {@code pem}. */
     static Bytes encrypt(String password, Nonce nonce, String pem) {
         try {
             Cipher cipher = Cipher.getInstance(TRANSFORMATION);
@@ -35,7 +37,7 @@ final class PasswordEncryption {
         }
     }
 
-    /** The password in {@code encrypted}; empty if it was not made for this key. */
+    /** Decrypts the password, or returns empty if it was not encrypted for this key. */
     static Optional<String> decrypt(Bytes encrypted, Nonce nonce, PrivateKey key) {
         byte[] hidden;
         try {
@@ -48,7 +50,7 @@ final class PasswordEncryption {
         return readTerminated(Bytes.of(Digests.xor(hidden, nonce.bytes().toByteArray())));
     }
 
-    /** The password before the zero byte at the end; empty if there is none. */
+    /** Decodes a null-terminated password, or returns empty if the terminator is missing. */
     static Optional<String> readTerminated(Bytes password) {
         int length = password.length() - 1;
         if (length < 0 || password.at(length) != 0) {

@@ -3,21 +3,21 @@ package io.shareddb.protocol.auth;
 import io.shareddb.protocol.wire.Bytes;
 import java.util.concurrent.CompletionStage;
 
-/** The server's half of one authentication method, for one nonce. Not thread-safe: one answer after the other. */
+/** The server side of one authentication method, for one nonce. Not thread-safe: pass one response at a time. */
 public interface ServerExchange {
     /**
-     * Judges the client's next answer; the first one is that to the nonce.
+     * Verifies the client's next response. The first one is the response to the nonce.
      *
-     * @return completes on any thread
+     * @return the next step; may complete on any thread
      */
     CompletionStage<AuthStep> onAnswer(Bytes answer);
 
     /**
-     * The server's half of {@code method}.
+     * Creates the server side of {@code method}.
      *
-     * @param credential one that {@code method} can check, see {@link Credential#methods} and
+     * @param credential a credential that {@code method} can verify, see {@link Credential#methods} and
      *     {@link Credential#fallbacks}
-     * @param encrypted if the connection is under TLS, so that the client may send the password itself
+     * @param encrypted whether the connection uses TLS, so that the client may send the password itself
      */
     static ServerExchange of(String method, Credential credential, Nonce nonce, boolean encrypted, AuthWorker worker) {
         if (!credential.methods().contains(method) && !credential.fallbacks().contains(method)) {
@@ -30,11 +30,11 @@ public interface ServerExchange {
     }
 
     /**
-     * Shows a client that the TLS certificate belongs to a server that knows its password. MariaDB's clients since 11.4
-     * accept a self-signed certificate with this proof. To be sent only after the password was right.
+     * Returns a proof that the TLS certificate belongs to a server that knows the client's password. MariaDB clients
+     * since 11.4 accept a self-signed certificate with this proof. Send it only after the password has been verified.
      *
-     * @param certificate the server's own, in DER
-     * @return the info of the OK that ends the login; empty if the method has no such proof
+     * @param certificate the server's certificate in DER format
+     * @return the info field of the OK packet that completes the login; empty if the method has no such proof
      * @see <a href="https://mariadb.org/mission-impossible-zero-configuration-ssl/">zero-configuration TLS</a>
      */
     default String certificateProof(Bytes certificate) {

@@ -5,8 +5,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The slow hash of passwords that MySQL stores for {@code caching_sha2_password}: SHA-crypt with SHA-256, with a salt
- * of 20 bytes where the specification allows 16.
+ * The slow password hash that MySQL stores for {@code caching_sha2_password}. It is SHA-crypt with SHA-256, but uses a
+ * 20-byte salt although the specification allows only 16 bytes.
  *
  * @see <a href="https://www.akkadia.org/drepper/SHA-crypt.txt">specification</a>
  */
@@ -16,7 +16,7 @@ final class Sha256Crypt {
 
     private Sha256Crypt() {}
 
-    /** 43 characters. Takes milliseconds for thousands of rounds. */
+    /** Returns the encoded hash, 43 characters long. Thousands of rounds take milliseconds. */
     static String hash(String passwordText, Bytes saltBytes, int rounds) {
         byte[] password = passwordText.getBytes(StandardCharsets.UTF_8);
         byte[] salt = saltBytes.toByteArray();
@@ -32,7 +32,7 @@ final class Sha256Crypt {
         return encode(digest);
     }
 
-    /** Steps 1 to 12: the digest that the rounds start from. */
+    /** Computes the digest from which the rounds start (steps 1 to 12 of the specification). */
     private static byte[] first(byte[] password, byte[] salt) {
         byte[] alternate = Digests.sha256(password, salt, password);
         ByteArrayOutputStream input = new ByteArrayOutputStream();
@@ -45,12 +45,12 @@ final class Sha256Crypt {
         return Digests.sha256(input.toByteArray());
     }
 
-    /** {@code unit}, {@code count} times. */
+    /** Repeats {@code unit} {@code count} times. */
     private static byte[] times(byte[] unit, int count) {
         return repeat(unit, unit.length * count);
     }
 
-    /** {@code unit} again and again, cut to {@code length} bytes. */
+    /** Repeats {@code unit} to fill exactly {@code length} bytes. */
     private static byte[] repeat(byte[] unit, int length) {
         byte[] result = new byte[length];
         for (int at = 0; at < length; at += unit.length) {
@@ -59,7 +59,10 @@ final class Sha256Crypt {
         return result;
     }
 
-    /** Base 64 of its own: groups of three bytes, ten apart, lowest six bits first. */
+    /**
+     * Encodes the digest in SHA-crypt's variant of Base64: groups of three bytes that are ten positions apart, lowest
+     * six bits first.
+     */
     private static String encode(byte[] digest) {
         StringBuilder text = new StringBuilder(43);
         int a = 0;

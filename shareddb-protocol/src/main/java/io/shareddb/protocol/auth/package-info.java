@@ -1,5 +1,6 @@
 /**
- * Authentication methods, one class each, both sides: {@code mysql_native_password} and {@code caching_sha2_password}.
+ * The client and server sides of the authentication methods {@code mysql_native_password} and
+ * {@code caching_sha2_password}.
  */
 @NullMarked
 package io.shareddb.protocol.auth;

@@ -4,11 +4,14 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.nio.ByteBuffer;
 
-/** What follows each event of a file: nothing, or four bytes over all before them, little endian. */
+/**
+ * The checksum algorithm of a binlog file. A checksum is the last four bytes of an event, little endian, and covers all
+ * bytes before it.
+ */
 public enum Checksum {
-    /** Number 0. */
+    /** Algorithm 0: no checksum. */
     NONE(0, 0),
-    /** Number 1: zlib's CRC-32. */
+    /** Algorithm 1: zlib's CRC-32. */
     CRC32(1, 4);
 
     private final int number;
@@ -19,17 +22,17 @@ public enum Checksum {
         this.bytes = bytes;
     }
 
-    /** Its number in a format description. */
+    /** Returns the algorithm's number in a format description event. */
     public int number() {
         return number;
     }
 
-    /** Length at the end of each event: 0 or 4. */
+    /** Returns the length of the checksum in bytes: 0 or 4. */
     public int bytes() {
         return bytes;
     }
 
-    /** By its number in a format description. */
+    /** Returns the algorithm with the given number in a format description event. */
     public static Checksum of(int number) {
         return switch (number) {
             case 0 -> NONE;
@@ -40,7 +43,10 @@ public enum Checksum {
         };
     }
 
-    /** If {@code event}, which stays the caller's and unread, ends in the right checksum. */
+    /**
+     * Returns whether {@code event} ends in the correct checksum. The buffer is not released and its reader index does
+     * not change.
+     */
     public boolean verify(ByteBuf event) {
         if (this == NONE) {
             return true;
@@ -49,7 +55,10 @@ public enum Checksum {
         return covered >= 0 && event.getIntLE(event.readerIndex() + covered) == compute(event, covered);
     }
 
-    /** Writes the checksum over the last bytes of {@code event}, which stays the caller's and must not be shared. */
+    /**
+     * Recomputes the checksum and overwrites the last bytes of {@code event} with it. The caller keeps ownership of the
+     * buffer, which must not be shared.
+     */
     public void fix(ByteBuf event) {
         if (this == CRC32) {
             int covered = event.readableBytes() - bytes;

@@ -12,25 +12,26 @@ import io.shareddb.protocol.wire.MalformedPacketException;
  * int&lt;4&gt; next position | int&lt;2&gt; flags
  * </pre>
  *
- * The static methods read and write single fields of an event in place; the caller has checked it with {@link #read} or
- * {@link #check} once.
+ * <p>The static accessors read and write single fields of an event in place. The caller must first validate the event
+ * with {@link #read} or {@link #check}.
  *
- * @param timestamp seconds since 1970; 0 in made-up events
- * @param type one of {@link EventType}, or unknown
- * @param serverId of the engine that wrote it
- * @param length of the event in bytes
- * @param nextPosition where in its file the next event starts; MariaDB 11.4 has 0 within transactions
- * @param flags see the constants
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_replication_binlog_event.html">manual</a>
+ * @param timestamp seconds since the Unix epoch; 0 in artificial events
+ * @param type one of the {@link EventType} constants, or an unknown number
+ * @param serverId the id of the engine that wrote the event
+ * @param length the length of the event in bytes
+ * @param nextPosition the file offset of the next event; MariaDB 11.4 writes 0 within transactions
+ * @param flags a combination of the flag constants
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_replication_binlog_event.html">manual</a>
  */
 public record EventHeader(long timestamp, int type, long serverId, long length, long nextPosition, int flags) {
-    /** Length of the header. */
+    /** The length of the header in bytes. */
     public static final int BYTES = 19;
 
-    /** Flag: not in a file, made up by the sender ("fake"). */
+    /** Flag: the sender generated this "fake" event, and it is not in any file. */
     public static final int ARTIFICIAL = 0x0020;
 
-    /** Flag: of no use to replicas. */
+    /** Flag: replicas may ignore the event. */
     public static final int IGNORABLE = 0x0080;
 
     private static final int TYPE = 4;
@@ -39,7 +40,10 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
     private static final int NEXT_POSITION = 13;
     private static final int FLAGS = 17;
 
-    /** Reads the header of {@code event} and moves past it; the event stays the caller's. */
+    /**
+     * Reads the header of {@code event} and advances the reader index past it. The caller keeps ownership of the
+     * buffer.
+     */
     public static EventHeader read(ByteBuf event) {
         check(event);
         return new EventHeader(
@@ -51,7 +55,10 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
                 event.readUnsignedShortLE());
     }
 
-    /** The header of an event of which only the {@code beginning} may be there; it stays the caller's and unread. */
+    /**
+     * Reads the header from the {@code beginning} of an event that may be incomplete. The buffer is not released and
+     * its reader index does not change.
+     */
     public static EventHeader peek(ByteBuf beginning) {
         Fields.require(beginning, BYTES);
         return new EventHeader(
@@ -63,7 +70,11 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
                 flags(beginning));
     }
 
-    /** Throws unless {@code event} is as long as its header says; reads nothing. */
+    /**
+     * Checks that the length of {@code event} matches its header. Does not change the reader index.
+     *
+     * @throws MalformedPacketException if the lengths differ
+     */
     public static void check(ByteBuf event) {
         Fields.require(event, BYTES);
         long length = length(event);
@@ -73,12 +84,12 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
         }
     }
 
-    /** If the event is not in a file. */
+    /** Returns whether the sender generated the event instead of reading it from a file. */
     public boolean isArtificial() {
         return (flags & ARTIFICIAL) != 0;
     }
 
-    /** Appends the header. */
+    /** Appends the header to {@code out}. */
     public void write(ByteBuf out) {
         out.writeIntLE((int) timestamp).writeByte(type).writeIntLE((int) serverId);
         out.writeIntLE((int) length).writeIntLE((int) nextPosition).writeShortLE(flags);
@@ -108,22 +119,24 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
         return event.getUnsignedShortLE(event.readerIndex() + FLAGS);
     }
 
-    /** If the event is not in a file. */
+    /** Returns whether the sender generated {@code event} instead of reading it from a file. */
     public static boolean isArtificial(ByteBuf event) {
         return (flags(event) & ARTIFICIAL) != 0;
     }
 
-    /** Changes an event that is not shared; call {@link Checksum#fix} after the last change. */
+    /** Sets the server id in place. The buffer must not be shared. Call {@link Checksum#fix} after the last change. */
     public static void setServerId(ByteBuf event, long serverId) {
         event.setIntLE(event.readerIndex() + SERVER_ID, (int) serverId);
     }
 
-    /** Changes an event that is not shared; call {@link Checksum#fix} after the last change. */
+    /**
+     * Sets the next position in place. The buffer must not be shared. Call {@link Checksum#fix} after the last change.
+     */
     public static void setNextPosition(ByteBuf event, long nextPosition) {
         event.setIntLE(event.readerIndex() + NEXT_POSITION, (int) nextPosition);
     }
 
-    /** Changes an event that is not shared; call {@link Checksum#fix} after the last change. */
+    /** Sets the timestamp in place. The buffer must not be shared. Call {@link Checksum#fix} after the last change. */
     public static void setTimestamp(ByteBuf event, long timestamp) {
         event.setIntLE(event.readerIndex(), (int) timestamp);
     }
@@ -132,7 +145,7 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
         event.setIntLE(event.readerIndex() + LENGTH, length);
     }
 
-    /** The bytes between header and checksum: a view. */
+    /** Returns a view of the bytes between the header and the checksum. */
     public static ByteBuf body(ByteBuf event, Checksum checksum) {
         check(event);
         int length = event.readableBytes() - BYTES - checksum.bytes();

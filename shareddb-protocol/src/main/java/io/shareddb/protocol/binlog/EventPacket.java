@@ -12,26 +12,29 @@ import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 
 /**
- * One payload of the stream that answers a dump command.
+ * Reads and writes the payloads of the stream that a server sends in response to a dump command.
  *
- * <pre>int&lt;1&gt; 00 | to a semi-synchronous replica: int&lt;1&gt; EF | int&lt;1&gt; 01 if an acknowledgement is
- * wanted | rest: event</pre>
+ * <pre>
+ * int&lt;1&gt; 00
+ * only to a semi-synchronous replica: int&lt;1&gt; EF | int&lt;1&gt; 01 if an acknowledgement is requested
+ * rest: event
+ * </pre>
  *
- * An error packet ends the stream; an EOF does where the dump was asked not to wait.
+ * <p>An error packet terminates the stream. A non-blocking dump terminates with an EOF packet.
  *
- * <p>Sequence numbers count on from the dump command, modulo 256, but an engine starts again at 1 after each event that
- * wants an acknowledgement: set the decoder's counter to 1 then.
+ * <p>Sequence numbers continue from the dump command, modulo 256. However, an engine restarts at 1 after each event
+ * that requests an acknowledgement, so the caller must then set the decoder's counter to 1.
  */
 public final class EventPacket {
     private EventPacket() {}
 
     /**
-     * Reads what is before the event in {@code payload}, which stays the caller's: afterwards its readable bytes are
-     * the event, whose header has been checked.
+     * Consumes the prefix before the event and validates the event's header. Afterwards the readable bytes of
+     * {@code payload} are the event. The caller keeps ownership of the buffer.
      *
-     * @param semiSync if the stream has acknowledgement flags, as was asked for with {@code @rpl_semi_sync_slave}
+     * @param semiSync whether the stream has acknowledgement flags, as requested with {@code @rpl_semi_sync_slave}
      *     (MySQL: {@code @rpl_semi_sync_replica})
-     * @return if an acknowledgement is wanted
+     * @return whether the server requests an acknowledgement
      * @throws SqlException if the payload is an error packet
      */
     public static boolean ackWanted(ByteBuf payload, boolean semiSync) {
@@ -55,14 +58,17 @@ public final class EventPacket {
         return wanted;
     }
 
-    /** If {@code payload} ends a stream that was asked not to wait; it stays the caller's and unread. */
+    /**
+     * Returns whether {@code payload} terminates a non-blocking stream. The buffer is not released and its reader index
+     * does not change.
+     */
     public static boolean isEnd(ByteBuf payload) {
         return EofPacket.matches(payload);
     }
 
     /**
-     * The payload that carries {@code event}. Owns {@code event}, also when it throws; the result is the caller's and
-     * shares the event's bytes.
+     * Wraps {@code event} in a payload. Takes ownership of {@code event}, even on failure. The caller owns the result,
+     * which shares the event's bytes.
      */
     public static ByteBuf of(ByteBufAllocator allocator, ByteBuf event) {
         ByteBuf prefix = allocator.buffer(1).writeByte(0);
@@ -70,8 +76,9 @@ public final class EventPacket {
     }
 
     /**
-     * The packet that carries {@code ack}, with a sequence number of its own: write it through a
-     * {@link io.shareddb.protocol.wire.PayloadEncoder} or to a channel without one (its content, then). The caller's.
+     * Returns the packet for {@code ack}, with its own sequence number. Write the packet through a
+     * {@link io.shareddb.protocol.wire.PayloadEncoder}, or write its content to a channel that has no encoder. The
+     * caller owns the result.
      */
     public static Packet of(ByteBufAllocator allocator, SemiSyncAck ack) {
         return new Packet(PayloadEncoder.frame(allocator, ack, new SequenceCounter()));

@@ -3,15 +3,15 @@ package io.shareddb.protocol.binlog;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
-/** Puts events together. */
+/** Assembles events from a header, a body and a checksum. */
 final class EventWriter {
     private EventWriter() {}
 
     /**
      * Appends an event with timestamp 0.
      *
-     * @param nextPosition 32 bits
-     * @param body appends the body
+     * @param nextPosition an unsigned 32-bit file offset
+     * @param body a callback that appends the body
      */
     static void write(
             ByteBuf out,

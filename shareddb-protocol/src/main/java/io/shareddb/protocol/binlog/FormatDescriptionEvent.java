@@ -7,26 +7,26 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * {@link EventType#FORMAT_DESCRIPTION}: first event of a file, and of a stream after the {@link RotateEvent}. It always
- * has four bytes for a CRC at its end, also when the algorithm is {@link Checksum#NONE}.
+ * The {@link EventType#FORMAT_DESCRIPTION} event. It is the first event of a file, and follows the {@link RotateEvent}
+ * in a stream. It always ends in four bytes for a CRC, even if the algorithm is {@link Checksum#NONE}.
  *
  * <pre>
  * int&lt;2&gt; 4 | 50 bytes: server version, then zeros | int&lt;4&gt; creation time | int&lt;1&gt; 19
  * length of the fixed part of each event type, one byte each | int&lt;1&gt; checksum algorithm | int&lt;4&gt; CRC
  * </pre>
  *
- * @param created seconds since 1970; other than 0 makes a replica drop its temporary tables
- * @param fixedPartLengths one byte per event type, from type 1 on
- * @param checksum of the events that follow
+ * @param created seconds since the Unix epoch; a non-zero value makes a replica drop its temporary tables
+ * @param fixedPartLengths one byte per event type, starting at type 1
+ * @param checksum the checksum algorithm of the following events
  */
 public record FormatDescriptionEvent(String serverVersion, long created, Bytes fixedPartLengths, Checksum checksum) {
     private static final int BINLOG_VERSION = 4;
     private static final int VERSION_BYTES = 50;
     private static final int CREATED = EventHeader.BYTES + 2 + VERSION_BYTES;
 
-    /** Reads {@code event}, which stays the caller's and unread. */
+    /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static FormatDescriptionEvent read(ByteBuf event) {
-        ByteBuf body = EventHeader.body(event, Checksum.CRC32); // the space is there in any case
+        ByteBuf body = EventHeader.body(event, Checksum.CRC32); // This event always has room for a CRC.
         int version = Fields.readInt2(body);
         if (version != BINLOG_VERSION) {
             throw new MalformedPacketException("binlog version " + version + " (expected: " + BINLOG_VERSION + ")");
@@ -46,8 +46,8 @@ public record FormatDescriptionEvent(String serverVersion, long created, Bytes f
     }
 
     /**
-     * Makes an engine's event fit for the start of another stream: no position, no creation time, CRC right. The event
-     * stays the caller's and must not be shared.
+     * Prepares an engine's event for the start of another stream: clears its position and creation time, and recomputes
+     * the CRC. The caller keeps ownership of the buffer, which must not be shared.
      */
     public static void detach(ByteBuf event) {
         EventHeader.check(event);
@@ -57,7 +57,7 @@ public record FormatDescriptionEvent(String serverVersion, long created, Bytes f
         Checksum.CRC32.fix(event);
     }
 
-    /** Appends the event, made up for the start of a stream. */
+    /** Appends this event as an artificial event for the start of a stream. */
     public void writeArtificial(ByteBuf out, long serverId) {
         byte[] version = serverVersion.getBytes(StandardCharsets.UTF_8);
         if (version.length > VERSION_BYTES) {

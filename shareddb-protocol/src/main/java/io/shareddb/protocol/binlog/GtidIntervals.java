@@ -5,19 +5,19 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A set of transaction numbers of one source, as ranges in ascending order that neither touch nor overlap.
+ * A set of transaction numbers from one GTID source.
  *
- * @param ranges in that form; make one from others with {@link #of}
+ * @param ranges ascending ranges that are neither adjacent nor overlapping; use {@link #of} to normalize other ranges
  */
 public record GtidIntervals(List<Range> ranges) {
-    /** No numbers. */
+    /** The empty set. */
     public static final GtidIntervals EMPTY = new GtidIntervals(List.of());
 
     /**
      * The numbers from {@code start} to {@code end - 1}.
      *
-     * @param start from 1
-     * @param end greater than {@code start}
+     * @param start the first number, at least 1
+     * @param end the exclusive end, greater than {@code start}
      */
     public record Range(long start, long end) {
         public Range {
@@ -42,7 +42,7 @@ public record GtidIntervals(List<Range> ranges) {
         }
     }
 
-    /** The numbers of {@code ranges}, which may be in any order, touch and overlap. */
+    /** Returns the union of {@code ranges}, which may be unordered, adjacent or overlapping. */
     public static GtidIntervals of(List<Range> ranges) {
         List<Range> sorted = new ArrayList<>(ranges);
         sorted.sort(Comparator.comparingLong(Range::start));
@@ -80,14 +80,14 @@ public record GtidIntervals(List<Range> ranges) {
         return false;
     }
 
-    /** These numbers and those of {@code other}. */
+    /** Returns the union of this set and {@code other}. */
     public GtidIntervals plus(GtidIntervals other) {
         List<Range> all = new ArrayList<>(ranges);
         all.addAll(other.ranges);
         return of(all);
     }
 
-    /** These numbers without those of {@code other}. */
+    /** Returns the numbers of this set that are not in {@code other}. */
     public GtidIntervals minus(GtidIntervals other) {
         List<Range> rest = new ArrayList<>();
         int i = 0;

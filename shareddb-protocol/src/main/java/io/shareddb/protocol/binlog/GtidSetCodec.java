@@ -12,11 +12,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * GTID sets in binary, as dump commands and {@link EventType#PREVIOUS_GTIDS} carry them.
+ * Reads and writes the binary form of GTID sets, as used in dump commands and {@link EventType#PREVIOUS_GTIDS}.
  *
  * <pre>
- * without tags: int&lt;8&gt; sources, then each: 16 bytes uuid | int&lt;8&gt; ranges, then each: int&lt;8&gt; start | int&lt;8&gt; end, exclusive
- * with tags:    01 | int&lt;6&gt; sources | 01, then each: 16 bytes uuid | int&lt;1&gt; 2 x length of the tag | tag | ranges as above
+ * without tags: int&lt;8&gt; source count | per source: 16 bytes uuid | ranges
+ * with tags:    01 | int&lt;6&gt; source count | 01
+ *               per source: 16 bytes uuid | int&lt;1&gt; 2 x tag length | tag | ranges
+ * ranges:       int&lt;8&gt; range count | per range: int&lt;8&gt; start | int&lt;8&gt; exclusive end
  * </pre>
  */
 public final class GtidSetCodec {
@@ -25,7 +27,7 @@ public final class GtidSetCodec {
 
     private GtidSetCodec() {}
 
-    /** Reads a set in either form; {@code in} stays the caller's. */
+    /** Reads a set in either format. The caller keeps ownership of the buffer. */
     public static MySqlGtidSet read(ByteBuf in) {
         long head = Fields.readInt8(in);
         boolean tagged = head >>> 56 == 1;
@@ -34,7 +36,7 @@ public final class GtidSetCodec {
         }
         long count = tagged ? head << 8 >>> 16 : head;
         TreeMap<GtidSource, GtidIntervals> sources = new TreeMap<>();
-        for (long i = 0; i < count; i++) { // each turn reads 24 bytes at least or throws
+        for (long i = 0; i < count; i++) { // Each iteration consumes at least 24 bytes or throws.
             UUID uuid = GtidSource.readUuid(in);
             GtidSource source = source(uuid, tagged ? readTag(in) : "");
             sources.merge(source, readRanges(in), GtidIntervals::plus);
@@ -76,7 +78,9 @@ public final class GtidSetCodec {
         return GtidIntervals.of(ranges);
     }
 
-    /** Appends {@code set}, in the form with tags only if it has one: older servers do not know it. */
+    /**
+     * Appends {@code set}. Uses the tagged format only if the set has tags, because older servers do not support it.
+     */
     public static void write(MySqlGtidSet set, ByteBuf out) {
         boolean tagged = set.hasTags();
         long count = set.sources().size();

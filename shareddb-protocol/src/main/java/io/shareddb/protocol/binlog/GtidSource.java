@@ -6,10 +6,11 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * Whose numbers a MySQL GTID counts: an engine, and a tag if the client chose one. Ordered as MySQL orders them.
+ * The origin of a MySQL GTID: an engine and an optional tag chosen by the client. Sources sort in the same order as in
+ * MySQL.
  *
- * @param uuid of the engine, {@code @@server_uuid}
- * @param tag up to 32 lower-case letters, digits and underscores; empty for none
+ * @param uuid the engine's {@code @@server_uuid}
+ * @param tag up to 32 lower-case letters, digits and underscores; empty if there is no tag
  */
 public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource> {
     static final int MAX_TAG = 32;
@@ -22,13 +23,13 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
     }
 
     /**
-     * Reads both parts as text, in upper or lower case.
+     * Parses a UUID and a tag, ignoring case.
      *
-     * @throws IllegalArgumentException if they are something else
+     * @throws IllegalArgumentException if either is malformed
      */
     public static GtidSource of(String uuid, String tag) {
         String plain = uuid.trim();
-        if (plain.length() != 36) { // Java's own parser takes shorter ones
+        if (plain.length() != 36) { // UUID.fromString also accepts shorter strings.
             throw new IllegalArgumentException("uuid: '" + uuid + "' (expected: 36 characters)");
         }
         return new GtidSource(UUID.fromString(plain), tag.trim().toLowerCase(Locale.ROOT));

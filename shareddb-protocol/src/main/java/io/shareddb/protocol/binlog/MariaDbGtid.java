@@ -6,9 +6,9 @@ import io.shareddb.protocol.wire.Fields;
 /**
  * MariaDB's global transaction id, {@code domain-server-sequence}.
  *
- * @param domain 32 bits
- * @param server id of the engine that wrote the transaction, 32 bits
- * @param sequence 64 bits, unsigned
+ * @param domain the replication domain, unsigned 32 bits
+ * @param server the id of the engine that wrote the transaction, unsigned 32 bits
+ * @param sequence the sequence number, unsigned 64 bits
  */
 public record MariaDbGtid(long domain, long server, long sequence) {
     static final int BYTES = 16;
@@ -21,9 +21,9 @@ public record MariaDbGtid(long domain, long server, long sequence) {
     }
 
     /**
-     * Reads {@code domain-server-sequence}.
+     * Parses {@code domain-server-sequence}.
      *
-     * @throws IllegalArgumentException if {@code text} is something else
+     * @throws IllegalArgumentException if {@code text} is malformed
      */
     public static MariaDbGtid parse(String text) {
         String[] parts = text.split("-", -1);

@@ -7,11 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@link EventType#MARIADB_GTID_LIST}. In a file: the last GTIDs before it. Made up in a stream: the GTIDs that the
- * replica asked for, with the position in the file where the last of them ended as the header's next position.
+ * The {@link EventType#MARIADB_GTID_LIST} event.
  *
- * <pre>int&lt;4&gt; count in 28 bits, flags in 4 | count times: int&lt;4&gt; domain | int&lt;4&gt; server |
- * int&lt;8&gt; sequence</pre>
+ * <p>In a file, it lists the last GTIDs before that file. As an artificial event in a stream, it lists the GTIDs that
+ * the replica requested. The header's next position is then the file offset at which the last of them ends.
+ *
+ * <pre>
+ * int&lt;4&gt; count (28 bits) and flags (4 bits)
+ * per GTID: int&lt;4&gt; domain | int&lt;4&gt; server | int&lt;8&gt; sequence
+ * </pre>
  *
  * @param flags 0 to 15
  */
@@ -25,7 +29,7 @@ public record MariaDbGtidListEvent(int flags, List<MariaDbGtid> gtids) {
         gtids = List.copyOf(gtids);
     }
 
-    /** Reads {@code event}, which stays the caller's and unread. */
+    /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static MariaDbGtidListEvent read(ByteBuf event, Checksum checksum) {
         ByteBuf body = EventHeader.body(event, checksum);
         long countAndFlags = Fields.readInt4(body);
@@ -40,7 +44,7 @@ public record MariaDbGtidListEvent(int flags, List<MariaDbGtid> gtids) {
         return new MariaDbGtidListEvent((int) (countAndFlags >>> COUNT_BITS), gtids);
     }
 
-    /** Appends the made-up event that tells a replica where its position was found. */
+    /** Appends the artificial event that tells a replica where its requested position was found. */
     public void writeArtificial(ByteBuf out, long serverId, long position, Checksum checksum) {
         EventWriter.write(
                 out, EventType.MARIADB_GTID_LIST, serverId, position, EventHeader.ARTIFICIAL, checksum, body -> {

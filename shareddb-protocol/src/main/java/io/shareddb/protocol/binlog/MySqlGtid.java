@@ -13,9 +13,9 @@ public record MySqlGtid(GtidSource source, long number) {
     }
 
     /**
-     * Reads {@code uuid:number} or {@code uuid:tag:number}.
+     * Parses {@code uuid:number} or {@code uuid:tag:number}.
      *
-     * @throws IllegalArgumentException if {@code text} is something else
+     * @throws IllegalArgumentException if {@code text} is malformed
      */
     public static MySqlGtid parse(String text) {
         String[] parts = text.trim().split(":", -1);

@@ -6,25 +6,28 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.UUID;
 
 /**
- * {@link EventType#GTID} or {@link EventType#GTID_TAGGED}: opens a transaction.
+ * The {@link EventType#GTID} or {@link EventType#GTID_TAGGED} event, which starts a transaction.
  *
  * <pre>
- * GTID: int&lt;1&gt; flags | 16 bytes uuid | int&lt;8&gt; number | int&lt;1&gt; 2 | int&lt;8&gt; last committed | int&lt;8&gt; sequence number
- *     int&lt;7&gt; commit time, bit 55: int&lt;7&gt; original commit time | length-encoded int: transaction length | more, not read
+ * GTID: int&lt;1&gt; flags | 16 bytes uuid | int&lt;8&gt; number | int&lt;1&gt; 2
+ *     int&lt;8&gt; last committed | int&lt;8&gt; sequence number
+ *     int&lt;7&gt; commit time | if its bit 55 is set: int&lt;7&gt; original commit time
+ *     length-encoded int: transaction length | further fields, not parsed
  * GTID_TAGGED: {@link TaggedGtidFields}
  * </pre>
  *
- * @param lastCommitted the transaction may run in parallel with those after this one, counted per file
- * @param sequenceNumber of the transaction in its file
- * @param transactionLength bytes of all events of the transaction with their checksums, this one included; 0 where
- *     the server is older than 8.0.2
+ * @param lastCommitted a sequence number in the same file; this transaction may run in parallel with the transactions
+ *     after that number
+ * @param sequenceNumber the number of the transaction within its file
+ * @param transactionLength the total bytes of the transaction's events, including checksums and this event; 0 if the
+ *     server is older than 8.0.2
  */
 public record MySqlGtidEvent(
         MySqlGtid gtid, int flags, long lastCommitted, long sequenceNumber, long transactionLength) {
     private static final int LOGICAL_CLOCK = 2;
     private static final int TIME_BYTES = 7;
 
-    /** Reads {@code event} of either type, which stays the caller's and unread. */
+    /** Parses an event of either type. The buffer is not released and its reader index does not change. */
     public static MySqlGtidEvent read(ByteBuf event, Checksum checksum) {
         ByteBuf body = EventHeader.body(event, checksum);
         try {

@@ -11,13 +11,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of MySQL transactions, as in {@code gtid_executed}. Immutable value. The binary forms are in
- * {@link GtidSetCodec}.
+ * An immutable set of MySQL transactions, as in {@code gtid_executed}. {@link GtidSetCodec} handles the binary formats.
  *
- * @param sources each with at least one number
+ * @param sources the transaction numbers per source; sources without numbers are dropped
  */
 public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
-    /** No transactions. */
+    /** The empty set. */
     public static final MySqlGtidSet EMPTY = new MySqlGtidSet(new TreeMap<>());
 
     public MySqlGtidSet {
@@ -31,9 +30,9 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
     }
 
     /**
-     * Reads {@code uuid:1-3:7:tag:1-2,uuid:1}, with spaces and line ends anywhere between the parts.
+     * Parses text such as {@code uuid:1-3:7:tag:1-2,uuid:1}. Whitespace is allowed between the parts.
      *
-     * @throws IllegalArgumentException if {@code text} is something else
+     * @throws IllegalArgumentException if {@code text} is malformed
      */
     public static MySqlGtidSet parse(String text) {
         return GtidSetText.parse(text);
@@ -43,12 +42,12 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
         return sources.isEmpty();
     }
 
-    /** If the set has a tag, which only MySQL 8.3 and newer understand. */
+    /** Returns whether the set contains a tagged GTID. Only MySQL 8.3 and newer support tags. */
     public boolean hasTags() {
         return sources.keySet().stream().anyMatch(source -> !source.tag().isEmpty());
     }
 
-    /** The numbers of {@code source} in this set. */
+    /** Returns the transaction numbers of {@code source} in this set. */
     public GtidIntervals numbers(GtidSource source) {
         @Nullable GtidIntervals numbers = sources.get(source);
         return numbers == null ? GtidIntervals.EMPTY : numbers;
@@ -58,7 +57,7 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
         return numbers(gtid.source()).contains(gtid.number());
     }
 
-    /** If every transaction of {@code other} is in this set. */
+    /** Returns whether this set contains every transaction of {@code other}. */
     public boolean containsAll(MySqlGtidSet other) {
         return other.minus(this).isEmpty();
     }
@@ -83,7 +82,7 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
         return new MySqlGtidSet(rest);
     }
 
-    /** As MySQL writes it, without the line ends: {@code uuid:1-3:7:tag:1-2,uuid:1}. */
+    /** Returns MySQL's text format without its line breaks, for example {@code uuid:1-3:7:tag:1-2,uuid:1}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
@@ -102,7 +101,7 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
         return text.toString();
     }
 
-    /** GTID sets as people and variables write them. */
+    /** Parses the text format of GTID sets. */
     private static final class GtidSetText {
         private GtidSetText() {}
 
@@ -118,7 +117,7 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
             return new MySqlGtidSet(sources);
         }
 
-        /** One {@code uuid:range:range:tag:range}; empty ranges, as {@code 5-4}, count for nothing, as in MySQL. */
+        /** Parses one {@code uuid:range:range:tag:range}. Ignores empty ranges such as {@code 5-4}, as MySQL does. */
         private static void parseSource(String text, Map<GtidSource, List<Range>> found) {
             String[] parts = text.split(":", -1);
             GtidSource source = GtidSource.of(parts[0], "");

@@ -6,19 +6,19 @@ import io.shareddb.protocol.wire.Fields;
 import java.nio.charset.StandardCharsets;
 
 /**
- * {@link EventType#QUERY}: a statement as text.
+ * The {@link EventType#QUERY} event, which carries the text of a statement.
  *
  * <pre>
- * int&lt;4&gt; thread id | int&lt;4&gt; seconds it took | int&lt;1&gt; length of the database | int&lt;2&gt; error
- * int&lt;2&gt; length of the status variables | status variables | database | 00 | rest: text
+ * int&lt;4&gt; thread id | int&lt;4&gt; execution time in seconds | int&lt;1&gt; database name length
+ * int&lt;2&gt; error | int&lt;2&gt; status variables length | status variables | database | 00 | rest: text
  * </pre>
  *
- * @param database current when the statement ran; may be empty
- * @param text in the character set that the status variables name
+ * @param database the default database when the statement ran; may be empty
+ * @param text the statement, in the character set given by the status variables
  */
 public record QueryEvent(long threadId, int error, String database, Bytes text) {
 
-    /** Reads {@code event}, which stays the caller's and unread. */
+    /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static QueryEvent read(ByteBuf event, Checksum checksum) {
         ByteBuf body = EventHeader.body(event, checksum);
         long threadId = Fields.readInt4(body);
@@ -31,7 +31,10 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
         return new QueryEvent(threadId, error, database, Fields.readRest(body));
     }
 
-    /** A view of the text of {@code event}, which stays the caller's and unread. */
+    /**
+     * Returns a view of the statement text in {@code event}. The buffer is not released and its reader index does not
+     * change.
+     */
     public static ByteBuf text(ByteBuf event, Checksum checksum) {
         ByteBuf body = EventHeader.body(event, checksum);
         Fields.skip(body, 4 + 4);

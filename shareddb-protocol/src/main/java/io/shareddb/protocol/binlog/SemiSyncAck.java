@@ -7,18 +7,20 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
- * From a semi-synchronous replica: everything up to here is safe. Sent on the connection of the dump in a packet with
- * sequence number 0; never answered. One acknowledges all transactions up to its position.
+ * A semi-synchronous replica's acknowledgement that all transactions up to a position are safely stored. The replica
+ * sends it on the dump connection, in a packet with sequence number 0. The server does not respond.
  *
- * <pre>int&lt;1&gt; EF | int&lt;8&gt; position | rest: file name</pre>
+ * <pre>
+ * int&lt;1&gt; EF | int&lt;8&gt; position | rest: file name
+ * </pre>
  *
- * @param position the next position of the event that asked, see {@link EventPacket#ackWanted}
- * @param file of the last {@link RotateEvent}
+ * @param position the next position of the event that requested the acknowledgement, see {@link EventPacket#ackWanted}
+ * @param file the file name from the last {@link RotateEvent}
  */
 public record SemiSyncAck(long position, String file) implements Payload {
     static final int MAGIC = 0xef;
 
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Reads an acknowledgement from {@code payload}. The caller keeps ownership of the buffer. */
     public static SemiSyncAck read(ByteBuf payload) {
         int magic = Fields.readInt1(payload);
         if (magic != MAGIC) {

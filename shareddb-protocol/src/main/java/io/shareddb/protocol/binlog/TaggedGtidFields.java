@@ -15,8 +15,8 @@ import java.util.UUID;
  * 5 sequence number, signed | 6 commit time | 7 original commit time | 8 transaction length | 9 and up: not read
  * </pre>
  *
- * Every integer has n = 1 + (number of 1 bits at the low end of its first byte) bytes, little endian, with the value
- * above the lowest n bits; signed ones are in zigzag form: 0, -1, 1, -2 and so on.
+ * <p>Each integer occupies n little-endian bytes, where n is 1 plus the number of trailing 1 bits in its first byte.
+ * The value is stored above the lowest n bits. Signed integers use zigzag encoding: 0, -1, 1, -2 and so on.
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/PageLibsMysqlSerialization.html">manual</a>
  */

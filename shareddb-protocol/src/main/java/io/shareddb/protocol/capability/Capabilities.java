@@ -6,12 +6,12 @@ import java.util.EnumSet;
 import java.util.Locale;
 
 /**
- * A set of {@link Capability}s as it travels.
+ * A set of {@link Capability} flags in its wire format.
  *
- * @param bits MySQL's flags in the lower 32 bits, MariaDB's in the upper ones
+ * @param bits MySQL's flags in the lower 32 bits, MariaDB's in the upper 32 bits
  */
 public record Capabilities(long bits) {
-    /** No flags. */
+    /** The empty set. */
     public static final Capabilities NONE = new Capabilities(0);
 
     public static Capabilities of(Capability... flags) {
@@ -38,27 +38,27 @@ public record Capabilities(long bits) {
         return new Capabilities(result);
     }
 
-    /** What both sides can do. */
+    /** Returns the flags that are in both sets. */
     public Capabilities and(Capabilities other) {
         return new Capabilities(bits & other.bits);
     }
 
-    /** If the sender speaks MariaDB's dialect, so that the upper 32 bits are in its packet. */
+    /** Returns whether the sender uses MariaDB's dialect, in which packets include the upper 32 bits. */
     public boolean isMariaDb() {
         return !has(LONG_PASSWORD);
     }
 
-    /** MySQL's 32 flags. */
+    /** Returns the lower 32 bits, which hold MySQL's flags. */
     public int lower() {
         return (int) bits;
     }
 
-    /** MariaDB's 32 flags. */
+    /** Returns the upper 32 bits, which hold MariaDB's flags. */
     public int upper() {
         return (int) (bits >>> 32);
     }
 
-    /** The known flags of this set. */
+    /** Returns the known flags in this set. */
     public EnumSet<Capability> flags() {
         EnumSet<Capability> flags = EnumSet.noneOf(Capability.class);
         for (Capability flag : Capability.values()) {

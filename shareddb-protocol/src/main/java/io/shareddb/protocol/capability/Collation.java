@@ -4,33 +4,33 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Numbers of collations, and the character sets they belong to. A connection names its collation by number at login;
- * columns carry theirs.
+ * Collation ids and their character sets. A client selects its collation by id at login, and each column carries its
+ * own id.
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_character_set.html">manual</a>
  */
 public final class Collation {
-    /** Default of old clients. */
+    /** The default of old clients. */
     public static final int LATIN1_SWEDISH_CI = 8;
-    /** Unicode of up to three bytes. */
+    /** UTF-8 with at most three bytes per character. */
     public static final int UTF8MB3_GENERAL_CI = 33;
-    /** Unicode; known to every server from 5.5 on. */
+    /** Full UTF-8, supported by every server since 5.5. */
     public static final int UTF8MB4_GENERAL_CI = 45;
-    /** Bytes, and the columns of numbers and times. */
+    /** The collation of binary strings and of numeric and temporal columns. */
     public static final int BINARY = 63;
-    /** Default of MySQL 8 and newer. */
+    /** The default of MySQL 8 and newer. */
     public static final int UTF8MB4_0900_AI_CI = 255;
 
     private Collation() {}
 
     /**
-     * The Java character set for SQL text on a connection with collation {@code id}; UTF-8 for those not listed here,
-     * which is right for the many language variants of it and for what servers send as names.
+     * Returns the Java character set for SQL text on a connection with collation {@code id}. Unlisted ids map to UTF-8,
+     * which is correct for its many language-specific collations and for the names that servers send.
      */
     public static Charset charset(int id) {
         return switch (id) {
-            case 63 -> StandardCharsets.ISO_8859_1; // bytes: one character each, so that nothing is lost
-            case 5, 8, 15, 31, 47, 48, 49, 94 -> platform("windows-1252"); // what MySQL calls latin1
+            case 63 -> StandardCharsets.ISO_8859_1; // Binary: one character per byte, so that no data is lost.
+            case 5, 8, 15, 31, 47, 48, 49, 94 -> platform("windows-1252"); // MySQL calls this latin1.
             case 11, 65 -> StandardCharsets.US_ASCII;
             case 9, 2, 21, 27, 77 -> platform("ISO-8859-2");
             case 30, 78 -> platform("ISO-8859-9");
@@ -59,7 +59,10 @@ public final class Collation {
         };
     }
 
-    /** The same for values as a column stores them, which may be in a set that no connection can use. */
+    /**
+     * Returns the Java character set of stored column values. Unlike {@link #charset}, this includes character sets
+     * that a connection cannot use.
+     */
     public static Charset columnCharset(int collation) {
         int id = within(collation, 1024, 2047) ? collation - 1024 : collation; // MariaDB's NO PAD variants
         if (id == 56 || id == 62) {
@@ -77,7 +80,9 @@ public final class Collation {
         return id >= first && id <= last;
     }
 
-    /** A character set by name, or bytes as they are where the Java platform came without it. */
+    /**
+     * Returns the named character set. If the Java platform lacks it, returns ISO-8859-1, which preserves the bytes.
+     */
     private static Charset platform(String name) {
         return Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.ISO_8859_1;
     }

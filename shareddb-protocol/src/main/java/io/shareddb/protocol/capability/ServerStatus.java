@@ -4,12 +4,12 @@ import java.util.EnumSet;
 import java.util.Locale;
 
 /**
- * A set of {@link StatusFlag}s as it travels in greeting, OK and EOF.
+ * A set of {@link StatusFlag}s, as sent in greeting, OK and EOF packets.
  *
- * @param bits 16 bits
+ * @param bits the 16 flag bits
  */
 public record ServerStatus(int bits) {
-    /** A fresh session. */
+    /** The status of a new session. */
     public static final ServerStatus AUTOCOMMIT = new ServerStatus(StatusFlag.AUTOCOMMIT.mask());
 
     public ServerStatus {
@@ -26,7 +26,10 @@ public record ServerStatus(int bits) {
         return new ServerStatus(bits | flag.mask());
     }
 
-    /** What outlasts the answer that it came with: transaction, autocommit and how text is read. */
+    /**
+     * Returns only the flags that outlast a single response: the transaction state, autocommit and the SQL parsing
+     * modes.
+     */
     public ServerStatus ofSession() {
         int mask = StatusFlag.IN_TRANSACTION.mask()
                 | StatusFlag.AUTOCOMMIT.mask()
@@ -40,7 +43,7 @@ public record ServerStatus(int bits) {
         return new ServerStatus(bits & ~flag.mask());
     }
 
-    /** The known flags of this set. */
+    /** Returns the known flags in this set. */
     public EnumSet<StatusFlag> flags() {
         EnumSet<StatusFlag> flags = EnumSet.noneOf(StatusFlag.class);
         for (StatusFlag flag : StatusFlag.values()) {

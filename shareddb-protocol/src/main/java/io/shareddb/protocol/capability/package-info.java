@@ -1,4 +1,6 @@
-/** Flags and collations as value types; every known flag has a line on what it means for us. */
+/**
+ * Value types for capability flags, status flags and collations. Each known flag documents its meaning for this codec.
+ */
 @NullMarked
 package io.shareddb.protocol.capability;
 

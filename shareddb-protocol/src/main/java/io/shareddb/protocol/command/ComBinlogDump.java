@@ -6,23 +6,27 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 
 /**
- * {@code COM_BINLOG_DUMP}: stream the binlog. Answered with {@link io.shareddb.protocol.binlog.EventPacket}s until an
- * error, or an EOF where {@link #NON_BLOCK} is set. MariaDB takes the position from {@code @slave_connect_state}
- * instead if that is set.
+ * {@code COM_BINLOG_DUMP}: requests the binlog stream.
  *
- * <pre>int&lt;1&gt; 0x12 | int&lt;4&gt; position | int&lt;2&gt; flags | int&lt;4&gt; server id | rest: file name</pre>
+ * <p>The server sends {@link io.shareddb.protocol.binlog.EventPacket}s until an error occurs, or until an EOF packet if
+ * {@link #NON_BLOCK} is set. MariaDB takes the position from {@code @slave_connect_state} instead if that variable is
+ * set.
  *
- * @param position in the file, 4 for its start; 32 bits
- * @param flags see the constants
- * @param serverId of the replica, 32 bits
- * @param file empty for the first one that the server has
+ * <pre>
+ * int&lt;1&gt; 0x12 | int&lt;4&gt; position | int&lt;2&gt; flags | int&lt;4&gt; server id | rest: file name
+ * </pre>
+ *
+ * @param position the unsigned 32-bit file offset; 4 is the start of the file
+ * @param flags a combination of the flag constants
+ * @param serverId the replica's server id, unsigned 32 bits
+ * @param file the file name, or empty for the server's first file
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_binlog_dump.html">manual</a>
  */
 public record ComBinlogDump(long position, int flags, long serverId, String file) implements Command {
-    /** Flag: end with an EOF instead of waiting for more. */
+    /** Flag: send an EOF packet instead of waiting for more events. */
     public static final int NON_BLOCK = 0x0001;
 
-    /** Flag, MariaDB: send the events with the text of statements, too. */
+    /** Flag, MariaDB only: also send the events that carry statement text. */
     public static final int SEND_ANNOTATE_ROWS = 0x0002;
 
     static ComBinlogDump read(ByteBuf payload) {

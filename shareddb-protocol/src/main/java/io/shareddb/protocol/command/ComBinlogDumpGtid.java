@@ -9,31 +9,35 @@ import io.shareddb.protocol.wire.Fields;
 import java.nio.charset.StandardCharsets;
 
 /**
- * {@code COM_BINLOG_DUMP_GTID}, MySQL: stream what is not in a set of transactions. Answered as {@link ComBinlogDump}.
+ * {@code COM_BINLOG_DUMP_GTID} (MySQL only): requests all transactions that are not in a GTID set. The response is the
+ * same as for {@link ComBinlogDump}.
  *
  * <pre>
- * int&lt;1&gt; 0x1E | int&lt;2&gt; flags | int&lt;4&gt; server id | int&lt;4&gt; length of the name | file name | int&lt;8&gt; position, 4
- * int&lt;4&gt; length of the set | set, see {@link GtidSetCodec}
+ * int&lt;1&gt; 0x1E | int&lt;2&gt; flags | int&lt;4&gt; server id
+ * int&lt;4&gt; name length | file name | int&lt;8&gt; position, 4
+ * int&lt;4&gt; set length | set, see {@link GtidSetCodec}
  * </pre>
  *
- * The server reads name, position and set in any case; a native replica sends no name and position 4.
+ * <p>The server always reads the name, position and set. A native replica sends an empty name and position 4.
  *
- * @param flags see the constants
- * @param serverId of the replica, 32 bits
- * @param have what the replica has already
+ * @param flags a combination of the flag constants
+ * @param serverId the replica's server id, unsigned 32 bits
+ * @param have the transactions that the replica already has
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_binlog_dump_gtid.html">manual</a>
  */
 public record ComBinlogDumpGtid(int flags, long serverId, String file, long position, MySqlGtidSet have)
         implements Command {
-    /** Flag: end with an EOF instead of waiting for more. */
+    /** Flag: send an EOF packet instead of waiting for more events. */
     public static final int NON_BLOCK = 0x0001;
 
-    /** Flag: heartbeats in their second form, for files beyond 4 GB. The first form is understood as well. */
+    /**
+     * Flag: requests version 2 heartbeats, which support files larger than 4 GB. The replica still accepts version 1.
+     */
     public static final int HEARTBEAT_V2 = 0x0002;
 
     private static final long FILE_START = 4;
 
-    /** What a replica sends that has {@code have}. */
+    /** Returns the command for a replica that already has the transactions in {@code have}. */
     public static ComBinlogDumpGtid of(long serverId, MySqlGtidSet have) {
         return new ComBinlogDumpGtid(0, serverId, "", FILE_START, have);
     }

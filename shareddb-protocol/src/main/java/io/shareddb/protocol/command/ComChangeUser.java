@@ -11,20 +11,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code COM_CHANGE_USER}: log in again on the same connection. Answered as a login, mostly with a request to switch
- * the method so that there is a fresh nonce.
+ * {@code COM_CHANGE_USER}: logs in again on the same connection. The server responds as to a login, usually with an
+ * authentication switch request that supplies a fresh nonce.
  *
  * <pre>
- * int&lt;1&gt; 0x11 | terminated string: user | int&lt;1&gt; length | authentication data | terminated string: database
- * int&lt;2&gt; collation | with PLUGIN_AUTH: terminated string: method | with CONNECT_ATTRS: attributes
+ * int&lt;1&gt; 0x11 | terminated string: user | int&lt;1&gt; length | authentication data
+ * terminated string: database | int&lt;2&gt; collation
+ * with PLUGIN_AUTH: terminated string: method | with CONNECT_ATTRS: attributes
  * </pre>
  *
- * What is left out at the end keeps its value.
+ * <p>Omitted trailing fields keep their previous values.
  *
- * @param database empty for none
- * @param collation 0 if left out
- * @param authMethod {@code null} if left out
- * @param withAttributes if the connection uses CONNECT_ATTRS
+ * @param database empty to select no database
+ * @param collation 0 if omitted
+ * @param authMethod {@code null} if omitted
+ * @param withAttributes whether the connection uses CONNECT_ATTRS
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_change_user.html">manual</a>
  */
 public record ComChangeUser(

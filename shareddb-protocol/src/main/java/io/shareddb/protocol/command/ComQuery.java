@@ -8,17 +8,19 @@ import io.shareddb.protocol.wire.Fields;
 import java.nio.charset.Charset;
 
 /**
- * {@code COM_QUERY}: run SQL. Answered with OK, error, a request for a local file, or result sets.
+ * {@code COM_QUERY}: executes SQL. The response is an OK packet, an error, a request for a local file, or result sets.
  *
- * <pre>int&lt;1&gt; 0x03 | with QUERY_ATTRIBUTES: {@link QueryAttributes} | rest: statement</pre>
+ * <pre>
+ * int&lt;1&gt; 0x03 | with QUERY_ATTRIBUTES: {@link QueryAttributes} | rest: statement
+ * </pre>
  *
  * @param sql one statement, or several with MULTI_STATEMENTS
  * @param attributes {@link QueryAttributes#NONE} if there are none
- * @param withAttributes if the connection uses QUERY_ATTRIBUTES, so that even none are written
+ * @param withAttributes whether the connection uses QUERY_ATTRIBUTES, in which case even an empty list is written
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query.html">manual</a>
  */
 public record ComQuery(SqlText sql, QueryAttributes attributes, boolean withAttributes) implements Command {
-    /** A query in UTF-8 on a connection without QUERY_ATTRIBUTES. */
+    /** Returns a UTF-8 query for a connection without QUERY_ATTRIBUTES. */
     public static ComQuery of(String sql) {
         return new ComQuery(SqlText.of(sql), QueryAttributes.NONE, false);
     }
@@ -30,8 +32,8 @@ public record ComQuery(SqlText sql, QueryAttributes attributes, boolean withAttr
     }
 
     /**
-     * A view of the statement in {@code payload}, a whole COM_QUERY or COM_STMT_PREPARE that stays the caller's and
-     * unread: for relays, which copy nothing.
+     * Returns a view of the statement in a complete COM_QUERY or COM_STMT_PREPARE {@code payload}, for callers that
+     * forward it without copying. The buffer is not released and its reader index does not change.
      */
     public static ByteBuf statement(ByteBuf payload, Capabilities capabilities) {
         ByteBuf rest = payload.slice();

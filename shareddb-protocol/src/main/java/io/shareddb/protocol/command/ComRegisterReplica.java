@@ -7,22 +7,24 @@ import io.shareddb.protocol.wire.Fields;
 import java.nio.charset.StandardCharsets;
 
 /**
- * {@code COM_REGISTER_REPLICA} (older name: {@code COM_REGISTER_SLAVE}): list me in SHOW REPLICAS. Answered with OK.
+ * {@code COM_REGISTER_REPLICA} (formerly {@code COM_REGISTER_SLAVE}): registers a replica for SHOW REPLICAS. The
+ * response is an OK packet.
  *
  * <pre>
- * int&lt;1&gt; 0x15 | int&lt;4&gt; server id | three strings, each with int&lt;1&gt; length: host, user, password
- * int&lt;2&gt; port | int&lt;4&gt; rank, unused | int&lt;4&gt; id of the source, filled in by it
+ * int&lt;1&gt; 0x15 | int&lt;4&gt; server id
+ * three strings, each with int&lt;1&gt; length: host, user, password
+ * int&lt;2&gt; port | int&lt;4&gt; rank, unused | int&lt;4&gt; source id, filled in by the source
  * </pre>
  *
- * @param serverId of the replica, 32 bits; differs from every other one's
- * @param host under which the replica wants to be listed, at most 255 bytes, mostly empty; so user and password
- * @param port of the replica, 0 to 65535
+ * @param serverId the replica's unique server id, unsigned 32 bits
+ * @param host the host name to list. Like the user and password, it has at most 255 bytes and is usually empty.
+ * @param port the replica's port, 0 to 65535
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_register_replica.html">manual</a>
  */
 public record ComRegisterReplica(
         long serverId, String host, String user, String password, int port, long rank, long sourceId)
         implements Command {
-    /** A registration without an address. */
+    /** Returns a registration without an address. */
     public static ComRegisterReplica of(long serverId) {
         return new ComRegisterReplica(serverId, "", "", "", 0, 0, 0);
     }

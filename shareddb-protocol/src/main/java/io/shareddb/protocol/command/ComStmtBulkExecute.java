@@ -6,10 +6,12 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 
 /**
- * {@code COM_STMT_BULK_EXECUTE}, MariaDB: run a prepared statement with many sets of parameters. Answered as an
- * execution.
+ * {@code COM_STMT_BULK_EXECUTE} (MariaDB only): executes a prepared statement with many parameter sets. The response is
+ * the same as for {@link ComStmtExecute}.
  *
- * <pre>int&lt;1&gt; 0xFA | int&lt;4&gt; statement id | int&lt;2&gt; flags | rest: types and values</pre>
+ * <pre>
+ * int&lt;1&gt; 0xFA | int&lt;4&gt; statement id | int&lt;2&gt; flags | rest: types and values
+ * </pre>
  *
  * @param statementId 0 to 2^32 - 1
  */

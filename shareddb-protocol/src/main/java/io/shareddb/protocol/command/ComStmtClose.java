@@ -5,11 +5,13 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 
 /**
- * {@code COM_STMT_CLOSE}: forget a prepared statement. Never answered, not even with an error.
+ * {@code COM_STMT_CLOSE}: deallocates a prepared statement. The server never responds, not even with an error.
  *
- * <pre>int&lt;1&gt; 0x19 | int&lt;4&gt; statement id</pre>
+ * <pre>
+ * int&lt;1&gt; 0x19 | int&lt;4&gt; statement id
+ * </pre>
  *
- * @param statementId from the reply to {@code COM_STMT_PREPARE}, 0 to 2^32 - 1
+ * @param statementId the id from the response to {@code COM_STMT_PREPARE}, 0 to 2^32 - 1
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_close.html">manual</a>
  */
 public record ComStmtClose(long statementId) implements Command {

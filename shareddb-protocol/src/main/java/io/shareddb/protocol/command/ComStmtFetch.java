@@ -5,12 +5,15 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 
 /**
- * {@code COM_STMT_FETCH}: the next rows of an open cursor. Answered with rows and EOF, without column definitions.
+ * {@code COM_STMT_FETCH}: fetches the next rows of an open cursor. The response consists of rows and an EOF packet,
+ * without column definitions.
  *
- * <pre>int&lt;1&gt; 0x1C | int&lt;4&gt; statement id | int&lt;4&gt; rows</pre>
+ * <pre>
+ * int&lt;1&gt; 0x1C | int&lt;4&gt; statement id | int&lt;4&gt; rows
+ * </pre>
  *
  * @param statementId 0 to 2^32 - 1
- * @param rows at most this many, 32 bits
+ * @param rows the maximum number of rows, unsigned 32 bits
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_fetch.html">manual</a>
  */
 public record ComStmtFetch(long statementId, long rows) implements Command {

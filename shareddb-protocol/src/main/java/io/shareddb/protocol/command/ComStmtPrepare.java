@@ -6,10 +6,12 @@ import io.shareddb.protocol.wire.Fields;
 import java.nio.charset.Charset;
 
 /**
- * {@code COM_STMT_PREPARE}: prepare a statement. Answered with {@link io.shareddb.protocol.packet.PrepareOk} and the
- * definitions of parameters and columns.
+ * {@code COM_STMT_PREPARE}: prepares a statement. The response is a {@link io.shareddb.protocol.packet.PrepareOk}
+ * followed by the parameter and column definitions.
  *
- * <pre>int&lt;1&gt; 0x16 | rest: statement</pre>
+ * <pre>
+ * int&lt;1&gt; 0x16 | rest: statement
+ * </pre>
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_prepare.html">manual</a>
  */

@@ -5,9 +5,11 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 
 /**
- * {@code COM_STMT_RESET}: forget long data and the open cursor of a statement. Answered with OK.
+ * {@code COM_STMT_RESET}: discards a statement's long data and closes its cursor. The response is an OK packet.
  *
- * <pre>int&lt;1&gt; 0x1A | int&lt;4&gt; statement id</pre>
+ * <pre>
+ * int&lt;1&gt; 0x1A | int&lt;4&gt; statement id
+ * </pre>
  *
  * @param statementId 0 to 2^32 - 1
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_reset.html">manual</a>

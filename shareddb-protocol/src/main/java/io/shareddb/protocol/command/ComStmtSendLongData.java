@@ -6,13 +6,17 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 
 /**
- * {@code COM_STMT_SEND_LONG_DATA}: a piece of a parameter. Never answered; errors come with the execution.
+ * {@code COM_STMT_SEND_LONG_DATA}: sends one chunk of a parameter value. The server does not respond, and reports
+ * errors when the statement is executed.
  *
- * <pre>int&lt;1&gt; 0x18 | int&lt;4&gt; statement id | int&lt;2&gt; parameter | rest: data</pre>
+ * <pre>
+ * int&lt;1&gt; 0x18 | int&lt;4&gt; statement id | int&lt;2&gt; parameter | rest: data
+ * </pre>
  *
- * @param statementId 32 bits
- * @param parameter index from 0
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_send_long_data.html">manual</a>
+ * @param statementId 0 to 2^32 - 1
+ * @param parameter the zero-based parameter index
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_send_long_data.html">manual</a>
  */
 public record ComStmtSendLongData(long statementId, int parameter, Bytes data) implements Command {
     static ComStmtSendLongData read(ByteBuf payload) {

@@ -9,7 +9,10 @@ import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.Payload;
 import java.nio.charset.Charset;
 
-/** A command of a logged-in client. Each COM_* has one record, and the simple ones are nested here. */
+/**
+ * A command from an authenticated client. Each COM_* command has its own record, and the simple ones are nested in this
+ * interface.
+ */
 public sealed interface Command extends Payload
         permits Command.ComQuit,
                 Command.ComInitDb,
@@ -36,14 +39,14 @@ public sealed interface Command extends Payload
                 Command.ComResetConnection,
                 ComStmtBulkExecute,
                 Command.ComUnknown {
-    /** First byte, see {@link CommandCode}. */
+    /** Returns the first byte of the payload, see {@link CommandCode}. */
     int code();
 
     /**
-     * Reads a whole payload, which stays the caller's.
+     * Reads a command from a complete payload. The caller keeps ownership of the buffer.
      *
-     * @param capabilities of the connection
-     * @param charset of SQL text on the connection
+     * @param capabilities the connection's capabilities
+     * @param charset the connection's character set for SQL text
      */
     static Command read(ByteBuf payload, Capabilities capabilities, Charset charset) {
         int code = Fields.readInt1(payload);
@@ -77,9 +80,11 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_QUIT}: goodbye. Never answered; the server closes the connection.
+     * {@code COM_QUIT}: terminates the session. The server closes the connection without responding.
      *
-     * <pre>int&lt;1&gt; 0x01</pre>
+     * <pre>
+     * int&lt;1&gt; 0x01
+     * </pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_quit.html">manual</a>
      */
@@ -96,9 +101,11 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_INIT_DB}: use this database. Answered with OK.
+     * {@code COM_INIT_DB}: selects the default database. The response is an OK packet.
      *
-     * <pre>int&lt;1&gt; 0x02 | rest: name</pre>
+     * <pre>
+     * int&lt;1&gt; 0x02 | rest: name
+     * </pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_init_db.html">manual</a>
      */
@@ -120,12 +127,14 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_FIELD_LIST}: the columns of a table. Answered with column definitions, without their count, and EOF.
-     * Obsolete, still sent by the command-line clients for completion.
+     * {@code COM_FIELD_LIST}: lists the columns of a table. The response consists of column definitions and an EOF
+     * packet, without a column count. The command is obsolete, but command-line clients still use it for completion.
      *
-     * <pre>int&lt;1&gt; 0x04 | terminated string: table | rest: pattern</pre>
+     * <pre>
+     * int&lt;1&gt; 0x04 | terminated string: table | rest: pattern
+     * </pre>
      *
-     * @param pattern for column names, with % and _; may be empty
+     * @param pattern a column name pattern with the wildcards % and _; may be empty
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_field_list.html">manual</a>
      */
     record ComFieldList(String table, String pattern) implements Command {
@@ -147,11 +156,13 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_REFRESH}: flush something. Answered with OK. Obsolete.
+     * {@code COM_REFRESH}: flushes server state. The response is an OK packet. Obsolete.
      *
-     * <pre>int&lt;1&gt; 0x07 | int&lt;1&gt; what, as bits</pre>
+     * <pre>
+     * int&lt;1&gt; 0x07 | int&lt;1&gt; flags
+     * </pre>
      *
-     * @param what bits: 01 privileges, 02 logs, 04 tables and so on
+     * @param what selects the state to flush: 01 privileges, 02 logs, 04 tables and so on
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_refresh.html">manual</a>
      */
     record ComRefresh(int what) implements Command {
@@ -171,9 +182,11 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_SHUTDOWN}: stop the server. Obsolete in MySQL, alive in MariaDB.
+     * {@code COM_SHUTDOWN}: stops the server. Obsolete in MySQL, but still supported by MariaDB.
      *
-     * <pre>int&lt;1&gt; 0x08 | rest: how, mostly nothing or a zero byte</pre>
+     * <pre>
+     * int&lt;1&gt; 0x08 | rest: shutdown type, usually empty or a zero byte
+     * </pre>
      */
     record ComShutdown(Bytes how) implements Command {
         static ComShutdown read(ByteBuf payload) {
@@ -193,9 +206,12 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_STATISTICS}: a line of figures. Answered with bare text in one packet, no OK.
+     * {@code COM_STATISTICS}: requests a line of server statistics. The response is one packet of plain text, with no
+     * OK packet.
      *
-     * <pre>int&lt;1&gt; 0x09</pre>
+     * <pre>
+     * int&lt;1&gt; 0x09
+     * </pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_statistics.html">manual</a>
      */
@@ -212,9 +228,11 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_PROCESS_INFO}: as SHOW PROCESSLIST. Answered with a result set. Obsolete.
+     * {@code COM_PROCESS_INFO}: lists connections like SHOW PROCESSLIST. The response is a result set. Obsolete.
      *
-     * <pre>int&lt;1&gt; 0x0A</pre>
+     * <pre>
+     * int&lt;1&gt; 0x0A
+     * </pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_info.html">manual</a>
      */
@@ -231,11 +249,13 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_PROCESS_KILL}: end a connection. Answered with OK. Obsolete.
+     * {@code COM_PROCESS_KILL}: terminates a connection. The response is an OK packet. Obsolete.
      *
-     * <pre>int&lt;1&gt; 0x0C | int&lt;4&gt; connection</pre>
+     * <pre>
+     * int&lt;1&gt; 0x0C | int&lt;4&gt; connection
+     * </pre>
      *
-     * @param connection its id, 32 bits
+     * @param connection the connection id, unsigned 32 bits
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_kill.html">manual</a>
      */
     record ComProcessKill(long connection) implements Command {
@@ -255,10 +275,12 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_DEBUG}: write internals to the server's log. Answered with EOF, under DEPRECATE_EOF in the form of an
-     * OK.
+     * {@code COM_DEBUG}: writes debug information to the server's log. The response is an EOF packet, or an OK packet
+     * with DEPRECATE_EOF.
      *
-     * <pre>int&lt;1&gt; 0x0D</pre>
+     * <pre>
+     * int&lt;1&gt; 0x0D
+     * </pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_debug.html">manual</a>
      */
@@ -275,9 +297,11 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_PING}: are you there? Answered with OK.
+     * {@code COM_PING}: checks that the server is alive. The response is an OK packet.
      *
-     * <pre>int&lt;1&gt; 0x0E</pre>
+     * <pre>
+     * int&lt;1&gt; 0x0E
+     * </pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_ping.html">manual</a>
      */
@@ -294,12 +318,14 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_SET_OPTION}: switch MULTI_STATEMENTS on or off. Answered with EOF, under DEPRECATE_EOF in the form of
-     * an OK.
+     * {@code COM_SET_OPTION}: enables or disables MULTI_STATEMENTS. The response is an EOF packet, or an OK packet with
+     * DEPRECATE_EOF.
      *
-     * <pre>int&lt;1&gt; 0x1B | int&lt;2&gt; option</pre>
+     * <pre>
+     * int&lt;1&gt; 0x1B | int&lt;2&gt; option
+     * </pre>
      *
-     * @param option 0 on, 1 off
+     * @param option 0 to enable, 1 to disable
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_set_option.html">manual</a>
      */
     record ComSetOption(int option) implements Command {
@@ -319,12 +345,14 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * {@code COM_RESET_CONNECTION}: forget the session's state, keep the login. Answered with OK.
+     * {@code COM_RESET_CONNECTION}: resets the session state without a new login. The response is an OK packet.
      *
-     * <pre>int&lt;1&gt; 0x1F</pre>
+     * <pre>
+     * int&lt;1&gt; 0x1F
+     * </pre>
      *
-     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">
-     *     manual</a>
+     * @see
+     *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">manual</a>
      */
     record ComResetConnection() implements Command {
         @Override
@@ -339,11 +367,13 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * A command that this codec does not know: to be passed on, or answered with error 1047.
+     * A command that this codec does not recognize. The receiver forwards it or responds with error 1047.
      *
-     * <pre>int&lt;1&gt; code | rest</pre>
+     * <pre>
+     * int&lt;1&gt; code | rest
+     * </pre>
      *
-     * @param body without the code
+     * @param body the payload after the command code
      */
     record ComUnknown(int code, Bytes body) implements Command {
         @Override

@@ -10,13 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named values that a client sends along with a query, on connections with
+ * Named values that a client sends with a query, on connections with
  * {@link io.shareddb.protocol.capability.Capability#QUERY_ATTRIBUTES}.
  *
  * <pre>
  * length-encoded int: count | length-encoded int: 1
- * if count is not 0: null bitmap, (count + 7) / 8 bytes | int&lt;1&gt; 1 | each: int&lt;2&gt; type | length-encoded string: name
- *     then each value that is not null, in binary form
+ * if count is not 0: null bitmap, (count + 7) / 8 bytes | int&lt;1&gt; 1
+ *     per attribute: int&lt;2&gt; type | length-encoded string: name
+ *     then each non-null value, in binary format
  * </pre>
  */
 public record QueryAttributes(List<QueryAttribute> attributes) {
@@ -26,8 +27,8 @@ public record QueryAttributes(List<QueryAttribute> attributes) {
     /**
      * One named value.
      *
-     * @param type one of {@link ColumnType}, with bit 15 set for unsigned numbers
-     * @param value in binary form, strings with their length; {@code null} for NULL
+     * @param type a {@link ColumnType} constant, with bit 15 set for unsigned numbers
+     * @param value the value in binary format, including the length prefix of a string; {@code null} for NULL
      */
     public record QueryAttribute(
             String name, int type, @Nullable Bytes value) {}

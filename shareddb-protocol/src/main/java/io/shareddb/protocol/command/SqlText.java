@@ -5,17 +5,17 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A statement as the client sent it: bytes, since literals may be binary, and the character set of the rest.
+ * A statement as the client sent it. The statement is kept as bytes, because its literals may be binary.
  *
- * @param charset of the connection, see {@link io.shareddb.protocol.capability.Collation#charset}
+ * @param charset the character set of the connection, see {@link io.shareddb.protocol.capability.Collation#charset}
  */
 public record SqlText(Bytes bytes, Charset charset) {
-    /** A statement in UTF-8. */
+    /** Encodes a statement as UTF-8. */
     public static SqlText of(String text) {
         return new SqlText(Bytes.utf8(text), StandardCharsets.UTF_8);
     }
 
-    /** The statement as text; bytes that are none in the character set are replaced. */
+    /** Decodes the statement. Bytes that are invalid in the character set become replacement characters. */
     public String text() {
         return bytes.toString(charset);
     }

@@ -7,17 +7,20 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
- * From the server: the next step of the authentication method.
+ * A server packet that carries the next step of the authentication method.
  *
- * <pre>int&lt;1&gt; 01 | rest: data, whose form is the method's</pre>
+ * <pre>
+ * int&lt;1&gt; 01 | rest: data in the format of the method
+ * </pre>
  *
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_auth_more_data.html">manual</a>
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_auth_more_data.html">manual</a>
  */
 public record AuthMoreData(Bytes data) implements Payload {
-    /** First byte. */
+    /** The first byte of the payload. */
     public static final int HEADER = 1;
 
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static AuthMoreData read(ByteBuf payload) {
         int header = Fields.readInt1(payload);
         if (header != HEADER) {

@@ -7,20 +7,23 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
- * From the server: authenticate with this method instead. The client answers with the method's bytes alone.
+ * A server request to switch to another authentication method. The client responds with the method's raw data.
  *
- * <pre>int&lt;1&gt; FE | terminated string: method | rest: data, for our methods a nonce and a zero byte</pre>
+ * <pre>
+ * int&lt;1&gt; FE | terminated string: method | rest: data (supported methods: a nonce and a zero byte)
+ * </pre>
  *
- * The one-byte form of servers before 4.1 is refused: it asks for an insecure hash.
+ * <p>The one-byte form of servers before 4.1 is rejected, because it requests an insecure hash.
  *
- * @param data as on the wire, with the zero byte
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_auth_switch_request.html">manual</a>
+ * @param data the data as transmitted, including the zero byte
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_auth_switch_request.html">manual</a>
  */
 public record AuthSwitchRequest(String method, Bytes data) implements Payload {
-    /** First byte. */
+    /** The first byte of the payload. */
     public static final int HEADER = 0xfe;
 
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static AuthSwitchRequest read(ByteBuf payload) {
         int header = Fields.readInt1(payload);
         if (header != HEADER) {

@@ -10,39 +10,44 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Knows who may log in to a server. Thread-safe; called on event loops, must not block; its stages may complete on any
- * thread.
+ * Decides which clients may log in to a server.
+ *
+ * <p>Implementations must be thread-safe and must not block, because they are called on event loops. The returned
+ * stages may complete on any thread.
  */
 public interface Authenticator {
     /**
-     * What to check the password of {@code attempt} against.
+     * Looks up the credential against which the password of {@code attempt} is verified.
      *
-     * @return empty if there is no such account: the login is played on and refused like a wrong password. A failure is
-     *     sent to the client if it is a {@link io.shareddb.protocol.packet.SqlException}
+     * @return the credential, or empty if the account does not exist. In that case the handshake continues and fails as
+     *     it does for a wrong password. If the stage fails with a {@link io.shareddb.protocol.packet.SqlException}, the
+     *     client receives that error
      */
     CompletionStage<Optional<Credential>> credential(LoginAttempt attempt);
 
     /**
-     * The password was right: the last chance to say no, and the place for what a session needs before it is told that
-     * it has begun (its database, say).
+     * Completes a login whose password was correct. This is the last chance to reject the client. It is also the place
+     * to prepare the session, for example to select its database, before the client receives the OK.
      *
-     * @param shown what the login showed of the password; empty if only that it was right
-     * @return the answer to the client; fails with {@link io.shareddb.protocol.packet.SqlException} to refuse
+     * @param shown the secret that the client presented; empty if the login only proved that the password was correct
+     * @return the response to the client; fails with {@link io.shareddb.protocol.packet.SqlException} to reject the
+     *     login
      */
     default CompletionStage<OkPacket> accept(LoginAttempt attempt, Optional<LoginSecret> shown) {
         return CompletableFuture.completedFuture(OkPacket.of(ServerStatus.AUTOCOMMIT));
     }
 
     /**
-     * The password was wrong, or there is no such account. Complete late to slow guessing down.
+     * Rejects a login whose password was wrong or whose account does not exist. An implementation can delay the result
+     * to slow down password guessing.
      *
-     * @return the answer to the client
+     * @return the response to the client
      */
     default CompletionStage<ErrPacket> reject(LoginAttempt attempt) {
         return CompletableFuture.completedFuture(accessDenied(attempt));
     }
 
-    /** Error 1045 in the words of the engines. */
+    /** Returns error 1045 with the message that MySQL and MariaDB use. */
     static ErrPacket accessDenied(LoginAttempt attempt) {
         return new ErrPacket(
                 1045,

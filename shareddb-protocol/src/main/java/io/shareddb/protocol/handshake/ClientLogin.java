@@ -33,18 +33,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs in to a server as a client, then leaves the pipeline. Event loop only.
+ * Performs the client side of the login, then removes itself from the pipeline. Event loop only.
  *
- * <pre>Greeting → (TLS →) Verdict ⇄ (switch or more data) → done</pre>
+ * <pre>
+ * greeting → (TLS →) authentication result ⇄ (method switch or more data) → done
+ * </pre>
  *
- * <p>Afterwards the pipeline holds a {@link PayloadDecoder} and a {@link PayloadEncoder}, and whoever waited for
- * {@link #session()} adds his handler. When the login fails, the channel is closed.
+ * <p>After the login, the pipeline contains a {@link PayloadDecoder} and a {@link PayloadEncoder}. The caller adds its
+ * own handler when {@link #session()} completes. A failed login closes the channel.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 public final class ClientLogin extends ChannelInboundHandlerAdapter {
-    private static final int MAX_HANDSHAKE_BYTES = 1 << 20; // greetings, keys and errors are far smaller
+    private static final int MAX_HANDSHAKE_BYTES = 1 << 20; // Greetings, keys and errors are far smaller.
 
-    /** What the next payload from the server is. */
+    /** The login phase, which determines how the next payload from the server is interpreted. */
     private sealed interface Phase permits AwaitGreeting, StartTls, AwaitVerdict {}
 
     private record AwaitGreeting() implements Phase {}
@@ -66,9 +68,10 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Appends a decoder, an encoder and the login to {@code pipeline}, of a channel that is connected or about to be.
+     * Appends a decoder, an encoder and the login handler to {@code pipeline}. The channel must be connected or about
+     * to connect.
      *
-     * @return the login, to wait for its {@link #session()}
+     * @return the login handler, whose {@link #session()} reports the result
      */
     public static ClientLogin addTo(ChannelPipeline pipeline, ClientLoginConfig config) {
         SequenceCounter sequence = new SequenceCounter();
@@ -79,10 +82,11 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * What was agreed on; completes on the event loop, before any further payload is read.
+     * Returns the negotiated session. The stage completes on the event loop, before any further payload is read.
      *
-     * @return fails with {@link SqlException} where the server refused, {@link AuthenticationException},
-     *     {@link MalformedPacketException} or an I/O error; the channel is closed then
+     * @return a stage that fails with {@link SqlException} if the server rejects the login, or else with
+     *     {@link AuthenticationException}, {@link MalformedPacketException} or an I/O error. A failure closes the
+     *     channel
      */
     public CompletionStage<ClientSession> session() {
         return session;
@@ -149,7 +153,8 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
 
     private void logIn(ChannelHandlerContext ctx, Greeting greeting, Capabilities capabilities) {
         String method = greeting.authMethod() == null ? NativePassword.NAME : greeting.authMethod();
-        // for a method that is not ours: offer one that is, and the server switches to what the account needs
+        // If the server's method is unsupported, offer a supported one. The server then switches to the account's
+        // method.
         ClientExchange exchange = ClientExchange.of(
                         method, config.secret(), greeting.nonce(), isPrivate(ctx), config.requestPublicKey())
                 .orElseGet(() -> exchange(ctx, NativePassword.NAME, greeting.nonce()));
@@ -189,8 +194,8 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Nobody can listen, so that a password may be shown: in TLS, and on a Unix socket, where servers expect it in
-     * clear too.
+     * Returns whether the password may be sent in clear text. This is safe over TLS and over a Unix socket, where
+     * servers also expect clear text.
      */
     private boolean isPrivate(ChannelHandlerContext ctx) {
         return config.tls() != null || EventLoops.isDomain(ctx.channel());

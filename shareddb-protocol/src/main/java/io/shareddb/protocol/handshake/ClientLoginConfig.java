@@ -26,18 +26,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client logs in. Immutable; start with {@link #of} and change with the {@code with} methods.
+ * The login settings of a client. Immutable; create an instance with {@link #of} and adjust it with the {@code with}
+ * methods.
  *
- * @param secret what the user proves itself with
- * @param database to use from the start; {@code null} for none
- * @param capabilities wanted; used is what the server offers too. Those that the other fields ask for are added
- * @param collation of the connection, 1 to 255; 0 for the server's own
- * @param maxPacketBytes longest payload taken; also the limit of the decoder after the login
- * @param attributes about this program
- * @param tls set to insist on TLS; {@code null} for none
- * @param requestPublicKey if the server may be asked for its RSA key without TLS; who sits in between could answer with
- *     his own and read the password, so leave it to loopback connections
- * @param timeout of the whole login
+ * @param secret the secret with which the user authenticates
+ * @param database the initial database, or {@code null} for none
+ * @param capabilities the requested capabilities, of which only those that the server offers are used. Capabilities
+ *     that the other settings require are added
+ * @param collation the collation of the connection, 1 to 255; 0 for the server's default
+ * @param maxPacketBytes the maximum payload size that the client accepts; also the decoder's limit after the login
+ * @param attributes the connection attributes that describe this program
+ * @param tls the context with which TLS is required, or {@code null} for no TLS
+ * @param requestPublicKey whether the client may request the server's RSA key without TLS. A man in the middle could
+ *     substitute a key and read the password, so enable this only for loopback connections
+ * @param timeout the timeout of the entire login
  */
 public record ClientLoginConfig(
         String user,
@@ -50,7 +52,7 @@ public record ClientLoginConfig(
         @Nullable SslContext tls,
         boolean requestPublicKey,
         Duration timeout) {
-    /** What a client of this codec can do unless it is told otherwise. */
+    /** The capabilities that a client requests by default. */
     public static final Capabilities DEFAULT_CAPABILITIES = Capabilities.of(
             LONG_PASSWORD,
             LONG_FLAG,
@@ -66,12 +68,12 @@ public record ClientLoginConfig(
 
     private static final int MAX_PACKET_BYTES = 1 << 30;
 
-    /** A login without database and TLS, within ten seconds, with packets of up to 1 GB. */
+    /** Returns the default settings: no database, no TLS, a timeout of ten seconds and packets of up to 1 GB. */
     public static ClientLoginConfig of(String user, String password) {
         return of(user, new LoginSecret.Password(password));
     }
 
-    /** The same with what is known of a password. */
+    /** Returns the default settings for a user who authenticates with {@code secret}. */
     public static ClientLoginConfig of(String user, LoginSecret secret) {
         return new ClientLoginConfig(
                 user,
@@ -135,10 +137,10 @@ public record ClientLoginConfig(
                 timeout);
     }
 
-    /** The capabilities of a login to a server that offers {@code offered}. */
+    /** Returns the capabilities to use with a server that offers {@code offered}. */
     Capabilities negotiate(Capabilities offered) {
         Capabilities wanted = capabilities
-                .without(COMPRESS, ZSTD_COMPRESSION_ALGORITHM) // servers alone compress here
+                .without(COMPRESS, ZSTD_COMPRESSION_ALGORITHM) // Only the server side supports compression.
                 .with(PROTOCOL_41, SECURE_CONNECTION);
         wanted = database == null ? wanted.without(CONNECT_WITH_DB) : wanted.with(CONNECT_WITH_DB);
         wanted = attributes.isEmpty() ? wanted.without(CONNECT_ATTRS) : wanted.with(CONNECT_ATTRS);

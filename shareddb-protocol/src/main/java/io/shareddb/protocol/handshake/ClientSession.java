@@ -4,11 +4,11 @@ import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.OkPacket;
 
 /**
- * What a client and a server agreed on.
+ * The session parameters that a client and a server negotiated.
  *
- * @param greeting with the server's version, the connection's id and all that the server offers
- * @param capabilities in use
- * @param ok the server's answer to the login, with status and session changes
- * @param encrypted if the connection is under TLS
+ * @param greeting the server's greeting, with its version, the connection id and all offered capabilities
+ * @param capabilities the negotiated capabilities
+ * @param ok the server's response to the login, with the status and session changes
+ * @param encrypted whether the connection uses TLS
  */
 public record ClientSession(Greeting greeting, Capabilities capabilities, OkPacket ok, boolean encrypted) {}

@@ -6,11 +6,17 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What a client tells about itself at login: {@code _client_name}, {@code _pid}, {@code program_name} and so on. */
+/**
+ * Reads and writes the attributes with which a client describes itself at login, such as {@code _client_name},
+ * {@code _pid} and {@code program_name}.
+ */
 public final class ConnectAttributes {
     private ConnectAttributes() {}
 
-    /** Reads a block with its length before it; keeps the order. {@code payload} stays the caller's. */
+    /**
+     * Reads a length-prefixed block of attributes and preserves their order. The caller retains ownership of
+     * {@code payload}.
+     */
     public static Map<String, String> read(ByteBuf payload) {
         ByteBuf block = Fields.readLengthEncodedSlice(payload);
         Map<String, String> attributes = new LinkedHashMap<>();
@@ -21,7 +27,7 @@ public final class ConnectAttributes {
         return Collections.unmodifiableMap(attributes);
     }
 
-    /** Appends a block with its length before it. */
+    /** Writes a length-prefixed block of attributes. */
     public static void write(Map<String, String> attributes, ByteBuf out) {
         ByteBuf block = out.alloc().buffer();
         try {

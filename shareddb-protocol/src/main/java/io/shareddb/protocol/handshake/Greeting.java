@@ -13,21 +13,24 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's first words.
+ * The initial handshake packet, which the server sends when a client connects.
  *
  * <pre>
- * int&lt;1&gt; 10 | terminated string: server version | int&lt;4&gt; thread id | 8 bytes: nonce, first part | 00
- * int&lt;2&gt; capabilities, lower half | int&lt;1&gt; collation | int&lt;2&gt; status | int&lt;2&gt; capabilities, upper half
+ * int&lt;1&gt; 10 | terminated string: server version | int&lt;4&gt; thread id
+ * 8 bytes: nonce, first part | 00
+ * int&lt;2&gt; capabilities, lower half | int&lt;1&gt; collation | int&lt;2&gt; status
+ * int&lt;2&gt; capabilities, upper half
  * int&lt;1&gt; length of the nonce + 1, with PLUGIN_AUTH | 6 zero bytes
  * int&lt;4&gt; MariaDB's capabilities, if LONG_PASSWORD is not set; else zero
  * 12 bytes: nonce, second part | 00 | terminated string: authentication method, with PLUGIN_AUTH
  * </pre>
  *
- * @param serverVersion such as {@code 11.4.5-MariaDB-log}
- * @param threadId the connection's id, 32 bits
- * @param collation the server's default, lower 8 bits
- * @param authMethod the server's default; {@code null} without PLUGIN_AUTH
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_handshake_v10.html">manual</a>
+ * @param serverVersion the server's version, such as {@code 11.4.5-MariaDB-log}
+ * @param threadId the connection id, 32 bits
+ * @param collation the lower 8 bits of the server's default collation
+ * @param authMethod the server's default authentication method; {@code null} without PLUGIN_AUTH
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_handshake_v10.html">manual</a>
  */
 public record Greeting(
         String serverVersion,
@@ -38,12 +41,12 @@ public record Greeting(
         ServerStatus status,
         @Nullable String authMethod)
         implements Payload {
-    /** First byte. */
+    /** The first byte of the payload. */
     public static final int PROTOCOL_VERSION = 10;
 
     private static final int FIRST_PART = 8;
 
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static Greeting read(ByteBuf payload) {
         int protocol = Fields.readInt1(payload);
         if (protocol != PROTOCOL_VERSION) {
@@ -73,7 +76,7 @@ public record Greeting(
         return new Greeting(version, threadId, nonce, capabilities, collation, status, method);
     }
 
-    /** A method's name; before MySQL 5.5.10 and 5.6.2 it lacks its zero byte. */
+    /** Reads the name of the authentication method. MySQL before 5.5.10 and 5.6.2 omits the terminating zero byte. */
     private static String readMethod(ByteBuf payload) {
         return payload.bytesBefore((byte) 0) < 0
                 ? Fields.readRestString(payload)

@@ -7,14 +7,14 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
 /**
- * Somebody who wants to log in, or has.
+ * A client's login, either in progress or completed.
  *
- * @param login as the client sent it
- * @param capabilities in use: what both sides can do
+ * @param login the login packet as the client sent it
+ * @param capabilities the negotiated capabilities, which both sides support
  * @param peer the client's address
- * @param encrypted if the connection is under TLS
- * @param passwordGiven if the client's last answer was that of a password, right or wrong, that is not empty
- * @param nonce to which the client answered last
+ * @param encrypted whether the connection uses TLS
+ * @param passwordGiven whether the client's last response was based on a non-empty password, correct or not
+ * @param nonce the nonce to which the client last responded
  */
 public record LoginAttempt(
         LoginPacket login,
@@ -35,7 +35,7 @@ public record LoginAttempt(
         return login.user();
     }
 
-    /** The client's host as error messages and account names have it: an address, without port. */
+    /** Returns the client's host as it appears in error messages and account names: an address without a port. */
     public String host() {
         if (peer instanceof InetSocketAddress socket) {
             InetAddress address = socket.getAddress();

@@ -6,7 +6,7 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 
-/** The 32 bytes that {@link SslRequest} and {@link LoginPacket} begin with; the layout is described there. */
+/** The first 32 bytes of both {@link SslRequest} and {@link LoginPacket}. {@link SslRequest} documents the layout. */
 record LoginHead(Capabilities capabilities, long maxPacketBytes, int collation) {
     private static final int ZEROS = 19;
 

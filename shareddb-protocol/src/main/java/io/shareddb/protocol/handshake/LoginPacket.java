@@ -19,28 +19,30 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the client is: {@code HandshakeResponse41}. The capabilities say which fields are there.
+ * The {@code HandshakeResponse41} packet, which identifies the client. The capabilities determine which fields are
+ * present.
  *
  * <pre>
  * 32 bytes as in {@link SslRequest}, SSL only within TLS | terminated string: user
- * PLUGIN_AUTH_LENENC_CLIENT_DATA: length-encoded string; else SECURE_CONNECTION: int&lt;1&gt; length, bytes; else
- *     terminated string: authentication data
+ * PLUGIN_AUTH_LENENC_CLIENT_DATA: length-encoded string; else SECURE_CONNECTION: int&lt;1&gt; length, bytes;
+ *     else terminated string: authentication data
  * CONNECT_WITH_DB: terminated string: database
  * PLUGIN_AUTH: terminated string: authentication method
- * CONNECT_ATTRS: length-encoded int: bytes of all, then length-encoded name and value, repeated
+ * CONNECT_ATTRS: length-encoded int: total bytes, then length-encoded name and value, repeated
  * ZSTD_COMPRESSION_ALGORITHM: int&lt;1&gt; level
  * </pre>
  *
- * Fields that a client announces and then leaves out at the end are taken as empty, as servers do.
+ * <p>Trailing fields that a client announces but omits are treated as empty, as MySQL and MariaDB do.
  *
- * @param maxPacketBytes longest payload that the client takes, 32 bits
- * @param collation the client's, lower 8 bits
- * @param authResponse the method's answer to the greeting's nonce
- * @param database {@code null} without CONNECT_WITH_DB
- * @param authMethod the method of {@code authResponse}; {@code null} without PLUGIN_AUTH
- * @param attributes about the client program, in the order of the wire
- * @param zstdLevel 1 to 22; 0 without ZSTD_COMPRESSION_ALGORITHM
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_handshake_response.html">manual</a>
+ * @param maxPacketBytes the maximum payload size that the client accepts, 32 bits
+ * @param collation the lower 8 bits of the client's collation
+ * @param authResponse the authentication method's response to the nonce of the greeting
+ * @param database the initial database; {@code null} without CONNECT_WITH_DB
+ * @param authMethod the method that produced {@code authResponse}; {@code null} without PLUGIN_AUTH
+ * @param attributes the attributes that describe the client program, in wire order
+ * @param zstdLevel the compression level, 1 to 22; 0 without ZSTD_COMPRESSION_ALGORITHM
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_handshake_response.html">manual</a>
  */
 public record LoginPacket(
         Capabilities capabilities,
@@ -53,7 +55,7 @@ public record LoginPacket(
         Map<String, String> attributes,
         int zstdLevel)
         implements Payload {
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static LoginPacket read(ByteBuf payload) {
         LoginHead head = LoginHead.read(payload);
         Capabilities capabilities = head.capabilities();
@@ -88,7 +90,10 @@ public record LoginPacket(
                 zstdLevel);
     }
 
-    /** Of the user's and the database's name. {@code binary} leaves them as servers keep them. */
+    /**
+     * Returns the character set of the user name and the database name. With the {@code binary} collation, names are in
+     * UTF-8, as servers store them.
+     */
     private static Charset charset(int collation) {
         return collation == Collation.BINARY ? StandardCharsets.UTF_8 : Collation.charset(collation);
     }

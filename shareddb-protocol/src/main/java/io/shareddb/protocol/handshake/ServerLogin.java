@@ -42,34 +42,36 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a client log in to a server, then leaves the pipeline. Event loop only.
+ * Performs the server side of the login, then removes itself from the pipeline. Event loop only.
  *
  * <pre>
- * greeting sent → AwaitLogin → (TLS → AwaitLogin →) Judging ⇄ AwaitAnswer → done
+ * greeting sent → AwaitLogin → (TLS → AwaitLogin →) Verifying ⇄ AwaitAuthResponse → Done
  * </pre>
  *
- * <p>Afterwards the pipeline holds the compression that was agreed on, if any, a {@link PayloadDecoder}, which waits
- * for the first command with sequence number 0, and a {@link PayloadEncoder}. Whoever is refused gets an error packet,
- * and the channel is closed. Nobody makes this side keep more than {@value #MAX_LOGIN_BYTES} bytes before he has logged
- * in.
+ * <p>After the login, the pipeline contains the negotiated compression, if any, a {@link PayloadDecoder} and a
+ * {@link PayloadEncoder}. The decoder expects the first command with sequence number 0. A rejected client receives an
+ * error packet, and the channel is closed. An unauthenticated client cannot make the server buffer more than {@value
+ * #MAX_LOGIN_BYTES} bytes.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 public final class ServerLogin extends ChannelInboundHandlerAdapter {
     private static final int MAX_LOGIN_BYTES = 64 * 1024;
 
     private static final int LINGER_MILLIS = 1000;
 
-    /** A busy server is no fault of the client's. */
+    /**
+     * Extends the timeout while the server verifies credentials, so that a busy server does not time the client out.
+     */
     private static final int JUDGING_FACTOR = 6;
 
-    /** What the next payload from the client is. */
+    /** The login phase, which determines how the next payload from the client is interpreted. */
     private sealed interface Phase permits AwaitLogin, AwaitAnswer, Judging, Done {}
 
     private record AwaitLogin(Nonce nonce, boolean encrypted) implements Phase {}
 
     private record AwaitAnswer(LoginAttempt attempt, ServerExchange exchange) implements Phase {}
 
-    /** Somebody thinks; the client has nothing to say. */
+    /** Credentials are being verified. A client packet is a protocol error in this phase. */
     private record Judging() implements Phase {}
 
     private record Done() implements Phase {}
@@ -97,11 +99,12 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Appends a decoder, an encoder and the login to {@code pipeline}, of a channel that is connected or about to be.
+     * Appends a decoder, an encoder and the login handler to {@code pipeline}. The channel must be connected or about
+     * to connect.
      *
-     * @param worker the server's
-     * @param random makes nonces
-     * @return the login, to wait for its {@link #session()}
+     * @param worker the server's authentication worker
+     * @param random the source of nonces
+     * @return the login handler, whose {@link #session()} reports the result
      */
     public static ServerLogin addTo(
             ChannelPipeline pipeline,
@@ -116,10 +119,11 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Who logged in; completes on the event loop, before any command is read.
+     * Returns the successful login. The stage completes on the event loop, before any command is read.
      *
-     * @return fails with {@link SqlException} if the client was refused, {@link AuthenticationException},
-     *     {@link MalformedPacketException} or an I/O error; the channel is closed then
+     * @return a stage that fails with {@link SqlException} if the client is rejected, or else with
+     *     {@link AuthenticationException}, {@link MalformedPacketException} or an I/O error. A failure closes the
+     *     channel
      */
     public CompletionStage<LoginAttempt> session() {
         return session;
@@ -140,7 +144,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
 
     private void greet(ChannelHandlerContext ctx) {
         if (timeout != null || session.isDone()) {
-            return; // has been greeted
+            return; // The greeting has already been sent.
         }
         Nonce nonce = Nonce.random(random);
         enter(ctx, new AwaitLogin(nonce, false));
@@ -160,7 +164,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
                 : config.capabilities().with(SSL);
     }
 
-    /** Begins {@code next}, with as much time as it may take. */
+    /** Enters the phase {@code next} and starts its timeout. */
     private void enter(ChannelHandlerContext ctx, Phase next) {
         cancelTimeout();
         phase = next;
@@ -215,7 +219,8 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
             Credential credential = found.orElseGet(this::decoy);
             String method = login.authMethod() == null ? NativePassword.NAME : login.authMethod();
             boolean known = credential.methods().contains(method);
-            // a client that lacks the greeting's method names one of its own, but some then leave the answer out
+            // A client that does not support the greeting's method names another one. Some clients then omit the
+            // response.
             if (known
                     && (method.equals(config.defaultMethod())
                             || !attempt.capabilities().has(PLUGIN_AUTH))) {
@@ -229,7 +234,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** A password that nobody has, so that unknown users see what those with a wrong password see. */
+    /** Returns a random password, so that a login of an unknown user fails exactly like one with a wrong password. */
     private Credential decoy() {
         return new Credential.PlainPassword(Nonce.random(random).bytes().toHex());
     }
@@ -300,8 +305,8 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Puts TLS below the codec. The bytes that the decoder holds behind the request belong to TLS: they are handed to
-     * it by the decoder's removal, and nothing that came in clear text is read as if it were protected.
+     * Inserts TLS below the codec. Any bytes that the decoder has buffered after the SSL request belong to TLS.
+     * Removing the decoder forwards them to the TLS handler, so clear text is never mistaken for protected data.
      */
     private void startTls(ChannelHandlerContext ctx, SslContext tls) {
         ChannelPipeline pipeline = ctx.pipeline();
@@ -317,7 +322,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Goes on with the value of {@code stage} on the event loop, unless the login has ended meanwhile. */
+    /** Passes the value of {@code stage} to {@code next} on the event loop, unless the login has already finished. */
     private <T> void then(ChannelHandlerContext ctx, CompletionStage<T> stage, Consumer<T> next) {
         stage.whenComplete((value, failure) -> {
             if (ctx.executor().inEventLoop()) {
@@ -353,7 +358,8 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
         cancelTimeout();
         phase = new Done();
         ctx.writeAndFlush(error).addListener(ChannelFutureListener.CLOSE);
-        ctx.executor().schedule(() -> ctx.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS); // if it is not taken
+        // The client may never read the error.
+        ctx.executor().schedule(() -> ctx.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
         session.completeExceptionally(cause);
     }
 

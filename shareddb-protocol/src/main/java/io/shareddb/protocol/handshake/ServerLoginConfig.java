@@ -29,19 +29,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a server greets and how long it waits. Immutable.
+ * The greeting, limits and timeouts of the server side of a login. Immutable.
  *
- * @param serverVersion such as {@code 11.4.5-MariaDB-log}: drivers decide by it what they send
- * @param threadId the connection's id, 32 bits, as {@code SELECT connection_id()} will show it
- * @param capabilities offered; SSL is added when {@code tls} is there, and removed when not
- * @param collation the server's default, lower 8 bits
+ * @param serverVersion the announced version, such as {@code 11.4.5-MariaDB-log}; drivers adapt their requests to it
+ * @param threadId the connection id, 32 bits, as {@code SELECT connection_id()} will return it
+ * @param capabilities the offered capabilities; SSL is added if {@code tls} is set and removed otherwise
+ * @param collation the lower 8 bits of the server's default collation
  * @param defaultMethod {@code mysql_native_password} or {@code caching_sha2_password}
- * @param tls offered when set
- * @param timeout how long the client may take to log in, and then for each further answer, positive; what the
- *     server does in between may take six times as long
- * @param maxPacketBytes longest payload taken after the login
- * @param compression of what follows the login, by the capabilities in use; {@code capabilities} must offer what it
- *     chooses by
+ * @param tls the context with which TLS is offered, or {@code null} for no TLS
+ * @param timeout the positive timeout for the client's login packet and for each further response. Verification by the
+ *     server may take six times as long
+ * @param maxPacketBytes the maximum payload size after the login
+ * @param compression selects the compression after the login from the negotiated capabilities; {@code capabilities}
+ *     must offer the flags that it depends on
  */
 public record ServerLoginConfig(
         String serverVersion,
@@ -54,7 +54,7 @@ public record ServerLoginConfig(
         Duration timeout,
         int maxPacketBytes,
         Function<LoginAttempt, Optional<Compression>> compression) {
-    /** What a server that answers queries with {@code packet}'s records can do. */
+    /** The capabilities of a server that responds to queries with the records of the {@code packet} package. */
     public static final Capabilities DEFAULT_CAPABILITIES = Capabilities.of(
             LONG_PASSWORD,
             LONG_FLAG,
@@ -80,7 +80,10 @@ public record ServerLoginConfig(
         }
     }
 
-    /** Without TLS, with {@code mysql_native_password} first, within ten seconds, packets of up to 64 MB. */
+    /**
+     * Returns the default settings: no TLS, {@code mysql_native_password} as the default method, a timeout of ten
+     * seconds and packets of up to 64 MB.
+     */
     public static ServerLoginConfig of(String serverVersion, long threadId) {
         return new ServerLoginConfig(
                 serverVersion,
@@ -95,7 +98,7 @@ public record ServerLoginConfig(
                 ServerLoginConfig::zlibIfAsked);
     }
 
-    /** Compresses for clients that use COMPRESS, and not for others. */
+    /** Returns zlib compression if the client negotiated COMPRESS, and empty otherwise. */
     public static Optional<Compression> zlibIfAsked(LoginAttempt attempt) {
         return attempt.capabilities().has(COMPRESS) ? Optional.of(Compression.zlib()) : Optional.empty();
     }

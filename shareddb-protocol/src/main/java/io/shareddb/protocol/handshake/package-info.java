@@ -1,14 +1,13 @@
 /**
- * From the connection to the first command: greeting, login, TLS request, and the exchange of the authentication
- * method.
+ * The connection phase, up to the first command: greeting, TLS request, login and authentication exchange.
  *
  * <pre>
  * server: Greeting ; client: [ SslRequest, TLS ] LoginPacket ;
- *     ( server: AuthSwitchRequest ; client: answer )?
- *     ( server: AuthMoreData ; client: answer )* ; server: OkPacket or ErrPacket
+ *     ( server: AuthSwitchRequest ; client: response )?
+ *     ( server: AuthMoreData ; client: response )* ; server: OkPacket or ErrPacket
  * </pre>
  *
- * Start at {@link io.shareddb.protocol.handshake.ClientLogin} or {@link io.shareddb.protocol.handshake.ServerLogin}.
+ * <p>Start at {@link io.shareddb.protocol.handshake.ClientLogin} or {@link io.shareddb.protocol.handshake.ServerLogin}.
  */
 @NullMarked
 package io.shareddb.protocol.handshake;

@@ -11,23 +11,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of an answer to COM_STMT_EXECUTE or COM_STMT_FETCH.
+ * A row of a response to COM_STMT_EXECUTE or COM_STMT_FETCH.
  *
- * <pre>int&lt;1&gt; 00 | bitmap of NULLs, (columns + 9) / 8 bytes, first column at bit 2 | the other values, by their
- * type</pre>
+ * <pre>
+ * int&lt;1&gt; 00 | NULL bitmap, (columns + 9) / 8 bytes, first column at bit 2
+ * the non-NULL values, encoded according to their type
+ * </pre>
  *
- * @param values in binary form, strings and times with their length, see {@link ColumnType#readBinary}; {@code null}
- *     for NULL
+ * @param values the values in binary form, or {@code null} for NULL. Strings and times include their length, see
+ *     {@link ColumnType#readBinary}
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_binary_resultset.html">manual</a>
  */
 public record BinaryRow(List<@Nullable Bytes> values) implements Payload {
     private static final int BITMAP_OFFSET = 2;
 
     public BinaryRow {
-        values = Collections.unmodifiableList(new ArrayList<>(values)); // copyOf refuses null
+        values = Collections.unmodifiableList(new ArrayList<>(values)); // List.copyOf rejects null.
     }
 
-    /** Reads {@code payload}, which stays the caller's, by the types of {@code columns}. */
+    /**
+     * Decodes {@code payload} according to the types of {@code columns}. The caller retains ownership of the buffer.
+     */
     public static BinaryRow read(ByteBuf payload, List<ColumnDefinition> columns) {
         int header = Fields.readInt1(payload);
         if (header != 0) {

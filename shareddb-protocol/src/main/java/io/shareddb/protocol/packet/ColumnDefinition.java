@@ -11,23 +11,25 @@ import io.shareddb.protocol.wire.Payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One column of a result set, or one parameter of a prepared statement.
+ * Describes a column of a result set or a parameter of a prepared statement.
  *
  * <pre>
  * length-encoded strings: "def" | schema | table | original table | name | original name
- * with MARIADB_EXTENDED_METADATA: length-encoded string: pieces of int&lt;1&gt; kind and length-encoded string
- * int&lt;1&gt; 12 | int&lt;2&gt; collation | int&lt;4&gt; length | int&lt;1&gt; type | int&lt;2&gt; flags | int&lt;1&gt; decimals | 2 zero bytes
+ * with MARIADB_EXTENDED_METADATA: length-encoded string: entries of int&lt;1&gt; kind, length-encoded string
+ * int&lt;1&gt; 12 | int&lt;2&gt; collation | int&lt;4&gt; length | int&lt;1&gt; type
+ * int&lt;2&gt; flags | int&lt;1&gt; decimals | 2 zero bytes
  * </pre>
  *
- * Behind it, in answers to COM_FIELD_LIST, a default value; it is not read.
+ * <p>In a response to COM_FIELD_LIST a default value follows, which is not read.
  *
- * @param extended MariaDB's pieces as they are; {@code null} where the connection has none
- * @param collation see {@link Collation}
- * @param length of the longest value in bytes, 32 bits
- * @param type see {@link ColumnType}
+ * @param extended MariaDB's extended metadata, undecoded; {@code null} if the connection does not use it
+ * @param collation the collation id, see {@link Collation}
+ * @param length the maximum length of a value in bytes, 32 bits
+ * @param type the type code, see {@link ColumnType}
  * @param flags 16 bits: 1 NOT NULL, 2 primary key, 32 unsigned, 128 binary and so on
- * @param decimals of fractional numbers and times; 31 for unknown
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset_column_definition.html">manual</a>
+ * @param decimals the number of fractional digits of numbers and times; 31 if unknown
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset_column_definition.html">manual</a>
  */
 public record ColumnDefinition(
         String schema,
@@ -47,7 +49,7 @@ public record ColumnDefinition(
     private static final int DEFAULT_LENGTH = 1024;
     private static final int UNKNOWN_DECIMALS = 31;
 
-    /** A computed column of text. */
+    /** Returns the definition of a computed text column. */
     public static ColumnDefinition text(String name) {
         return new ColumnDefinition(
                 "",
@@ -63,15 +65,17 @@ public record ColumnDefinition(
                 UNKNOWN_DECIMALS);
     }
 
-    /** A computed column of signed 64-bit numbers. */
+    /** Returns the definition of a computed column of signed 64-bit integers. */
     public static ColumnDefinition number(String name) {
         int binary = 128;
         return new ColumnDefinition("", "", "", name, "", null, Collation.BINARY, 21, ColumnType.LONGLONG, binary, 0);
     }
 
-    /** Reads {@code payload}, which stays the caller's, on a connection with {@code capabilities}. */
+    /**
+     * Decodes {@code payload} for a connection with {@code capabilities}. The caller retains ownership of the buffer.
+     */
     public static ColumnDefinition read(ByteBuf payload, Capabilities capabilities) {
-        Fields.readLengthEncodedSlice(payload); // catalog, always the same
+        Fields.readLengthEncodedSlice(payload); // Skip the catalog, which is constant.
         String schema = Fields.readLengthEncodedString(payload);
         String table = Fields.readLengthEncodedString(payload);
         String originalTable = Fields.readLengthEncodedString(payload);
@@ -101,8 +105,8 @@ public record ColumnDefinition(
     }
 
     /**
-     * The same as a connection with {@code capabilities} has it: with MariaDB's pieces, none if there are none, or
-     * without.
+     * Adapts this definition to a connection with {@code capabilities}. Adds empty extended metadata if the connection
+     * requires the field, and removes the metadata if the connection does not support it.
      */
     public ColumnDefinition forCapabilities(Capabilities capabilities) {
         boolean wanted = capabilities.has(Capability.MARIADB_EXTENDED_METADATA);

@@ -5,7 +5,7 @@ import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 
 /**
- * Numbers of column types, and how long their binary values are.
+ * The column type codes, and the lengths of their values in the binary protocol.
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/field__types_8h.html">manual</a>
  */
@@ -42,10 +42,14 @@ public final class ColumnType {
     private ColumnType() {}
 
     /**
-     * Moves past one value in binary form and returns a view of it, length and all. {@code payload} stays the caller's.
+     * Reads one binary value and returns a view of it, including any length prefix. The caller retains ownership of
+     * {@code payload}.
      *
-     * <pre>numbers: 1, 2, 4 or 8 bytes | dates and times: int&lt;1&gt; length, so many bytes | else: length-encoded
-     * string</pre>
+     * <pre>
+     * numbers:         1, 2, 4 or 8 bytes
+     * dates and times: int&lt;1&gt; length, then that many bytes
+     * other types:     length-encoded string
+     * </pre>
      */
     public static ByteBuf readBinary(ByteBuf payload, int type) {
         int start = payload.readerIndex();

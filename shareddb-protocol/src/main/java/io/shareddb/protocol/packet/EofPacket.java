@@ -16,10 +16,13 @@ import io.shareddb.protocol.wire.Payload;
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_eof_packet.html">manual</a>
  */
 public record EofPacket(int warnings, ServerStatus status) implements Payload {
-    /** First byte. A row that starts with it is longer than an EOF, since FE begins a length of nine bytes. */
+    /**
+     * The first byte of the payload. A row that starts with this byte is longer than an EOF packet, because FE
+     * introduces a nine-byte length.
+     */
     public static final int HEADER = 0xfe;
 
-    /** Longer payloads with this header are something else. */
+    /** A longer payload with this header is not an EOF packet. */
     static final int MAX_BYTES = 8;
 
     public EofPacket {
@@ -28,14 +31,16 @@ public record EofPacket(int warnings, ServerStatus status) implements Payload {
         }
     }
 
-    /** If {@code payload} is an EOF rather than a row; it stays the caller's and unread. */
+    /**
+     * Returns whether {@code payload} is an EOF packet rather than a row. The buffer is neither consumed nor released.
+     */
     public static boolean matches(ByteBuf payload) {
         return payload.isReadable()
                 && payload.readableBytes() <= MAX_BYTES
                 && payload.getUnsignedByte(payload.readerIndex()) == HEADER;
     }
 
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static EofPacket read(ByteBuf payload) {
         int header = Fields.readInt1(payload);
         if (header != HEADER) {

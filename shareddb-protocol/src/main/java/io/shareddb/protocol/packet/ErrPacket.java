@@ -9,19 +9,22 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refusal.
+ * An error response.
  *
- * <pre>int&lt;1&gt; FF | int&lt;2&gt; number | [ '#' | 5 letters SQLSTATE ] | rest: message</pre>
+ * <pre>
+ * int&lt;1&gt; FF | int&lt;2&gt; number | [ '#' | 5 characters: SQLSTATE ] | rest: message
+ * </pre>
  *
- * Before the login is read, servers leave the SQLSTATE out (1040 too many connections, 1130 host not allowed).
+ * <p>Servers omit the SQLSTATE until they have read the login packet (1040 too many connections, 1130 host not
+ * allowed).
  *
- * @param number 0 to 65535
+ * @param number the error number, 0 to 65535
  * @param sqlState five ASCII letters or digits
- * @param message UTF-8
+ * @param message the message, transmitted in UTF-8
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_err_packet.html">manual</a>
  */
 public record ErrPacket(int number, @Nullable String sqlState, String message) implements Payload {
-    /** First byte. */
+    /** The first byte of the payload. */
     public static final int HEADER = 0xff;
 
     public ErrPacket {
@@ -33,12 +36,12 @@ public record ErrPacket(int number, @Nullable String sqlState, String message) i
         }
     }
 
-    /** If {@code payload} starts like an error; it stays the caller's and unread. */
+    /** Returns whether {@code payload} starts with the error header. The buffer is neither consumed nor released. */
     public static boolean matches(ByteBuf payload) {
         return payload.isReadable() && payload.getUnsignedByte(payload.readerIndex()) == HEADER;
     }
 
-    /** Reads all of {@code payload}, which stays the caller's. */
+    /** Decodes all of {@code payload}. The caller retains ownership of the buffer. */
     public static ErrPacket read(ByteBuf payload) {
         int header = Fields.readInt1(payload);
         if (header != HEADER) {

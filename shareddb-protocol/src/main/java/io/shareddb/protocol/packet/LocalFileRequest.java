@@ -7,19 +7,22 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
- * The server's answer to {@code LOAD DATA LOCAL}: send me this file. The client sends it in as many packets as it likes
- * and an empty one behind it; then comes OK or an error.
+ * The server's request for the file of a {@code LOAD DATA LOCAL} statement. The client sends the file in any number of
+ * packets, followed by an empty packet. The server then responds with an OK or an error.
  *
- * <pre>int&lt;1&gt; FB | rest: file name</pre>
+ * <pre>
+ * int&lt;1&gt; FB | rest: file name
+ * </pre>
  *
- * @param file as in the statement
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_local_infile_request.html">manual</a>
+ * @param file the file name as given in the statement
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_local_infile_request.html">manual</a>
  */
 public record LocalFileRequest(String file) implements Payload {
-    /** First byte. */
+    /** The first byte of the payload. */
     public static final int HEADER = Fields.NULL;
 
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static LocalFileRequest read(ByteBuf payload) {
         int header = Fields.readInt1(payload);
         if (header != HEADER) {

@@ -14,24 +14,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Success.
+ * A success response.
  *
  * <pre>
- * int&lt;1&gt; 00, or FE where it ends a result set
- * length-encoded int: affected rows | length-encoded int: last insert id | int&lt;2&gt; status | int&lt;2&gt; warnings
- * [ length-encoded string: info | with SESSION_TRACK, if status has 4000: length-encoded string: session changes ]
+ * int&lt;1&gt; 00, or FE at the end of a result set
+ * length-encoded int: affected rows | length-encoded int: last insert id
+ * int&lt;2&gt; status | int&lt;2&gt; warnings
+ * [ length-encoded string: info
+ *   with SESSION_TRACK, if status has 4000: length-encoded string: session changes ]
  * </pre>
  *
- * An empty info is left out unless session changes follow. The manual has an info without length where SESSION_TRACK is
- * off; both engines send the length nevertheless.
+ * <p>An empty info is omitted unless session changes follow. According to the manual, the info has no length prefix
+ * without SESSION_TRACK, but both MySQL and MariaDB send one.
  *
- * @param endOfRows header FE instead of 00: ends a result set under DEPRECATE_EOF
+ * @param endOfRows whether the header is FE instead of 00, which terminates a result set under DEPRECATE_EOF
  * @param affectedRows 64 bits, unsigned
  * @param lastInsertId 64 bits, unsigned
  * @param warnings 0 to 65535
- * @param info such as {@code Rows matched: 1  Changed: 1  Warnings: 0}; may be empty
- * @param changes written only if the status has SESSION_STATE_CHANGED and {@code sessionTrack}
- * @param sessionTrack if the connection uses SESSION_TRACK, which changes the form of what follows the warnings
+ * @param info a message such as {@code Rows matched: 1 Changed: 1 Warnings: 0}; may be empty
+ * @param changes the session changes, written only if the status has SESSION_STATE_CHANGED and {@code sessionTrack} is
+ *     set
+ * @param sessionTrack whether the connection uses SESSION_TRACK, which changes the format of the fields after the
+ *     warnings
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_ok_packet.html">manual</a>
  */
 public record OkPacket(
@@ -44,7 +48,7 @@ public record OkPacket(
         List<SessionChange> changes,
         boolean sessionTrack)
         implements Payload {
-    /** First byte. */
+    /** The first byte of the payload. */
     public static final int HEADER = 0;
 
     private static final int MIN_BYTES = 7;
@@ -56,12 +60,14 @@ public record OkPacket(
         changes = List.copyOf(changes);
     }
 
-    /** An OK that tells nothing but the status. */
+    /** Returns an OK packet that carries only a status. */
     public static OkPacket of(ServerStatus status) {
         return new OkPacket(false, 0, 0, status, 0, "", List.of(), false);
     }
 
-    /** Reads {@code payload}, which stays the caller's, on a connection with {@code capabilities}. */
+    /**
+     * Decodes {@code payload} for a connection with {@code capabilities}. The caller retains ownership of the buffer.
+     */
     public static OkPacket read(ByteBuf payload, Capabilities capabilities) {
         int header = Fields.readInt1(payload);
         if (header != HEADER && header != EofPacket.HEADER) {
@@ -87,8 +93,8 @@ public record OkPacket(
     }
 
     /**
-     * Reads the end of a result set in either form: an OK with header FE, or an EOF, which has status and warnings
-     * only. {@code payload} stays the caller's.
+     * Decodes the terminator of a result set. This is either an OK packet with header FE or an EOF packet, which has
+     * only a status and a warning count. The caller retains ownership of {@code payload}.
      */
     public static OkPacket readEnd(ByteBuf payload, Capabilities capabilities) {
         if (!isEof(payload)) {
@@ -98,12 +104,15 @@ public record OkPacket(
         return new OkPacket(true, 0, 0, eof.status(), eof.warnings(), "", List.of(), false);
     }
 
-    /** If {@code payload} is an EOF, which is shorter than any OK; it stays the caller's and unread. */
+    /**
+     * Returns whether {@code payload} is an EOF packet, which is shorter than any OK packet. The buffer is neither
+     * consumed nor released.
+     */
     static boolean isEof(ByteBuf payload) {
         return EofPacket.matches(payload) && payload.readableBytes() < MIN_BYTES;
     }
 
-    /** The value that this statement gave to the system variable {@code name}, if it is reported. */
+    /** Returns the value that the statement assigned to the system variable {@code name}, if the server reported it. */
     public Optional<String> systemVariable(String name) {
         @Nullable String found = null;
         for (SessionChange change : changes) {
@@ -115,12 +124,15 @@ public record OkPacket(
         return Optional.ofNullable(found);
     }
 
-    /** The same with another info. */
+    /** Returns a copy with the given info message. */
     public OkPacket withInfo(String text) {
         return new OkPacket(endOfRows, affectedRows, lastInsertId, status, warnings, text, changes, sessionTrack);
     }
 
-    /** The same for a connection with {@code capabilities}, which may lack SESSION_TRACK. */
+    /**
+     * Returns a copy for a connection with {@code capabilities}. Without SESSION_TRACK, the copy has no session
+     * changes.
+     */
     public OkPacket forCapabilities(Capabilities capabilities) {
         boolean track = capabilities.has(Capability.SESSION_TRACK);
         return new OkPacket(

@@ -6,11 +6,12 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
- * First packet of the answer to {@code COM_STMT_PREPARE}; the definitions of parameters, then those of columns follow,
- * each group with an EOF behind it unless DEPRECATE_EOF is used or the group is empty.
+ * The first packet of the response to {@code COM_STMT_PREPARE}. The parameter definitions follow, and then the column
+ * definitions. An EOF packet terminates each non-empty group unless DEPRECATE_EOF is in use.
  *
  * <pre>
- * int&lt;1&gt; 00 | int&lt;4&gt; statement id | int&lt;2&gt; columns | int&lt;2&gt; parameters | int&lt;1&gt; 0 | int&lt;2&gt; warnings
+ * int&lt;1&gt; 00 | int&lt;4&gt; statement id | int&lt;2&gt; columns | int&lt;2&gt; parameters
+ * int&lt;1&gt; 0 | int&lt;2&gt; warnings
  * with OPTIONAL_RESULTSET_METADATA: int&lt;1&gt; 01 if definitions follow
  * </pre>
  *
@@ -18,12 +19,12 @@ import io.shareddb.protocol.wire.Payload;
  * @param columns 0 to 65535
  * @param parameters 0 to 65535
  * @param warnings 0 to 65535
- * @param metadataFollows if definitions follow; {@code true} wherever the flag is not on the wire
+ * @param metadataFollows whether definitions follow; {@code true} if the packet has no such flag
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_prepare.html">manual</a>
  */
 public record PrepareOk(long statementId, int columns, int parameters, int warnings, boolean metadataFollows)
         implements Payload {
-    /** Reads {@code payload}, which stays the caller's. */
+    /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static PrepareOk read(ByteBuf payload) {
         int header = Fields.readInt1(payload);
         if (header != OkPacket.HEADER) {
@@ -38,7 +39,7 @@ public record PrepareOk(long statementId, int columns, int parameters, int warni
         return new PrepareOk(statementId, columns, parameters, warnings, metadata);
     }
 
-    /** Appends the form without the metadata flag. */
+    /** Writes the packet without the metadata flag. */
     @Override
     public void write(ByteBuf out) {
         out.writeByte(OkPacket.HEADER).writeIntLE((int) statementId);

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A whole response in memory.
+ * A complete response, held in memory.
  *
- * @param results of the statements, in order; those without rows have no columns
- * @param error what ended the response early
+ * @param results the results of the statements, in order; a statement without a result set has no columns
+ * @param error the error that terminated the response, if any
  */
 public record Response(List<Result> results, Optional<ErrPacket> error) {
     /**
-     * The answer to one statement.
+     * The result of one statement.
      *
-     * @param ok status, affected rows, session changes
+     * @param ok the packet with the status, the affected rows and the session changes
      */
     public record Result(List<ColumnDefinition> columns, List<TextRow> rows, OkPacket ok) {
         public Result {
@@ -27,9 +27,9 @@ public record Response(List<Result> results, Optional<ErrPacket> error) {
     }
 
     /**
-     * The last result.
+     * Returns the last result.
      *
-     * @throws SqlException if the server answered with an error
+     * @throws SqlException if the server responded with an error
      */
     public Result orThrow() {
         if (error.isPresent()) {

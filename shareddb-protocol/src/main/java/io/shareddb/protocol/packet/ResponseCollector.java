@@ -38,8 +38,10 @@ public final class ResponseCollector {
     private long bytes;
 
     /**
-     * @param capabilities of the connection
-     * @param maxBytes of all rows of a response; more is refused
+     * Creates a collector for one connection.
+     *
+     * @param capabilities the capabilities of the connection
+     * @param maxBytes the maximum total size of the rows of a response; a larger response is rejected
      */
     public ResponseCollector(Capabilities capabilities, int maxBytes) {
         this.capabilities = capabilities;
@@ -75,10 +77,11 @@ public final class ResponseCollector {
     }
 
     /**
-     * Takes one payload, which stays the caller's.
+     * Processes one payload. The caller retains ownership of the buffer.
      *
-     * @return the response, when this was its last payload
-     * @throws MalformedPacketException if the payload is no part of it, asks for a local file, or is too much
+     * @return the response if this was its last payload, otherwise empty
+     * @throws MalformedPacketException if the payload does not belong to the response, requests a local file or exceeds
+     *     the size limit
      */
     public Optional<Response> accept(ByteBuf payload) {
         if (!payload.isReadable()) {

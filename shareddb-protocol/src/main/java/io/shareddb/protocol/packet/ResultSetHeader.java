@@ -11,21 +11,27 @@ import io.shareddb.protocol.wire.Payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * First packet of a result set.
+ * The first packet of a result set.
  *
- * <pre>length-encoded int: columns | with OPTIONAL_RESULTSET_METADATA or MARIADB_CACHE_METADATA: int&lt;1&gt; 01 if
- * definitions follow</pre>
+ * <pre>
+ * length-encoded int: columns
+ * with OPTIONAL_RESULTSET_METADATA or MARIADB_CACHE_METADATA: int&lt;1&gt; 01 if definitions follow
+ * </pre>
  *
- * The manual of MySQL has the flag first; MySQL 9.7 sends it last, as MariaDB does.
+ * <p>The MySQL manual puts the flag first, but MySQL 9.7 sends it last, as MariaDB does.
  *
- * @param columns 1 to 65535
- * @param definitionsFollow {@code null} where the connection has no such flag: they do
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset.html">manual</a>
+ * @param columns the column count, 1 to 65535
+ * @param definitionsFollow whether column definitions follow; {@code null} if the connection has no such flag, in which
+ *     case they always follow
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset.html">manual</a>
  */
 public record ResultSetHeader(int columns, @Nullable Boolean definitionsFollow) implements Payload {
     private static final int MAX_COLUMNS = 0xffff;
 
-    /** Reads {@code payload}, which stays the caller's, on a connection with {@code capabilities}. */
+    /**
+     * Decodes {@code payload} for a connection with {@code capabilities}. The caller retains ownership of the buffer.
+     */
     public static ResultSetHeader read(ByteBuf payload, Capabilities capabilities) {
         long columns = Fields.readLengthEncodedInt(payload);
         if (columns < 1 || columns > MAX_COLUMNS) {
@@ -39,7 +45,7 @@ public record ResultSetHeader(int columns, @Nullable Boolean definitionsFollow) 
         return new ResultSetHeader((int) columns, follow);
     }
 
-    /** How many column definitions follow. */
+    /** Returns the number of column definitions that follow. */
     public int definitions() {
         return definitionsFollow == null || definitionsFollow ? columns : 0;
     }

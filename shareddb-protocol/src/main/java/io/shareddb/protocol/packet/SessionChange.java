@@ -8,70 +8,76 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One thing that a statement changed in its session, from the end of an {@link OkPacket}.
+ * A change of session state that a statement caused, as reported at the end of an {@link OkPacket}.
  *
- * <pre>int&lt;1&gt; type | length-encoded string: data, whose form depends on the type</pre>
+ * <pre>
+ * int&lt;1&gt; type | length-encoded string: data in the format of the type
+ * </pre>
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_ok_packet.html">manual</a>
  */
 public sealed interface SessionChange {
     /**
-     * A system variable was set: type 0. MariaDB reports {@code last_gtid} so.
+     * Type 0: a system variable was set. MariaDB reports {@code last_gtid} in this way.
      *
-     * <p>One entry of the wire may hold several variables; each becomes a change of its own.
+     * <p>One entry on the wire may contain several variables. Each becomes a separate change.
      *
-     * <pre>length-encoded string name | length-encoded string value, repeated</pre>
+     * <pre>
+     * length-encoded string name | length-encoded string value, repeated
+     * </pre>
      */
     record SystemVariable(String name, String value) implements SessionChange {}
 
     /**
-     * The default database changed: type 1.
+     * Type 1: the default database changed.
      *
-     * @param name empty if there is none now
+     * @param name the new default database; empty if there is none
      */
     record Schema(String name) implements SessionChange {}
 
     /**
-     * Something in the session changed that ties it to its connection: type 2.
+     * Type 2: session state changed that binds the session to its connection.
      *
-     * @param changed {@code true} for "1"
+     * @param changed {@code true} if the value is "1"
      */
     record StateChange(boolean changed) implements SessionChange {}
 
     /**
-     * MySQL: the GTIDs of what was committed: type 3.
+     * Type 3, MySQL only: the GTIDs of the committed transactions.
      *
-     * <pre>int&lt;1&gt; encoding, 0 | length-encoded string</pre>
+     * <pre>
+     * int&lt;1&gt; encoding, 0 | length-encoded string
+     * </pre>
      *
-     * @param text such as {@code 44db9d9b-e6ce-11f1-aaeb-02fc00000001:5}
+     * @param text a GTID set, such as {@code 44db9d9b-e6ce-11f1-aaeb-02fc00000001:5}
      */
     record Gtids(String text) implements SessionChange {}
 
     /**
-     * The SQL that would start the open transaction elsewhere: type 4.
+     * Type 4: the SQL that would start the open transaction on another connection.
      *
-     * @param sql empty if there is none
+     * @param sql the statements; empty if there are none
      */
     record TransactionCharacteristics(String sql) implements SessionChange {}
 
     /**
-     * What kind of transaction is open: type 5.
+     * Type 5: the state of the open transaction.
      *
-     * @param letters eight of them, {@code ________} for none
+     * @param letters eight flag characters; {@code ________} if no transaction is open
      */
     record TransactionState(String letters) implements SessionChange {
         private static final String NONE = "________";
 
-        /** If a transaction is open or tables are locked. */
+        /** Returns whether a transaction is open or tables are locked. */
         public boolean isActive() {
             return !letters.equals(NONE);
         }
     }
 
-    /** A type that this codec does not know; kept so that it can be sent on. */
+    /** A change of an unknown type, which is preserved so that it can be forwarded. */
     record Other(int type, Bytes data) implements SessionChange {}
 
-    /** Reads changes up to the end of {@code block}, which stays the caller's. */
+    /** Reads all changes in {@code block}. The caller retains ownership of the buffer. */
     static List<SessionChange> readAll(ByteBuf block) {
         List<SessionChange> changes = new ArrayList<>(2);
         while (block.isReadable()) {

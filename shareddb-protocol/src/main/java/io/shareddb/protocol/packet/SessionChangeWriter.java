@@ -3,11 +3,14 @@ package io.shareddb.protocol.packet;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.wire.Fields;
 
-/** The data of each kind of {@link SessionChange}. */
+/** Encodes the data of each type of {@link SessionChange}. */
 final class SessionChangeWriter {
     private SessionChangeWriter() {}
 
-    /** Appends the data of {@code change} to {@code out}, which stays the caller's, and returns the type. */
+    /**
+     * Appends the data of {@code change} to {@code out} and returns the type code. The caller retains ownership of the
+     * buffer.
+     */
     static int writeData(SessionChange change, ByteBuf out) {
         if (change instanceof SessionChange.SystemVariable variable) {
             Fields.writeLengthEncodedString(out, variable.name());

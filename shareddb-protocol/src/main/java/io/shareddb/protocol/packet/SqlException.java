@@ -1,10 +1,10 @@
 package io.shareddb.protocol.packet;
 
-/** A server answered with an error packet. */
+/** Signals that a server responded with an error packet. */
 public final class SqlException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** The server's words. */
+    /** The error that the server sent. */
     private final transient ErrPacket error;
 
     public SqlException(ErrPacket error) {
@@ -13,7 +13,7 @@ public final class SqlException extends RuntimeException {
         this.error = error;
     }
 
-    /** The error as it was on the wire. */
+    /** Returns the error packet as it was transmitted. */
     public ErrPacket error() {
         return error;
     }

@@ -14,12 +14,12 @@ public record TextResult(List<ColumnDefinition> columns, List<TextRow> rows) {
         rows = List.copyOf(rows);
     }
 
-    /** One row with one value. */
+    /** Returns a result set with one row and one column. */
     public static TextResult of(String column, String value) {
         return new TextResult(List.of(ColumnDefinition.text(column)), List.of(TextRow.of(value)));
     }
 
-    /** All payloads of the answer, in order, for a connection with {@code capabilities}. */
+    /** Returns the payloads of the response, in order, for a connection with {@code capabilities}. */
     public List<Payload> payloads(Capabilities capabilities, ServerStatus status) {
         boolean deprecateEof = capabilities.has(Capability.DEPRECATE_EOF);
         boolean flag = capabilities.has(Capability.OPTIONAL_RESULTSET_METADATA)

@@ -11,19 +11,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of an answer to COM_QUERY.
+ * A row of a response to COM_QUERY.
  *
- * <pre>for each column: FB for NULL, else length-encoded string: the value as text</pre>
+ * <pre>
+ * for each column: FB for NULL, else length-encoded string: the value as text
+ * </pre>
  *
- * @param values {@code null} for NULL
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset_row.html">manual</a>
+ * @param values the column values, with {@code null} for NULL
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset_row.html">manual</a>
  */
 public record TextRow(List<@Nullable Bytes> values) implements Payload {
     public TextRow {
-        values = Collections.unmodifiableList(new ArrayList<>(values)); // copyOf refuses null
+        values = Collections.unmodifiableList(new ArrayList<>(values)); // List.copyOf rejects null.
     }
 
-    /** A row of UTF-8 text. */
+    /** Returns a row of the given values, encoded as UTF-8. */
     public static TextRow of(@Nullable String... values) {
         List<@Nullable Bytes> row = new ArrayList<>(values.length);
         for (String value : values) {
@@ -32,7 +35,7 @@ public record TextRow(List<@Nullable Bytes> values) implements Payload {
         return new TextRow(row);
     }
 
-    /** Reads {@code payload} to its end; it stays the caller's. */
+    /** Decodes all of {@code payload}. The caller retains ownership of the buffer. */
     public static TextRow read(ByteBuf payload) {
         List<@Nullable Bytes> row = new ArrayList<>();
         while (payload.isReadable()) {
@@ -46,7 +49,7 @@ public record TextRow(List<@Nullable Bytes> values) implements Payload {
         return new TextRow(row);
     }
 
-    /** The value of a column, from 0, as UTF-8 text. */
+    /** Returns the value at the zero-based index {@code column}, decoded as UTF-8, or {@code null} for NULL. */
     public @Nullable String text(int column) {
         Bytes value = values.get(column);
         return value == null ? null : value.toString(StandardCharsets.UTF_8);

@@ -6,25 +6,27 @@ import io.netty.channel.ChannelFutureListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is on its way to a client. Small pieces, such as the packets that are put into a short answer, are copied
- * together: that costs less than to hand each to the channel. Others, and a small one that is alone, pass as they are.
- * Event loop only.
+ * Writes buffers to a client and coalesces the small ones. Event loop only.
+ *
+ * <p>Consecutive small buffers, such as the packets inserted into a short response, are copied into one block. That is
+ * cheaper than writing each to the channel. Large buffers and a single small buffer are written without a copy.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+// A failed write closes the channel; the channel's handler sees channelInactive.
+@SuppressWarnings("FutureReturnValueIgnored")
 public final class ClientWriter {
     private static final int SMALL_BYTES = 512;
     private static final int BLOCK_BYTES = 2048;
 
     private final Channel channel;
-    private @Nullable ByteBuf pending; // small pieces
-    private boolean block; // pending is one of ours, with room
+    private @Nullable ByteBuf pending; // Small buffers that have not been written yet.
+    private boolean block; // True if pending was allocated here and has spare capacity.
     private boolean closed;
 
     public ClientWriter(Channel channel) {
         this.channel = channel;
     }
 
-    /** Takes over {@code bytes}, whole packets or pieces of them. */
+    /** Writes {@code bytes}, which may contain complete or partial packets, and takes ownership of the buffer. */
     public void write(ByteBuf bytes) {
         if (closed) {
             bytes.release();
@@ -64,14 +66,14 @@ public final class ClientWriter {
         channel.flush();
     }
 
-    /** Sends what is left, then hangs up. */
+    /** Flushes the pending bytes and then closes the channel. */
     public void close() {
         passPending();
         channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
         discard();
     }
 
-    /** The client gets nothing more. Idempotent. */
+    /** Discards the pending bytes and all later writes. Idempotent. */
     public void discard() {
         closed = true;
         ByteBuf bytes = pending;

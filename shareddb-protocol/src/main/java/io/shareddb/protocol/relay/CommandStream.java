@@ -11,65 +11,76 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client sends after its login. Hands out one command at a time; the next one waits until {@link #next}.
- * Commands of up to {@value #WHOLE_BYTES} bytes come whole; of longer ones only the beginning, and the rest passes
- * through in pieces. Event loop only.
+ * Splits the bytes from an authenticated client into commands. Event loop only.
  *
- * <pre>Idle → Busy → Idle, Idle → Large (waiting → passing) → Busy → Idle, Busy → File → Busy, Busy → Answer →
- * Busy</pre>
+ * <p>The stream delivers one command at a time and holds the following one until {@link #next} is called. A command of
+ * up to {@value #WHOLE_BYTES} bytes is delivered in full. For a larger command, the listener first receives only the
+ * head, and the command is then forwarded in chunks.
+ *
+ * <pre>
+ * Idle → Busy → Idle
+ * Idle → Large (waiting → forwarding) → Busy → Idle
+ * Busy → File → Busy
+ * Busy → Authentication response → Busy
+ * </pre>
  */
 public final class CommandStream {
-    /** Longest command that is looked at as a whole. */
+    /** The maximum size of a command that is buffered in full. */
     public static final int WHOLE_BYTES = 1 << 20;
 
-    /** Of a longer one, so much is looked at. */
+    /** The number of leading bytes of a large command that the listener can inspect. */
     static final int HEAD_BYTES = 64 << 10;
 
     private enum Mode {
         IDLE,
-        /** The next command waits until the sink admits it. */
+        /** The next command waits until the listener admits it. */
         DEFERRED,
         BUSY,
-        /** A long command's head was handed out. */
+        /** The head of a large command has been delivered. */
         LARGE_WAITING,
         PASSING,
         FILE,
-        /** One payload that is no command: an authentication answer. */
+        /** The next payload is an authentication response rather than a command. */
         ANSWER,
         CLOSED
     }
 
-    /** Hears what the client wants. */
+    /** Receives the client's commands and data. */
     public interface Sink {
         /**
-         * Tells whether a command may be buffered. If not, the stream waits for {@link CommandStream#resume}.
+         * Returns whether a command may be buffered. If not, the stream waits for {@link CommandStream#resume}.
          *
-         * @param bytes how much of the command the stream would hold
+         * @param bytes the number of bytes that the stream would buffer
          */
         default boolean admits(int bytes) {
             return true;
         }
 
-        /** A whole command, header and body; owned by this method. */
+        /** Handles a complete command, including its header. Takes ownership of {@code packet}. */
         void command(ByteBuf packet);
 
         /**
-         * A long command begins.
+         * Handles the start of a large command.
          *
-         * @param head the first {@value #HEAD_BYTES} bytes of it, without header; stays the caller's
+         * @param head the first {@value #HEAD_BYTES} bytes of the command, without the header; the caller retains
+         *     ownership
          */
         void largeCommand(ByteBuf head);
 
-        /** Packets, or pieces of them, of a long command or a file; owned by this method. */
+        /** Forwards complete or partial packets of a large command or a file. Takes ownership of {@code bytes}. */
         void pass(ByteBuf bytes);
 
-        /** The long command or the file is complete; the client waits for the answer. */
+        /** Called when the large command or the file is complete. The client now waits for the response. */
         void passed();
 
-        /** What a client says between two packets of an authentication; stays the caller's. */
+        /**
+         * Handles the client's response in an authentication exchange. The caller retains ownership of {@code body}.
+         */
         void answer(ByteBuf body);
 
-        /** The client broke the protocol: tell it and close the connection. */
+        /**
+         * Handles a protocol violation by the client. The listener must send {@code error} and close the connection.
+         */
         void broken(ErrPacket error);
     }
 
@@ -80,7 +91,7 @@ public final class CommandStream {
     private int bodyLeft;
     private boolean lastBody;
     private boolean headerSeen;
-    private boolean continued; // the packet, behind the header that comes next
+    private boolean continued; // True if the next packet continues the current payload.
     private long payloadBytes;
     private int lastSequence;
     private int shift;
@@ -94,42 +105,46 @@ public final class CommandStream {
     }
 
     /**
-     * Takes any number from now on, and passes on the right one: within compressed packets engines do not look, and
-     * some clients err.
+     * Accepts any sequence number from now on, and forwards the correct one. Engines do not check the numbers inside
+     * compressed packets, and some clients send wrong ones.
      */
     public void takeAnySequence() {
         anySequence = true;
     }
 
-    /** Number of the client's last packet. */
+    /** Returns the sequence number of the client's last packet. */
     public int lastSequence() {
         return lastSequence;
     }
 
-    /** Whether the client is in the middle of a long command or a file. */
+    /** Returns whether the client is in the middle of a large command or a file. */
     public boolean passing() {
         return mode == Mode.PASSING || mode == Mode.FILE || mode == Mode.LARGE_WAITING;
     }
 
-    /** Whether so much waits for the command at hand that no more should be read until it is answered. */
+    /**
+     * Returns whether the caller should stop reading, because a command is deferred or too much input is queued behind
+     * the current command.
+     */
     public boolean isFull() {
         return mode == Mode.DEFERRED
                 || ((mode == Mode.BUSY || mode == Mode.LARGE_WAITING) && buffer.available() > HEAD_BYTES);
     }
 
-    /** Tells whether a command was handed out or deferred, and is not answered yet. */
+    /** Returns whether a delivered or deferred command still awaits its response. */
     public boolean isBusy() {
-        return mode != Mode.IDLE && mode != Mode.CLOSED && mode != Mode.ANSWER; // a client may never answer
+        // A client may never send its authentication response.
+        return mode != Mode.IDLE && mode != Mode.CLOSED && mode != Mode.ANSWER;
     }
 
-    /** Asks the sink again about a command that it has not admitted. */
+    /** Offers a deferred command to the listener again. */
     public void resume() {
         if (mode == Mode.DEFERRED) {
             next();
         }
     }
 
-    /** Takes over {@code chunk}. */
+    /** Processes {@code chunk} and takes ownership of it. */
     public void feed(ByteBuf chunk) {
         if (mode == Mode.CLOSED) {
             chunk.release();
@@ -139,7 +154,7 @@ public final class CommandStream {
         run();
     }
 
-    /** The command is answered: goes on with the next one. */
+    /** Continues with the next command. Call this when the current command has received its response. */
     public void next() {
         if (mode != Mode.CLOSED) {
             mode = Mode.IDLE;
@@ -147,20 +162,26 @@ public final class CommandStream {
         }
     }
 
-    /** Returns the length of the waiting long command; empty if it has several packets, which hide the length. */
+    /**
+     * Returns the length of the waiting large command, or empty if it spans several packets and its length is not known
+     * yet.
+     */
     public OptionalInt largeBytes() {
         int length = buffer.bodyLength();
         return length < MAX_BODY_BYTES ? OptionalInt.of(length) : OptionalInt.empty();
     }
 
-    /** Changes four bytes of the long command before it passes, {@code offset} behind its first. */
+    /**
+     * Overwrites four bytes of the waiting large command before it is forwarded. The offset counts from the command
+     * byte.
+     */
     public void setInt(int offset, int value) {
         if (mode == Mode.LARGE_WAITING) {
             buffer.setInt(HEADER_BYTES + offset, value);
         }
     }
 
-    /** The long command may pass. */
+    /** Starts to forward the waiting large command. */
     public void passLarge() {
         mode = Mode.PASSING;
         bodyLeft = 0;
@@ -173,7 +194,7 @@ public final class CommandStream {
         run();
     }
 
-    /** What is left of the long command may pass, to nowhere. */
+    /** Consumes the waiting large command, if any. The listener is expected to drop the forwarded bytes. */
     public void discardLarge() {
         if (mode == Mode.LARGE_WAITING) {
             passLarge();
@@ -181,10 +202,10 @@ public final class CommandStream {
     }
 
     /**
-     * The client sends a file now.
+     * Starts to forward the file that the client sends next.
      *
-     * @param lastServerSequence number of the packet that asked for it, as the client saw it
-     * @param shift by how much the engine's numbers are lower
+     * @param lastServerSequence the sequence number of the file request, as the client received it
+     * @param shift the amount by which the engine's sequence numbers are lower than the client's
      */
     public void passFile(int lastServerSequence, int shift) {
         mode = Mode.FILE;
@@ -197,14 +218,14 @@ public final class CommandStream {
         run();
     }
 
-    /** The next payload answers packet {@code lastServerSequence} of ours. */
+    /** Treats the next payload as the authentication response to the packet with number {@code lastServerSequence}. */
     public void expectAnswer(int lastServerSequence) {
         mode = Mode.ANSWER;
         lastSequence = lastServerSequence;
         run();
     }
 
-    /** Forgets everything, and what comes. */
+    /** Discards all buffered and future input. */
     public void close() {
         mode = Mode.CLOSED;
         buffer.clear();
@@ -225,7 +246,7 @@ public final class CommandStream {
                     case DEFERRED, BUSY, LARGE_WAITING, CLOSED -> false;
                 };
             }
-        } catch (MalformedPacketException e) { // the caller of next may be a handler of another channel
+        } catch (MalformedPacketException e) { // The caller of next() may be a handler of another channel.
             broken(ProtocolErrors.malformed(String.valueOf(e.getMessage())));
         } finally {
             running = false;
@@ -309,7 +330,8 @@ public final class CommandStream {
         headerSeen = true;
         boolean packetEnds = length < MAX_BODY_BYTES;
         boolean empty = length == 0 && !continued;
-        lastBody = packetEnds && (mode == Mode.PASSING || empty); // an empty packet ends a file, an empty rest does not
+        // An empty packet terminates a file, unless it continues a full packet.
+        lastBody = packetEnds && (mode == Mode.PASSING || empty);
         continued = !packetEnds;
         bodyLeft = length;
         buffer.advance(HEADER_BYTES);

@@ -9,19 +9,20 @@ import io.shareddb.protocol.wire.Packets;
 import java.util.Optional;
 
 /**
- * Where a {@code COM_STMT_EXECUTE} or {@code COM_STMT_BULK_EXECUTE} says of which types its parameters are. Offsets
- * count from the packet's header. Immutable.
+ * The location of the parameter types in a {@code COM_STMT_EXECUTE} or {@code COM_STMT_BULK_EXECUTE} packet. Offsets
+ * count from the start of the packet header. Immutable.
  *
  * <pre>
- * one:  header | 17 | int&lt;4&gt; id | int&lt;1&gt; flags | int&lt;4&gt; 1 | with attributes: length-encoded int count | nulls | int&lt;1&gt; bound | types | values
- * bulk: header | fa | int&lt;4&gt; id | int&lt;2&gt; flags | types | values
+ * single: header | 17 | int&lt;4&gt; id | int&lt;1&gt; flags | int&lt;4&gt; 1
+ *         with attributes: length-encoded int count | nulls | int&lt;1&gt; bound | types | values
+ * bulk:   header | fa | int&lt;4&gt; id | int&lt;2&gt; flags | types | values
  * </pre>
  *
- * @param count parameters, attributes among them
- * @param bound where it says that types follow, which stand at {@link #types}
- * @param types where they begin, or would begin
- * @param brings types follow
- * @param end behind them; -1 if they do not follow, or are not all there
+ * @param count the number of parameters, including query attributes
+ * @param bound the offset of the flag that announces the types
+ * @param types the offset at which the types start, or would start
+ * @param brings whether the packet contains types
+ * @param end the offset after the types; -1 if they are absent or incomplete
  */
 public record ExecutionLayout(int count, int bound, int types, boolean brings, int end) {
     private static final int FLAGS_OFFSET = Packets.HEADER_BYTES + 1 + 4;
@@ -30,12 +31,12 @@ public record ExecutionLayout(int count, int bound, int types, boolean brings, i
     public static final int BULK_SENDS_TYPES = 128;
 
     /**
-     * Of the execution of a statement with so many parameters.
+     * Parses the layout of a packet that executes a statement with the given number of parameters.
      *
-     * @param packet the whole or its beginning; stays the caller's
-     * @param start where its header is, or would be, in {@code packet}
-     * @param attributes the connection uses query attributes
-     * @return empty for one without parameters, and for one that is too short to tell
+     * @param packet the complete packet or a prefix of it; the caller retains ownership
+     * @param start the index in {@code packet} at which the header starts, or would start
+     * @param attributes whether the connection uses query attributes
+     * @return the layout, or empty if the statement has no parameters or the packet is too short
      */
     public static Optional<ExecutionLayout> of(
             int command, ByteBuf packet, int start, int parameters, boolean attributes) {
@@ -45,7 +46,7 @@ public record ExecutionLayout(int count, int bound, int types, boolean brings, i
                     ? bulk(rest, start, parameters)
                     : one(rest, start, parameters, attributes);
         } catch (MalformedPacketException e) {
-            return Optional.empty(); // the engine says what it thinks of it
+            return Optional.empty(); // The engine will report the malformed packet.
         }
     }
 
@@ -78,7 +79,7 @@ public record ExecutionLayout(int count, int bound, int types, boolean brings, i
         return Optional.of(new ExecutionLayout((int) count, bound, bound + 1, brings, Math.max(end, -1)));
     }
 
-    /** Below 0 where they are not all there. */
+    /** Returns the index after the types, or a negative value if they are incomplete. */
     private static int endOfTypes(ByteBuf packet, int count, boolean named) {
         try {
             for (int i = 0; i < count; i++) {

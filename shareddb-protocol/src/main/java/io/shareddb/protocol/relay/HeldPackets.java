@@ -12,16 +12,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packets of one long payload, with their headers, in direct buffers of 64 KB. Not thread-safe.
+ * Buffers the packets of one large payload, including their headers, in direct buffers of 64 KB. Not thread-safe.
  *
- * <p>The owner appends all packets, may read the payload as text, and then takes or releases the buffers.
+ * <p>The owner appends all packets, may read the payload as text, and then polls or releases the buffers.
  */
 public final class HeldPackets {
     private static final int CHUNK_SHIFT = 16;
     private static final int CHUNK_BYTES = 1 << CHUNK_SHIFT;
 
     private final ByteBufAllocator allocator;
-    private final Deque<ByteBuf> chunks = new ArrayDeque<>(); // released in release, or by the caller of poll
+    private final Deque<ByteBuf> chunks = new ArrayDeque<>(); // Released by release() or by the caller of poll().
     private int wireBytes;
 
     /** Creates an empty instance that takes its buffers from {@code allocator}. */
@@ -34,7 +34,7 @@ public final class HeldPackets {
         return wireBytes;
     }
 
-    /** Copies the readable part of {@code bytes}, which stays the caller's. */
+    /** Copies the readable part of {@code bytes}. The caller retains ownership of the buffer. */
     public void append(ByteBuf bytes) {
         wireBytes = Math.addExact(wireBytes, bytes.readableBytes());
         while (bytes.isReadable()) {
@@ -50,7 +50,7 @@ public final class HeldPackets {
      * Returns a view of the complete payload, with one character for each byte. Any thread may read the view until the
      * owner calls {@link #poll} or {@link #release}.
      *
-     * @param offset of the first character in the payload
+     * @param offset the payload offset of the first character
      */
     public CharSequence text(int offset) {
         int packets = wireBytes / (HEADER_BYTES + MAX_BODY_BYTES) + 1;
@@ -58,7 +58,7 @@ public final class HeldPackets {
         return new Text(buffers, offset, wireBytes - packets * HEADER_BYTES - offset);
     }
 
-    /** Tells whether no buffer is left. */
+    /** Returns whether no buffer is left. */
     public boolean isEmpty() {
         return chunks.isEmpty();
     }

@@ -5,20 +5,23 @@ import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes received and not yet passed on, and a mark up to which they may be. Event loop only; owns what it holds.
+ * Accumulates received bytes until they are forwarded. A mark separates the bytes that may be forwarded from those that
+ * have not been parsed. The buffer owns its content. Event loop only.
  *
- * <pre>[ start: not yet passed on | mark: not yet looked at | end ]</pre>
+ * <pre>
+ * start [ ready to forward ] mark [ not parsed yet ] end
+ * </pre>
  */
 final class PacketBuffer {
     private final ByteBufAllocator allocator;
-    private @Nullable ByteBuf bytes; // ours; its reader index is the start
+    private @Nullable ByteBuf bytes; // Owned by this object. Its reader index is the start.
     private int mark;
 
     PacketBuffer(ByteBufAllocator allocator) {
         this.allocator = allocator;
     }
 
-    /** Appends {@code chunk} and takes it over. */
+    /** Appends {@code chunk} and takes ownership of it. */
     void append(ByteBuf chunk) {
         ByteBuf before = bytes;
         if (before == null) {
@@ -42,22 +45,22 @@ final class PacketBuffer {
         }
     }
 
-    /** Bytes behind the mark. */
+    /** Returns the number of bytes after the mark. */
     int available() {
         return bytes == null ? 0 : bytes.writerIndex() - mark;
     }
 
-    /** The byte {@code offset} behind the mark, 0 to 255. */
+    /** Returns the unsigned byte at {@code offset} from the mark. */
     int byteAt(int offset) {
         return held().getUnsignedByte(mark + offset);
     }
 
-    /** The length in the packet header at the mark. */
+    /** Returns the body length from the packet header at the mark. */
     int bodyLength() {
         return held().getUnsignedMediumLE(mark);
     }
 
-    /** The sequence number in the packet header at the mark. */
+    /** Returns the sequence number from the packet header at the mark. */
     int sequence() {
         return held().getUnsignedByte(mark + 3);
     }
@@ -66,29 +69,32 @@ final class PacketBuffer {
         held().setByte(mark + 3, sequence);
     }
 
-    /** Changes four bytes, {@code offset} behind the mark. */
+    /** Overwrites four bytes at {@code offset} from the mark. */
     void setInt(int offset, int value) {
         held().setIntLE(mark + offset, value);
     }
 
-    /** A view of {@code length} bytes behind the mark, valid until the next call of another method. */
+    /**
+     * Returns a view of {@code length} bytes at {@code offset} from the mark. The view is valid until another method is
+     * called.
+     */
     ByteBuf view(int offset, int length) {
         return held().slice(mark + offset, length);
     }
 
-    /** Moves the mark over bytes that are to be passed on. */
+    /** Moves the mark past bytes that will be forwarded. */
     void advance(int count) {
         mark += count;
     }
 
-    /** Drops bytes behind the mark; what is before it must have been taken. */
+    /** Discards bytes after the mark. All bytes before the mark must already have been taken. */
     void skip(int count) {
         mark += count;
         held().readerIndex(mark);
         trim();
     }
 
-    /** What is between start and mark, the caller's then; null if nothing is. */
+    /** Removes and returns the bytes before the mark, or null if there are none. The caller owns the result. */
     @Nullable
     ByteBuf take() {
         ByteBuf held = bytes;
@@ -102,7 +108,7 @@ final class PacketBuffer {
         return held.readRetainedSlice(mark - held.readerIndex());
     }
 
-    /** Drops everything. */
+    /** Releases all buffered bytes. */
     void clear() {
         ByteBuf held = bytes;
         if (held != null) {

@@ -21,29 +21,34 @@ import io.shareddb.protocol.wire.Payload;
 import java.util.Optional;
 
 /**
- * One response of an engine on its way to the client. Looks at packet headers and first bytes alone, and passes on what
- * lies between results in pieces as large as they came in, without a copy. Event loop only.
+ * Forwards one response from an engine to the client. Event loop only.
  *
- * <p>The engine always speaks DEPRECATE_EOF and SESSION_TRACK with us, so that every result ends in an OK that tells
- * its GTID. For a client without DEPRECATE_EOF the EOFs that it expects are put in, and the packets behind them get
- * other sequence numbers; for one without SESSION_TRACK the session changes are cut out.
+ * <p>The stream inspects only packet headers and the first byte of each payload. It forwards definitions and rows
+ * without a copy, in the chunks in which they arrived.
  *
- * <pre>First → (Definitions → Rows → First)* → Done,  or First → Parameters → Columns → Done after a prepare</pre>
+ * <p>The engine connection always uses DEPRECATE_EOF and SESSION_TRACK, so that every result ends with an OK packet
+ * that reports its GTID. For a client without DEPRECATE_EOF, the stream inserts the expected EOF packets and renumbers
+ * the packets after them. For a client without SESSION_TRACK, it removes the session changes.
+ *
+ * <pre>
+ * results: First → (Definitions → Rows → First)* → Done
+ * prepare: First → Parameters → Columns → Done
+ * </pre>
  */
 public final class ResponseStream {
     private static final int MAX_CONTROL_BYTES = 1 << 20;
 
-    /** What the command is answered with. */
+    /** The type of response that a command produces. */
     public enum Form {
-        /** Results. */
+        /** One or more results, each an OK packet or a result set. */
         RESULTS,
-        /** Results, or a cursor whose rows come later. */
+        /** Results, or a cursor whose rows are fetched later. */
         EXECUTION,
-        /** Rows without definitions before them, or definitions up to an end. */
+        /** Rows without preceding column definitions, or a terminated list of column definitions. */
         ROWS,
-        /** A prepared statement. */
+        /** The description of a prepared statement. */
         PREPARED,
-        /** One packet of text. */
+        /** A single packet of text. */
         TEXT
     }
 
@@ -53,52 +58,55 @@ public final class ResponseStream {
         ROWS,
         PREPARED_PARAMETERS,
         PREPARED_COLUMNS,
-        /** Nothing but the rest of the packet that is being passed on. */
+        /** Only the remainder of the packet that is being forwarded. */
         LAST_BODY,
         DONE
     }
 
-    /** Hears of what a response holds. */
+    /** Receives the bytes and the events of a response. */
     public interface Sink {
-        /** Whole packets or pieces of them, for the client; owned by this method. */
+        /** Forwards complete or partial packets to the client. Takes ownership of {@code packets}. */
         void bytes(ByteBuf packets);
 
         /**
-         * One result ends.
+         * Handles the end of a result.
          *
-         * @return false to hold it and what follows until {@link #release}
+         * @return false to hold {@code ok} and all later packets until {@link ResponseStream#release} is called
          */
         boolean result(OkPacket ok);
 
-        /** What the client gets instead of {@code ok}, which {@link #result} let pass; empty for the same. */
+        /**
+         * Returns the packet that the client receives instead of {@code ok}, or empty to forward {@code ok} unchanged.
+         * The stream calls this only for a result that {@link #result} has allowed.
+         */
         default Optional<OkPacket> replacement(OkPacket ok) {
             return Optional.empty();
         }
 
         /**
-         * The response ends in an error.
+         * Handles an error that terminates the response.
          *
-         * @param untouched the client has seen nothing of this response
-         * @return false to keep it from the client; {@link #done} is not called then
+         * @param untouched whether nothing of this response has been forwarded to the client
+         * @return false to withhold the error from the client, in which case {@link #done} is not called
          */
         boolean error(ErrPacket error, boolean untouched);
 
-        /** The client has to send a file. */
+        /** Called when the engine requests a local file from the client. */
         void localInfile();
 
         /**
-         * A statement was prepared.
+         * Called when the engine has prepared a statement.
          *
-         * @param statementId the engine's
-         * @param parameters how many it has
-         * @return the id for the client
+         * @param statementId the engine's statement id
+         * @param parameters the number of parameters
+         * @return the statement id to report to the client
          */
         long prepared(long statementId, int parameters);
 
-        /** Nothing more comes. */
+        /** Called when the response is complete. */
         void done();
 
-        /** The rest will not come, since the connection is gone or given up. */
+        /** Called when the response will not complete, because the connection was lost or abandoned. */
         void cancelled();
     }
 
@@ -128,9 +136,11 @@ public final class ResponseStream {
     private int lastSequence;
 
     /**
-     * @param engine capabilities in use with the engine
-     * @param client those in use with the client
-     * @param before status of the session, for the EOFs that are put in
+     * Creates a stream for one response.
+     *
+     * @param engine the capabilities negotiated with the engine
+     * @param client the capabilities negotiated with the client
+     * @param before the session status before the command, which the inserted EOF packets carry
      */
     public ResponseStream(
             Form form,
@@ -150,49 +160,49 @@ public final class ResponseStream {
         this.expect = form == Form.ROWS ? Expect.ROWS : Expect.FIRST;
     }
 
-    /** The client's last packet had this number. */
+    /** Records the sequence number of the last packet of the client's request. */
     public void requestEndedWith(int sequence) {
         lastSequence = sequence;
         infile = false;
     }
 
-    /** By how much sequence numbers are higher on the client's side. */
+    /** Returns the amount by which the client's sequence numbers are higher than the engine's. */
     public int shift() {
         return shift;
     }
 
-    /** Number of the packet that the client saw last. */
+    /** Returns the sequence number of the last packet exchanged with the client. */
     public int lastSequence() {
         return lastSequence;
     }
 
-    /** How many rows there were. */
+    /** Returns the number of rows forwarded so far. */
     public long rows() {
         return rows;
     }
 
-    /** Whether the client has seen nothing of the response. */
+    /** Returns whether nothing of the response has been forwarded to the client. */
     public boolean untouched() {
         return untouched;
     }
 
-    /** Whether the client may get an error packet now instead of what it waits for. */
+    /** Returns whether the protocol allows an error packet at this point of the response. */
     public boolean takesError() {
         boolean boundary = bodyLeft == 0 && !continued && !infile;
         return boundary && (expect == Expect.FIRST || (expect == Expect.ROWS && form != Form.PREPARED));
     }
 
-    /** Takes over {@code chunk}. */
+    /** Processes {@code chunk} and takes ownership of it. */
     public void feed(ByteBuf chunk) {
         if (expect == Expect.DONE) {
-            chunk.release(); // an engine that says more than it was asked, before it hangs up
+            chunk.release(); // An engine may send unsolicited bytes before it disconnects.
             return;
         }
         buffer.append(chunk);
         run();
     }
 
-    /** Goes on with a result that was held. */
+    /** Resumes forwarding after a result was held. */
     public void release() {
         if (held) {
             held = false;
@@ -201,7 +211,7 @@ public final class ResponseStream {
         }
     }
 
-    /** Forgets the rest. */
+    /** Discards the rest of the response and notifies the listener. */
     public void cancel() {
         if (expect != Expect.DONE) {
             expect = Expect.DONE;
@@ -229,7 +239,7 @@ public final class ResponseStream {
         }
     }
 
-    /** @return false when more bytes are needed */
+    /** Processes the next part of the input, and returns false if it cannot make progress. */
     private boolean step() {
         if (bodyLeft > 0) {
             int count = Math.min(bodyLeft, buffer.available());
@@ -361,7 +371,10 @@ public final class ResponseStream {
         return true;
     }
 
-    /** Elsewhere the flag is a left-over of a cursor inside a procedure. */
+    /**
+     * Returns whether {@code ok} opens a cursor. In other responses, the flag is left over from a cursor inside a
+     * stored procedure.
+     */
     private boolean isCursor(OkPacket ok) {
         return form == Form.EXECUTION
                 && ok.status().has(CURSOR_EXISTS)
@@ -411,7 +424,7 @@ public final class ResponseStream {
         }
     }
 
-    /** Goes to the next group of definitions when this one is empty. */
+    /** Enters a group of definitions, and skips the groups that are empty. */
     private void nextPrepared(Expect group) {
         expect = group;
         if (definitions == 0 && group == Expect.PREPARED_PARAMETERS) {
@@ -423,7 +436,7 @@ public final class ResponseStream {
         }
     }
 
-    /** Passes a packet on, as much of it as is there; the rest follows as it comes. */
+    /** Forwards the header of a packet. The body is forwarded as it arrives. */
     private void pass(int length) {
         lastSequence = (buffer.sequence() + shift) & 0xff;
         if (shift != 0) {

@@ -9,17 +9,17 @@ import io.shareddb.protocol.wire.Packets;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** The text in a {@code COM_QUERY} or {@code COM_STMT_PREPARE}. Stateless. */
+/** Reads and replaces the statement text of a {@code COM_QUERY} or {@code COM_STMT_PREPARE} packet. Stateless. */
 public final class StatementText {
     private StatementText() {}
 
     /**
-     * The statement, one character for each byte.
+     * Returns the statement, with one character for each byte.
      *
-     * @param packet the whole or its beginning; stays the caller's
-     * @param offset of the command byte, behind the reader's index
-     * @param capabilities in use with the client
-     * @return empty if it stands behind query attributes that make no sense, or are not all there
+     * @param packet the complete packet or a prefix of it; the caller retains ownership
+     * @param offset the offset of the command byte from the reader index
+     * @param capabilities the capabilities negotiated with the client
+     * @return the statement, or empty if the query attributes before it are malformed or incomplete
      */
     public static Optional<String> of(ByteBuf packet, int offset, Capabilities capabilities) {
         int start = packet.readerIndex() + offset;
@@ -35,11 +35,11 @@ public final class StatementText {
     }
 
     /**
-     * The command with another statement.
+     * Replaces the statement of a command.
      *
-     * @param packet whole, with its header; owned by this method
-     * @param before what {@link #of} found in it
-     * @return the caller's; the same packet if nothing changes
+     * @param packet the complete packet, including its header; this method takes ownership
+     * @param before the statement that {@link #of} returned for the packet
+     * @return a packet that the caller owns; {@code packet} itself if the statement is unchanged
      */
     public static ByteBuf replaced(ByteBuf packet, String before, String after) {
         if (before.equals(after)) {

@@ -1,6 +1,6 @@
 /**
- * Passes commands and responses on without decoding more than their packets' heads. Both streams cut a connection's
- * bytes into commands and results, and hand what need not be looked into to their sinks as it came.
+ * Forwards commands and responses while decoding only the start of each packet. The two streams split the bytes of a
+ * connection into commands and results, and pass everything that needs no inspection to their listeners unchanged.
  */
 @NullMarked
 package io.shareddb.protocol.relay;

@@ -12,31 +12,38 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Opens connections to a server that may be reached at several addresses: over a Unix socket, which costs both sides
- * about a third less of a short statement than TCP on the same machine, and over TCP. Stateless.
+ * Connects to a server that has several addresses, such as a Unix socket and a TCP port. For a short statement, a Unix
+ * socket costs both sides about a third less than local TCP. Stateless.
  */
 public final class Connecting {
     private Connecting() {}
 
-    /** Hears how it went, on the event loop. */
+    /** Receives the result of a connection attempt on the event loop. */
     public interface Listener {
-        /** It is there, and nothing was read from it yet: handlers that are added now miss nothing. */
+        /**
+         * Called when the channel is connected. Nothing has been read yet, so handlers that are added now see all
+         * input.
+         */
         void connected(Channel channel);
 
-        /** None of the addresses has anybody; this is what went wrong with the last one. */
+        /**
+         * Called when no address accepted the connection.
+         *
+         * @param failure the failure of the last address
+         */
         void notConnected(Throwable failure);
     }
 
     /**
-     * Connects to the first one of {@code addresses} where somebody listens. A Unix socket whose queue is full refuses
-     * at once, where TCP waits, so that the next address is worth a try then as well.
+     * Connects to the first of {@code addresses} that accepts the connection. A Unix socket with a full backlog refuses
+     * immediately, whereas TCP waits, so the next address is tried in that case too.
      *
-     * @param loop not necessarily the caller's thread
-     * @param addresses 1 or more, of {@link UnixDomainSocketAddress} and {@link java.net.InetSocketAddress}
-     * @param timeout for each of them
+     * @param loop the event loop of the channel, which need not be the calling thread
+     * @param addresses one or more instances of {@link UnixDomainSocketAddress} or {@link java.net.InetSocketAddress}
+     * @param timeout the connect timeout for each address
      */
     public static void toFirst(EventLoop loop, List<SocketAddress> addresses, Duration timeout, Listener listener) {
-        if (!loop.inEventLoop()) { // else it might be active before its listener is known
+        if (!loop.inEventLoop()) { // Otherwise the channel could become active before the listener is added.
             loop.execute(() -> toFirst(loop, addresses, timeout, listener));
             return;
         }

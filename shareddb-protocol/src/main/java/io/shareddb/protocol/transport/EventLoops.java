@@ -25,19 +25,20 @@ import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.Executor;
 
 /**
- * Event loops for TCP, and the channels that fit them: Linux's epoll where Netty's native library is on the class path
- * ({@code netty-transport-native-epoll} with a classifier like {@code linux-x86_64}), the JDK's selectors elsewhere,
- * and everywhere with the system property {@code io.netty.transport.noNative=true}. Every wait and every packet is
- * cheaper with epoll.
+ * Creates event loops and selects the matching channel types.
+ *
+ * <p>The loops use Linux's epoll if Netty's native library is on the class path ({@code netty-transport-native-epoll}
+ * with a classifier such as {@code linux-x86_64}), because epoll makes every wait and every packet cheaper. Otherwise,
+ * or if the system property {@code io.netty.transport.noNative=true} is set, they use the JDK's selectors.
  */
 public final class EventLoops {
     private EventLoops() {}
 
     /**
-     * A group of new loops.
+     * Creates a group of event loops that run on daemon threads.
      *
-     * @param threads 1 or more
-     * @param name of the threads, which are daemons
+     * @param threads the number of threads, at least 1
+     * @param name the prefix of the thread names
      */
     public static EventLoopGroup start(int threads, String name) {
         return new MultiThreadIoEventLoopGroup(
@@ -70,23 +71,27 @@ public final class EventLoops {
         }
     }
 
-    /** What listens on such loops, which need not be ours. */
+    /** Returns the server channel type for {@code loops}, which need not have been created by this class. */
     public static Class<? extends ServerChannel> serverChannel(EventLoopGroup loops) {
         return isEpoll(loops) ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    /** What connects on such loops, which need not be ours. */
+    /** Returns the TCP client channel type for {@code loops}, which need not have been created by this class. */
     public static Class<? extends Channel> clientChannel(EventLoopGroup loops) {
         return isEpoll(loops) ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
-    /** Connections to Unix sockets, for {@code Bootstrap.channel}; their addresses go through {@link #addressFor}. */
+    /**
+     * Returns the Unix socket channel type for {@code loops}. Convert the address with {@link #addressFor} before
+     * connecting.
+     */
     public static Class<? extends Channel> domainClientChannel(EventLoopGroup loops) {
         return isEpoll(loops) ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class;
     }
 
     /**
-     * {@code address} as channels on {@code loops} take it: two libraries have two kinds of addresses of Unix sockets.
+     * Converts {@code address} to the type that channels on {@code loops} accept. The JDK and Netty's epoll transport
+     * use different classes for Unix socket addresses.
      */
     public static SocketAddress addressFor(EventLoopGroup loops, SocketAddress address) {
         return address instanceof UnixDomainSocketAddress unix && isEpoll(loops)
@@ -94,12 +99,12 @@ public final class EventLoops {
                 : address;
     }
 
-    /** Whether {@code channel} is a connection to a Unix socket. */
+    /** Returns whether {@code channel} is a Unix socket connection. */
     public static boolean isDomain(Channel channel) {
         return channel instanceof DomainSocketChannel || channel instanceof NioDomainSocketChannel;
     }
 
-    /** Which of the two they are, for logs: {@code epoll} or {@code selectors}. */
+    /** Returns the name of the transport for log messages: {@code epoll} or {@code selectors}. */
     public static String kind(EventLoopGroup loops) {
         return isEpoll(loops) ? "epoll" : "selectors";
     }

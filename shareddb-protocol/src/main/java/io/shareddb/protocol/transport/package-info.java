@@ -1,4 +1,4 @@
-/** Event loops and sockets. Nothing else of the codec depends on this: it runs on any Netty channel. */
+/** Event loops and sockets. The codec itself runs on any Netty channel and does not require this package. */
 @NullMarked
 package io.shareddb.protocol.transport;
 

@@ -9,12 +9,13 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * A few bytes as a value: immutable, equal by content, thread-safe. For nonces, hashes and other short binary fields;
- * rows and events stay in {@link ByteBuf}s. {@link #toString()} shows the length alone, since the content may be
- * secret.
+ * An immutable byte string that is compared by content. Thread-safe.
+ *
+ * <p>Use this class for nonces, hashes and other short binary fields; rows and events stay in {@link ByteBuf}s.
+ * {@link #toString()} shows only the length, because the content may be secret.
  */
 public final class Bytes {
-    /** No bytes. */
+    /** The empty byte string. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private final byte[] content;
@@ -28,20 +29,20 @@ public final class Bytes {
         return content.length == 0 ? EMPTY : new Bytes(content.clone());
     }
 
-    /** Copies the readable bytes of {@code buffer}, which stays the caller's and unread. */
+    /** Copies the readable bytes of {@code buffer}, which is neither consumed nor released. */
     public static Bytes of(ByteBuf buffer) {
         return buffer.isReadable() ? new Bytes(ByteBufUtil.getBytes(buffer)) : EMPTY;
     }
 
-    /** The UTF-8 form of {@code text}. */
+    /** Encodes {@code text} as UTF-8. */
     public static Bytes utf8(String text) {
         return new Bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * The bytes of a hexadecimal dump without separators.
+     * Parses a hexadecimal dump without separators.
      *
-     * @throws IllegalArgumentException if {@code dump} is not one
+     * @throws IllegalArgumentException if {@code dump} is not valid hexadecimal
      */
     public static Bytes hex(String dump) {
         return new Bytes(ByteBufUtil.decodeHexDump(dump));
@@ -56,32 +57,32 @@ public final class Bytes {
     }
 
     /**
-     * The byte at {@code index}, 0 to 255.
+     * Returns the unsigned byte at {@code index}.
      *
-     * @throws IndexOutOfBoundsException if there is none
+     * @throws IndexOutOfBoundsException if {@code index} is out of range
      */
     public int at(int index) {
         return content[index] & 0xff;
     }
 
-    /** A copy of the bytes from {@code start} up to, not including, {@code end}. */
+    /** Returns a copy of the bytes from {@code start}, inclusive, to {@code end}, exclusive. */
     public Bytes slice(int start, int end) {
         return new Bytes(Arrays.copyOfRange(content, start, Math.min(end, content.length)));
     }
 
-    /** These bytes, then {@code other}. */
+    /** Returns these bytes followed by {@code other}. */
     public Bytes plus(Bytes other) {
         byte[] joined = Arrays.copyOf(content, content.length + other.content.length);
         System.arraycopy(other.content, 0, joined, content.length, other.content.length);
         return new Bytes(joined);
     }
 
-    /** A copy, the caller's. */
+    /** Returns a copy of the bytes. */
     public byte[] toByteArray() {
         return content.clone();
     }
 
-    /** A read-only view without a copy; needs no release. */
+    /** Returns a read-only view without copying. The view need not be released. */
     public ByteBuf toByteBuf() {
         return Unpooled.wrappedBuffer(content).asReadOnly();
     }
@@ -91,17 +92,17 @@ public final class Bytes {
         out.writeBytes(content);
     }
 
-    /** The bytes as text. */
+    /** Decodes the bytes with {@code charset}. */
     public String toString(Charset charset) {
         return new String(content, charset);
     }
 
-    /** The bytes in lower-case hexadecimal. */
+    /** Returns the bytes in lower-case hexadecimal. */
     public String toHex() {
         return ByteBufUtil.hexDump(content);
     }
 
-    /** Equality whose duration does not depend on where the first difference is. */
+    /** Compares the content in a time that does not depend on the position of the first difference. */
     public boolean equalsInConstantTime(Bytes other) {
         return MessageDigest.isEqual(content, other.content);
     }

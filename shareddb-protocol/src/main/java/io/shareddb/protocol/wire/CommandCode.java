@@ -1,7 +1,7 @@
 package io.shareddb.protocol.wire;
 
 /**
- * First bytes of commands.
+ * The command codes, which are the first byte of a command's payload.
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/my__command_8h.html">manual</a>
  */
@@ -43,7 +43,7 @@ public final class CommandCode {
 
     private CommandCode() {}
 
-    /** If a server never answers this command, not even with an error. */
+    /** Returns whether the server never responds to this command, not even with an error. */
     public static boolean isSilent(int code) {
         return code == QUIT || code == STMT_CLOSE || code == STMT_SEND_LONG_DATA;
     }

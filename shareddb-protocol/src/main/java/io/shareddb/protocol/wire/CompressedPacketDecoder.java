@@ -12,34 +12,35 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes compressed packets into the bytes inside them, which the next handler owns. Event loop only.
+ * Decodes compressed packets into their uncompressed bytes, which the next handler owns. Event loop only.
  *
  * <p>The decoder inflates {@value #PIECE_BYTES} bytes at a time, and only while the channel is being read. Its memory
- * therefore does not depend on the length of a packet. It holds the last piece back until the packet has proved valid.
+ * use therefore does not depend on the length of a packet. It withholds the last chunk until the packet has been
+ * validated.
  *
- * <p>A {@link MalformedPacketException} arrives as {@code exceptionCaught}. The decoder drops all input after it, and
- * the caller closes the channel.
+ * <p>A {@link MalformedPacketException} is reported through {@code exceptionCaught}. The decoder then discards all
+ * input, and the caller must close the channel.
  */
 final class CompressedPacketDecoder extends ChannelDuplexHandler {
     static final int PIECE_BYTES = 64 << 10;
 
-    /** After so many inflated bytes the decoder lets the other channels of its event loop run. */
+    /** After inflating this many bytes, the decoder yields to the other channels of its event loop. */
     private static final int BYTES_PER_TURN = 1 << 20;
 
-    /** A peer that stops in the middle of a packet holds memory for so long. */
+    /** Limits how long a peer that stalls in the middle of a packet can hold memory. */
     private static final int STALL_SECONDS = 60;
 
     private final SequenceCounter sequence;
     private final Compression compression;
-    private ByteBuf input = Unpooled.EMPTY_BUFFER; // released in discard
-    private @Nullable ByteBuf piece; // released in discard
-    private Compression.@Nullable Decompressor decompressor; // null between packets and in a plain body
-    private int bodyLeft; // bytes on the wire
-    private int inflatedLeft; // announced bytes that the next handler has not received
-    private long inflatedBytes; // of all packets
+    private ByteBuf input = Unpooled.EMPTY_BUFFER; // Released in discard().
+    private @Nullable ByteBuf piece; // Released in discard().
+    private Compression.@Nullable Decompressor decompressor; // Null between packets and in an uncompressed body.
+    private int bodyLeft; // Counts bytes on the wire.
+    private int inflatedLeft; // Announced bytes that the next handler has not received.
+    private long inflatedBytes; // The total over all packets.
     private State state = State.STARVED;
-    private @Nullable Future<?> stall; // runs while a compressed body waits for input
-    private boolean requested; // a reader without auto-read has asked for more
+    private @Nullable Future<?> stall; // Scheduled while a compressed body waits for input.
+    private boolean requested; // True if a reader without auto-read has requested more.
 
     private enum State {
         /** More input is needed. */
@@ -78,7 +79,10 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         ctx.fireChannelReadComplete();
     }
 
-    /** Reads from the socket only when the input is used up, or a slow reader would let the input grow. */
+    /**
+     * Reads from the socket only when the buffered input is exhausted. Otherwise a slow reader would let the input
+     * grow.
+     */
     @Override
     public void read(ChannelHandlerContext ctx) {
         requested = !ctx.channel().config().isAutoRead();
@@ -161,7 +165,7 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         bodyLeft = input.readUnsignedMediumLE();
         int number = input.readUnsignedByte();
         inflatedLeft = input.readUnsignedMediumLE();
-        if (number != 0) { // zero begins the next command
+        if (number != 0) { // Zero starts the next command.
             sequence.check(number);
         }
         sequence.set(number + 1);
@@ -174,7 +178,8 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
     private boolean inflate(ChannelHandlerContext ctx, Compression.Decompressor current) {
         ByteBuf out = piece;
         if (out == null) {
-            int capacity = inflatedLeft > PIECE_BYTES ? PIECE_BYTES : inflatedLeft + 1; // one more reveals an excess
+            // The extra byte detects excess data.
+            int capacity = inflatedLeft > PIECE_BYTES ? PIECE_BYTES : inflatedLeft + 1;
             out = ctx.alloc().directBuffer(capacity, capacity);
             piece = out;
         }

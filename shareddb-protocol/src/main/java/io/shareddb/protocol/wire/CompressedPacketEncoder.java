@@ -12,12 +12,12 @@ import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of packets in, compressed packets out. What is written between two flushes is compressed together,
- * {@value #CHUNK_BYTES} bytes at most. Event loop only.
+ * Encodes outbound bytes as compressed packets. The bytes written between two flushes are compressed together, in
+ * chunks of at most {@value #CHUNK_BYTES} bytes. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write fails the promises of what is in it
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write fails the promises of all buffers in the packet.
 final class CompressedPacketEncoder extends ChannelDuplexHandler {
-    /** More than this gains little, and waits longer. */
+    /** Larger chunks barely improve compression and add latency. */
     static final int CHUNK_BYTES = 256 * 1024;
 
     private final SequenceCounter sequence;
@@ -66,7 +66,7 @@ final class CompressedPacketEncoder extends ChannelDuplexHandler {
         ChannelPromise promise = ctx.newPromise();
         ByteBuf chunk = waiting().remove(CHUNK_BYTES, promise);
         if (!chunk.isReadable()) {
-            ctx.write(chunk, promise); // who writes nothing waits for what is before it
+            ctx.write(chunk, promise); // An empty write completes after the writes before it.
             return;
         }
         int length = chunk.readableBytes();
@@ -87,7 +87,7 @@ final class CompressedPacketEncoder extends ChannelDuplexHandler {
         }
     }
 
-    /** What nobody flushed is not sent, as without this handler. */
+    /** Fails the writes that were not flushed, as the channel would without this handler. */
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         waiting().releaseAndFailAll(ctx, new ClosedChannelException());

@@ -4,33 +4,37 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 
 /**
- * The layer that COMPRESS and ZSTD_COMPRESSION_ALGORITHM put between packets and the socket, after the login.
+ * The compression layer between packets and the socket, which COMPRESS or ZSTD_COMPRESSION_ALGORITHM enables after the
+ * login.
  *
- * <pre>int&lt;3&gt; length of the body | int&lt;1&gt; sequence number | int&lt;3&gt; length before compression, 0 for
- * not compressed | body</pre>
+ * <pre>
+ * int&lt;3&gt; length of the body | int&lt;1&gt; sequence number
+ * int&lt;3&gt; uncompressed length, 0 if the body is not compressed | body
+ * </pre>
  *
- * Bodies together are the stream of packets, cut anywhere. Sequence numbers are this layer's own: both sides together,
- * from 0 again with each command.
+ * <p>The bodies form the stream of ordinary packets, split at arbitrary positions. This layer has its own sequence
+ * numbers, which count both directions and restart at 0 with each command.
  *
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_compression_packet.html">manual</a>
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_compression_packet.html">manual</a>
  */
 public final class CompressedPackets {
-    /** Bytes before the body. */
+    /** The length of the header. */
     public static final int HEADER_BYTES = 7;
 
-    /** Shorter bodies are not compressed, as engines do. */
+    /** Shorter bodies are sent uncompressed, as in MySQL and MariaDB. */
     public static final int MIN_BYTES = 50;
 
-    /** Longest body, and longest before compression. */
+    /** The maximum length of a body, both before and after compression. */
     public static final int MAX_BODY_BYTES = 0xffffff;
 
     private CompressedPackets() {}
 
     /**
-     * Compresses what goes through {@code pipeline} from now on, below the handler of {@code above}. Call it when the
-     * login's OK was written, or read.
+     * Inserts the compression handlers into {@code pipeline}, between the socket and the handler of {@code above}. Call
+     * this after the OK packet of the login has been written or read.
      *
-     * @return the numbers of this layer; a client starts them from 0 before each command, like those of its packets
+     * @return the sequence counter of this layer, which a client resets before each command, like its packet counter
      */
     public static SequenceCounter addTo(
             ChannelPipeline pipeline, ChannelHandlerContext above, Compression compression) {

@@ -7,34 +7,34 @@ import io.netty.buffer.ByteBuf;
  */
 public interface Compression {
     /**
-     * Appends {@code in}, compressed, to {@code out}; both stay the caller's. Reads all of {@code in}, unless it gives
-     * up since the result would not be shorter.
+     * Compresses {@code in} and appends the result to {@code out}. Consumes all of {@code in}, unless the method aborts
+     * because the result would not be shorter. The caller retains ownership of both buffers.
      *
-     * @return false if it gave up; what {@code out} holds then is of no use
+     * @return false if compression was aborted, in which case the content of {@code out} is undefined
      */
     boolean compress(ByteBuf in, ByteBuf out);
 
-    /** Begins to decompress the body of one packet. The caller closes the result. */
+    /** Returns a decompressor for the body of one packet. The caller must close it. */
     Decompressor decompressor();
 
-    /** Decompresses one body in pieces, so that a few bytes of input cannot fill the memory. Event loop only. */
+    /** Decompresses one body in chunks, so that a few bytes of input cannot exhaust the memory. Event loop only. */
     interface Decompressor extends AutoCloseable {
 
         /**
-         * Decompresses until {@code in} is empty, {@code out} is full or the body ends. Both buffers stay the caller's.
-         * {@code out} is direct, and this method does not enlarge it.
+         * Decompresses until {@code in} is empty, {@code out} is full or the body is complete. The caller retains
+         * ownership of both buffers. {@code out} is a direct buffer, which this method does not enlarge.
          *
-         * @return whether the body has ended
-         * @throws MalformedPacketException if the input is not valid for the algorithm, or memory is short
+         * @return whether the body is complete
+         * @throws MalformedPacketException if the input is invalid for the algorithm, or if memory is insufficient
          */
         boolean decompress(ByteBuf in, ByteBuf out);
 
-        /** Frees native memory. The caller does this once. */
+        /** Frees native memory. Call this exactly once. */
         @Override
         void close();
     }
 
-    /** zlib's, which every server and client knows, at the level that costs least. */
+    /** Returns zlib compression at its fastest level. Every server and client supports zlib. */
     static Compression zlib() {
         return ZlibCompression.INSTANCE;
     }

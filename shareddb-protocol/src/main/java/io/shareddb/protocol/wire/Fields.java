@@ -6,13 +6,15 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The field types of the protocol. Integers are unsigned and little endian. Each {@code read} moves the reader index
- * past its field, leaves the buffer the caller's, and throws {@link MalformedPacketException} where the field does not
- * fit into what is left of the payload.
+ * Reads and writes the field types of the protocol. Integers are unsigned and little endian.
+ *
+ * <p>Each {@code read} method advances the reader index past its field, and throws {@link MalformedPacketException} if
+ * the field extends beyond the payload. The caller retains ownership of the buffer.
  *
  * <pre>
- * length-encoded integer   0 to 250: one byte | FC int&lt;2&gt; | FD int&lt;3&gt; | FE int&lt;8&gt;; FB is NULL in rows, FF never
- * length-encoded string    length-encoded integer, then so many bytes
+ * length-encoded integer   0 to 250: one byte | FC int&lt;2&gt; | FD int&lt;3&gt; | FE int&lt;8&gt;
+ *                          FB means NULL in rows; FF is invalid
+ * length-encoded string    length-encoded integer, then that many bytes
  * terminated string        bytes up to a zero byte
  * rest                     bytes up to the end of the payload
  * </pre>
@@ -20,7 +22,7 @@ import java.nio.charset.StandardCharsets;
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_dt_integers.html">manual</a>
  */
 public final class Fields {
-    /** In a row: the value is NULL. At the start of a result: the server asks for a local file. */
+    /** Marks a NULL value in a row. At the start of a result, the same byte marks a request for a local file. */
     public static final int NULL = 0xfb;
 
     private Fields() {}
@@ -45,13 +47,16 @@ public final class Fields {
         return payload.readUnsignedIntLE();
     }
 
-    /** All 64 bits: compare with {@link Long#compareUnsigned}. */
+    /** Reads an unsigned 64-bit integer. Compare the result with {@link Long#compareUnsigned}. */
     public static long readInt8(ByteBuf payload) {
         require(payload, 8);
         return payload.readLongLE();
     }
 
-    /** All 64 bits: compare with {@link Long#compareUnsigned}. NULL (FB) is refused: ask {@link #isNull} first. */
+    /**
+     * Reads a length-encoded integer of up to 64 bits. Compare the result with {@link Long#compareUnsigned}. The NULL
+     * marker (FB) is rejected, so check {@link #isNull} first.
+     */
     public static long readLengthEncodedInt(ByteBuf payload) {
         int first = readInt1(payload);
         if (first < NULL) {
@@ -67,13 +72,13 @@ public final class Fields {
         };
     }
 
-    /** If the next byte of a row says NULL; reads nothing. */
+    /** Returns whether the next byte of a row is the NULL marker, without consuming it. */
     public static boolean isNull(ByteBuf payload) {
         require(payload, 1);
         return payload.getUnsignedByte(payload.readerIndex()) == NULL;
     }
 
-    /** Reads the length of a field and checks that so many bytes are there. */
+    /** Reads the length of a field and checks that the payload contains that many more bytes. */
     public static int readLength(ByteBuf payload) {
         long length = readLengthEncodedInt(payload);
         if (length < 0 || length > payload.readableBytes()) {
@@ -83,7 +88,7 @@ public final class Fields {
         return (int) length;
     }
 
-    /** A view of the string, valid as long as {@code payload} is. */
+    /** Reads a length-encoded string as a view that is valid as long as {@code payload} is. */
     public static ByteBuf readLengthEncodedSlice(ByteBuf payload) {
         return payload.readSlice(readLength(payload));
     }
@@ -96,12 +101,12 @@ public final class Fields {
         return readLengthEncodedSlice(payload).toString(charset);
     }
 
-    /** A length-encoded string in UTF-8, as names and messages are. */
+    /** Reads a length-encoded string in UTF-8, the encoding of names and messages. */
     public static String readLengthEncodedString(ByteBuf payload) {
         return readLengthEncodedString(payload, StandardCharsets.UTF_8);
     }
 
-    /** A view of the string without its zero byte, valid as long as {@code payload} is. */
+    /** Reads a terminated string as a view without the zero byte. The view is valid as long as {@code payload} is. */
     public static ByteBuf readTerminatedSlice(ByteBuf payload) {
         int length = payload.bytesBefore((byte) 0);
         if (length < 0) {
@@ -112,7 +117,7 @@ public final class Fields {
         return slice;
     }
 
-    /** A terminated string in UTF-8. */
+    /** Reads a terminated string in UTF-8. */
     public static String readTerminatedString(ByteBuf payload) {
         return readTerminatedString(payload, StandardCharsets.UTF_8);
     }
@@ -121,7 +126,7 @@ public final class Fields {
         return readTerminatedSlice(payload).toString(charset);
     }
 
-    /** A view of {@code length} bytes, valid as long as {@code payload} is. */
+    /** Reads {@code length} bytes as a view that is valid as long as {@code payload} is. */
     public static ByteBuf readSlice(ByteBuf payload, long length) {
         require(payload, length);
         return payload.readSlice((int) length);
@@ -131,12 +136,12 @@ public final class Fields {
         return Bytes.of(readSlice(payload, length));
     }
 
-    /** Everything up to the end of the payload. */
+    /** Reads the rest of the payload. */
     public static Bytes readRest(ByteBuf payload) {
         return Bytes.of(payload.readSlice(payload.readableBytes()));
     }
 
-    /** Everything up to the end of the payload, in UTF-8. */
+    /** Reads the rest of the payload as UTF-8. */
     public static String readRestString(ByteBuf payload) {
         return payload.readSlice(payload.readableBytes()).toString(StandardCharsets.UTF_8);
     }
@@ -146,7 +151,12 @@ public final class Fields {
         payload.skipBytes((int) length);
     }
 
-    /** Throws unless {@code length} more bytes are there; a negative length is an unsigned one beyond 2^63. */
+    /**
+     * Checks that {@code length} more bytes are readable. A negative length is treated as an unsigned value of at least
+     * 2^63.
+     *
+     * @throws MalformedPacketException if the payload is too short
+     */
     public static void require(ByteBuf payload, long length) {
         if (length < 0 || length > payload.readableBytes()) {
             throw new MalformedPacketException("payload ends early: " + Long.toUnsignedString(length)
@@ -171,31 +181,33 @@ public final class Fields {
         value.write(out);
     }
 
-    /** Copies the readable bytes of {@code value}, which stays the caller's and unread. */
+    /**
+     * Writes the readable bytes of {@code value} with a length prefix. {@code value} is neither consumed nor released.
+     */
     public static void writeLengthEncodedBytes(ByteBuf out, ByteBuf value) {
         writeLengthEncodedInt(out, value.readableBytes());
         out.writeBytes(value, value.readerIndex(), value.readableBytes());
     }
 
-    /** In UTF-8. */
+    /** Writes a length-encoded string in UTF-8. */
     public static void writeLengthEncodedString(ByteBuf out, String value) {
         writeLengthEncodedInt(out, ByteBufUtil.utf8Bytes(value));
         ByteBufUtil.writeUtf8(out, value);
     }
 
     /**
-     * In UTF-8.
+     * Writes a terminated string in UTF-8.
      *
-     * @throws IllegalArgumentException if {@code value} holds a zero character, which would end it early
+     * @throws IllegalArgumentException if {@code value} contains a zero character, which would terminate it early
      */
     public static void writeTerminatedString(ByteBuf out, String value) {
         writeTerminatedString(out, value, StandardCharsets.UTF_8);
     }
 
     /**
-     * In {@code charset}.
+     * Writes a terminated string in {@code charset}.
      *
-     * @throws IllegalArgumentException if {@code value} holds a zero character, which would end it early
+     * @throws IllegalArgumentException if {@code value} contains a zero character, which would terminate it early
      */
     public static void writeTerminatedString(ByteBuf out, String value, Charset charset) {
         if (value.indexOf(0) >= 0) {

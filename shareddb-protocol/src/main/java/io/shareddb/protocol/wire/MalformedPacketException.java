@@ -3,23 +3,23 @@ package io.shareddb.protocol.wire;
 import io.netty.handler.codec.DecoderException;
 
 /**
- * Bytes from the other side that break the protocol. There is no resynchronisation: close the connection, after an
- * error packet where the protocol allows one.
+ * Signals that the peer violated the protocol. The stream cannot be resynchronized, so the connection must be closed,
+ * after an error packet if the protocol allows one.
  */
 public final class MalformedPacketException extends DecoderException {
     private static final long serialVersionUID = 1L;
 
-    /** What is wrong; a server maps it to an error number. */
+    /** The type of violation, which a server maps to an error number. */
     public enum Reason {
-        /** A field ends after its packet, or has a value that the protocol does not know. MySQL: 1835. */
+        /** A field extends beyond its packet or has an invalid value. MySQL reports error 1835. */
         INVALID,
-        /** Longer than the limit. MySQL: 1153. */
+        /** The payload exceeds the size limit. MySQL reports error 1153. */
         TOO_LARGE,
-        /** Wrong sequence number. MySQL: 1156. */
+        /** The sequence number is wrong. MySQL reports error 1156. */
         OUT_OF_ORDER
     }
 
-    /** What is wrong. */
+    /** The type of violation. */
     private final Reason reason;
 
     public MalformedPacketException(Reason reason, String message) {

@@ -8,7 +8,7 @@ import io.netty.buffer.DefaultByteBufHolder;
  * reference-counted: release it or write it.
  */
 public final class Packet extends DefaultByteBufHolder {
-    /** Owns {@code packet}, which starts with its header. */
+    /** Wraps {@code packet}, which starts with its header, and takes ownership of it. */
     public Packet(ByteBuf packet) {
         super(packet);
     }
@@ -20,7 +20,7 @@ public final class Packet extends DefaultByteBufHolder {
 
     @Override
     public boolean equals(Object other) {
-        return this == other; // bytes that move on are no value
+        return this == other; // The content is mutable, so equality is identity.
     }
 
     @Override

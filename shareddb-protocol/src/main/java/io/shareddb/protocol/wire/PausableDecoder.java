@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decoder that its reader can halt between two messages, for servers that finish one command before they look at the
- * next. Event loop only.
+ * A decoder that can be paused between messages, for servers that finish one command before they decode the next. Event
+ * loop only.
  *
- * <p>Bytes that arrive while it is paused are kept. When more than {@value #MAX_WAITING_BYTES} of them wait, the
- * channel is not read from any more until {@link #resume()}.
+ * <p>A paused decoder buffers incoming bytes. If it buffers more than {@value #MAX_WAITING_BYTES} bytes, it stops
+ * reading from the channel until {@link #resume()} is called.
  */
 public abstract class PausableDecoder extends ByteToMessageDecoder {
     static final int MAX_WAITING_BYTES = 64 * 1024;
@@ -25,20 +25,23 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
 
     PausableDecoder() {}
 
-    /** Decodes at most one message. Called while not paused only. */
+    /** Decodes at most one message. This method is not called while the decoder is paused. */
     abstract void decodeNext(ChannelHandlerContext ctx, ByteBuf in, List<Object> out);
 
-    /** Hands out nothing more after the message that is being handled, until {@link #resume()}. */
+    /** Stops emitting messages after the current one, until {@link #resume()} is called. */
     public final void pause() {
         paused = true;
     }
 
-    /** Goes on, first with what came in meanwhile; what is wrong with that arrives as {@code exceptionCaught}. */
+    /**
+     * Resumes decoding, starting with the buffered bytes. A decoding failure is reported through
+     * {@code exceptionCaught}.
+     */
     public final void resume() {
         paused = false;
         ChannelHandlerContext ctx = context;
         if (ctx == null || reading) {
-            return; // the loop that called us goes on by itself
+            return; // A running decode loop continues by itself.
         }
         if (readsStopped) {
             readsStopped = false;
@@ -74,7 +77,7 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * Not the superclass's: that one asks for more to read when nothing was decoded, also when reading is switched off.
+     * Does not call the superclass, which requests more input whenever nothing was decoded, even if auto-read is off.
      */
     @Override
     public final void channelReadComplete(ChannelHandlerContext ctx) {
@@ -85,7 +88,8 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
     @Override
     protected final void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (failed) {
-            in.skipBytes(in.readableBytes()); // no resynchronisation: whoever heard of the failure closes the channel
+            // The stream cannot be resynchronized. The exception's handler closes the channel.
+            in.skipBytes(in.readableBytes());
         } else if (!paused) {
             try {
                 decodeNext(ctx, in, out);

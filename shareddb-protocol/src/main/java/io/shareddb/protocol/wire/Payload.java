@@ -3,10 +3,12 @@ package io.shareddb.protocol.wire;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Something that is sent as one payload. Immutable. Written to a channel with a {@link PayloadEncoder}, it goes
- * straight into the outgoing buffer.
+ * An immutable message that is sent as one payload. A {@link PayloadEncoder} serializes it directly into the outbound
+ * buffer.
  */
 public interface Payload {
-    /** Appends the whole payload, without packet headers, to {@code out}, which stays the caller's. */
+    /**
+     * Appends the complete payload to {@code out}, without packet headers. The caller retains ownership of the buffer.
+     */
     void write(ByteBuf out);
 }

@@ -10,43 +10,45 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes in, whole payloads out, one {@link ByteBuf} each. The next handler owns each payload and releases it. Event
- * loop only.
+ * Decodes bytes into complete payloads, one {@link ByteBuf} each. The next handler owns each payload and must release
+ * it. Event loop only.
  *
- * <p>Sequence numbers are checked against the counter, which is shared with the {@link PayloadEncoder}. A payload that
- * is longer than the limit is refused when its header comes in, before its bytes are waited for. After a
- * {@link MalformedPacketException}, which arrives as {@code exceptionCaught}, everything further is dropped: close the
+ * <p>The decoder checks sequence numbers against a counter that it shares with the {@link PayloadEncoder}. It rejects
+ * an oversized payload as soon as the header arrives, without waiting for the body. A {@link MalformedPacketException}
+ * is reported through {@code exceptionCaught}. The decoder then discards all input, and the caller must close the
  * channel.
  */
 public final class PayloadDecoder extends PausableDecoder {
     private final SequenceCounter sequence;
     private int maxPayloadBytes;
     private boolean anySequence;
-    private @Nullable CompositeByteBuf parts; // ours until the last part is in; released in handlerRemoved0
+    private @Nullable CompositeByteBuf parts; // Owned until the last part arrives; released in handlerRemoved0.
 
     /**
-     * @param sequence shared with the encoder of the channel
-     * @param maxPayloadBytes longest payload accepted, all parts together
+     * Creates a decoder.
+     *
+     * @param sequence the counter that is shared with the channel's encoder
+     * @param maxPayloadBytes the maximum size of a payload, summed over its packets
      */
     public PayloadDecoder(SequenceCounter sequence, int maxPayloadBytes) {
         this.sequence = sequence;
         this.maxPayloadBytes = maxPayloadBytes;
     }
 
-    /** Sets the limit from the next packet on, say after a login: the longest payload accepted, in bytes. */
+    /** Sets the maximum payload size, for example after a login. The limit applies from the next packet. */
     public void setMaxPayloadBytes(int maxPayloadBytes) {
         this.maxPayloadBytes = maxPayloadBytes;
     }
 
     /**
-     * Takes any number from now on, and counts from there: within compressed packets some clients number long commands
-     * wrongly, and engines do not look.
+     * Accepts any sequence number from now on, and continues counting from it. Some clients misnumber large commands
+     * inside compressed packets, and engines do not check those numbers.
      */
     public void takeAnySequence() {
         anySequence = true;
     }
 
-    /** The counter that this decoder checks. */
+    /** Returns the counter against which this decoder checks sequence numbers. */
     public SequenceCounter sequence() {
         return sequence;
     }
@@ -62,9 +64,9 @@ public final class PayloadDecoder extends PausableDecoder {
         } else {
             sequence.check(Packets.sequence(in));
         }
-        checkSize(length); // before waiting for the bytes: a liar must not make us buffer them
+        checkSize(length); // Check first, so that a hostile header cannot make us buffer the body.
         if (in.readableBytes() < HEADER_BYTES + length) {
-            return; // nothing consumed: called again with more
+            return; // Nothing was consumed; Netty calls again when more bytes arrive.
         }
         sequence.next();
         ByteBuf part = in.skipBytes(HEADER_BYTES).readRetainedSlice(length);

@@ -10,22 +10,28 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
 /**
- * Payloads in, packets out. Takes a {@link Payload}, or a {@link ByteBuf} that holds a payload; the latter is owned by
- * this handler and, when longer than a few hundred bytes, sent without a copy. A {@link Packet} goes out as it is and
- * is not counted. Event loop only.
+ * Encodes payloads as packets. Event loop only.
+ *
+ * <p>The encoder accepts a {@link Payload} or a {@link ByteBuf} that contains a payload. It takes ownership of such a
+ * buffer, and sends it without a copy if it is longer than a few hundred bytes. A {@link Packet} is sent unchanged and
+ * does not advance the sequence counter.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write fails the promise of its last part
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write fails the promise of the payload's last part.
 public final class PayloadEncoder extends ChannelOutboundHandlerAdapter {
-    private static final int COPY_BYTES = 512; // below, a copy is cheaper than one more buffer to send
+    private static final int COPY_BYTES = 512; // Up to this size, a copy is cheaper than an extra buffer.
 
     private final SequenceCounter sequence;
 
-    /** @param sequence shared with the decoder of the channel */
+    /**
+     * Creates an encoder.
+     *
+     * @param sequence the counter that is shared with the channel's decoder
+     */
     public PayloadEncoder(SequenceCounter sequence) {
         this.sequence = sequence;
     }
 
-    /** The counter that numbers the packets. */
+    /** Returns the counter that numbers the packets. */
     public SequenceCounter sequence() {
         return sequence;
     }
@@ -44,9 +50,9 @@ public final class PayloadEncoder extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * The packets of {@code payload}, for channels without an encoder. The result is the caller's.
+     * Encodes {@code payload} as packets, for a channel without an encoder. The caller owns the result.
      *
-     * @param sequence numbers the packets
+     * @param sequence the counter that numbers the packets
      */
     public static ByteBuf frame(ByteBufAllocator allocator, Payload payload, SequenceCounter sequence) {
         ByteBuf out = allocator.buffer();
@@ -65,7 +71,7 @@ public final class PayloadEncoder extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** {@code payload} stays the caller's. */
+    /** Copies {@code payload} into several packets. The caller retains ownership of the buffer. */
     private static ByteBuf split(ByteBufAllocator allocator, ByteBuf payload, SequenceCounter sequence) {
         int packets = payload.readableBytes() / MAX_BODY_BYTES + 1;
         ByteBuf out = allocator.buffer(payload.readableBytes() + packets * HEADER_BYTES);

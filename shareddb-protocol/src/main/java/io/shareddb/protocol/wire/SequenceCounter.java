@@ -1,11 +1,11 @@
 package io.shareddb.protocol.wire;
 
 /**
- * Numbers the packets of one exchange, both directions together, modulo 256. Event loop only.
+ * Numbers the packets of one exchange, counting both directions, modulo 256. Event loop only.
  *
- * <p>One counter is shared by the decoder and the encoder of a connection. A client sets it to zero before each
- * command, a server before it reads one. (Within a binlog dump with semi-synchronous acknowledgement an engine starts
- * again at 1 after each event that asks for one, see {@link #set}.)
+ * <p>The decoder and the encoder of a connection share one counter. A client resets it before it sends a command, and a
+ * server before it reads one. In a semi-synchronous binlog dump, the engine restarts at 1 after each event that
+ * requests an acknowledgement; see {@link #set}.
  */
 public final class SequenceCounter {
     private int next;
@@ -15,17 +15,17 @@ public final class SequenceCounter {
         next = 0;
     }
 
-    /** The next packet has number {@code value}, 0 to 255. */
+    /** Sets the number of the next packet, 0 to 255. */
     public void set(int value) {
         next = value & 0xff;
     }
 
-    /** The number of the next packet, 0 to 255. */
+    /** Returns the number of the next packet, 0 to 255, without advancing the counter. */
     public int peek() {
         return next;
     }
 
-    /** The number of the next packet, 0 to 255; counts it. */
+    /** Returns the number of the next packet, 0 to 255, and advances the counter. */
     public int next() {
         int value = next;
         next = (value + 1) & 0xff;
@@ -33,9 +33,9 @@ public final class SequenceCounter {
     }
 
     /**
-     * Throws unless {@code received} is the next number; does not count.
+     * Checks that {@code received} is the next number, without advancing the counter.
      *
-     * @throws MalformedPacketException with {@link MalformedPacketException.Reason#OUT_OF_ORDER}
+     * @throws MalformedPacketException with {@link MalformedPacketException.Reason#OUT_OF_ORDER} if the number differs
      */
     public void check(int received) {
         if (received != next) {

@@ -7,7 +7,10 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
-/** {@link Compression} by the JDK. A deflater takes about 300 KB, so the connections of an event loop share one. */
+/**
+ * Implements {@link Compression} with the JDK's zlib. A deflater uses about 300 KB, so the connections of an event loop
+ * share one.
+ */
 final class ZlibCompression implements Compression {
     static final Compression INSTANCE = new ZlibCompression();
     private static final int PIECE_BYTES = 64 * 1024;

@@ -73,12 +73,12 @@ class AuthTest {
 
     @Test
     void storedFormsOfEnginesAreRead() {
-        // SELECT PASSWORD('secret')
+        // The result of SELECT PASSWORD('secret').
         Credential.NativeHash hash = Credential.NativeHash.parse("*14E65567ABDB5135D0CFD9A70B3032C179A49EE7");
         assertThat(hash.stored()).isEqualTo(NativePassword.stored("secret"));
         assertThatThrownBy(() -> Credential.NativeHash.parse("14E65567ABDB5135D0CFD9A70B3032C179A49EE7"))
                 .isInstanceOf(IllegalArgumentException.class);
-        // mysql.user of MySQL 9.7.4, password 'secret'
+        // Taken from mysql.user of MySQL 9.7.4, for the password 'secret'.
         Credential.SaltedHash salted = Credential.SaltedHash.parse(
                 Bytes.hex("244124303041247655030F442B64166D484D654B792F4705337427337434554C6348304D726174366A765835304B"
                         + "634E376A6A6B506A79583178324D39334E522E722F485638"));

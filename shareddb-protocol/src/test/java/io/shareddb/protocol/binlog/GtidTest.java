@@ -27,9 +27,9 @@ class GtidTest {
                 "'' | ''",
                 A + ":1-5 | " + A + ":1-5",
                 A + ":1 | " + A + ":1",
-                A + ":3-5:1-2:9 | " + A + ":1-5:9", // MySQL merges what touches
+                A + ":3-5:1-2:9 | " + A + ":1-5:9", // MySQL merges adjacent ranges.
                 A + ":5-4 | ''",
-                "' " + B + ":1,\n" + A + ":2 ' | " + A + ":2," + B + ":1", // ordered as bytes, not as signed numbers
+                "' " + B + ":1,\n" + A + ":2 ' | " + A + ":2," + B + ":1", // UUIDs sort as unsigned bytes.
                 A + ":1-3:tag_a:5:b:1-2 | " + A + ":1-3:b:1-2:tag_a:5",
                 "44DB9D9B-E6CE-11F1-AAEB-02FC00000001:Tag:7 | " + A + ":tag:7",
             })
@@ -60,7 +60,7 @@ class GtidTest {
             })
     void textThatIsNoSetIsRefused(String text) {
         if (text.equals(A)) {
-            assertThat(MySqlGtidSet.parse(text).isEmpty()).isTrue(); // a source without numbers, as in MySQL
+            assertThat(MySqlGtidSet.parse(text).isEmpty()).isTrue(); // MySQL also accepts a source without numbers.
         } else {
             assertThatThrownBy(() -> MySqlGtidSet.parse(text)).isInstanceOf(IllegalArgumentException.class);
         }
@@ -84,7 +84,7 @@ class GtidTest {
             strings = {
                 "ffffffffffffff00", // 2^56 - 1 sources
                 "01ffffffffffff01",
-                "0000000000000002", // unknown form
+                "0000000000000002", // unknown format
                 "0100000000000000 44db9d9be6ce11f1aaeb02fc00000001 ffffffffffffff7f",
                 "0100000000000000 44db9d9be6ce11f1aaeb02fc00000001 ffffffffffffffff",
                 "0100000000000000 44db9d9be6ce11f1aaeb02fc00000001 0100000000000000 0500000000000000 0500000000000000",

@@ -24,8 +24,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A client that runs queries one after the other and reads their results into memory. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the connection
+/** An example client that runs queries sequentially and reads their results into memory. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the connection.
 public final class SmallClient extends ChannelInboundHandlerAdapter {
     private record Waiting(Command command, CompletableFuture<Response> response) {}
 
@@ -75,7 +75,7 @@ public final class SmallClient extends ChannelInboundHandlerAdapter {
         return connected;
     }
 
-    /** Runs {@code sql}, after those before it. Called from any thread. */
+    /** Runs {@code sql} after all earlier queries. Any thread may call this method. */
     public CompletionStage<Response> query(String sql) {
         CompletableFuture<Response> response = new CompletableFuture<>();
         channel.eventLoop().execute(() -> {

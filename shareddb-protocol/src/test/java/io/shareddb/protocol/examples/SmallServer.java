@@ -33,8 +33,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A server for one user that knows the values of literals: {@code SELECT 1}, {@code SELECT 'a'}. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the connection
+/**
+ * An example server that has one user and evaluates literals, such as {@code SELECT 1} or {@code SELECT 'a'}. Event
+ * loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the connection.
 public final class SmallServer extends ChannelInboundHandlerAdapter {
     private static final Pattern SELECT = Pattern.compile("(?i)select '?(\\d+|(?<=')[^']*(?='))'?");
 
@@ -46,7 +49,7 @@ public final class SmallServer extends ChannelInboundHandlerAdapter {
         this.sequence = sequence;
     }
 
-    /** Prepares the pipeline of a connection that was accepted. */
+    /** Sets up the pipeline of an accepted connection. */
     public static void serve(ChannelPipeline pipeline, AuthWorker worker) {
         Credential password = new Credential.PlainPassword("secret");
         Authenticator users = attempt -> CompletableFuture.completedFuture(

@@ -1,4 +1,4 @@
-/** What the codec looks like in use: a small server and a small client. The README quotes them. */
+/** Usage examples for the codec: a small server and a small client. The README quotes them. */
 @NullMarked
 package io.shareddb.protocol.examples;
 

@@ -17,7 +17,7 @@ class LoginPacketTest {
     private static final Capabilities CAPABILITIES =
             Capabilities.of(Capability.PROTOCOL_41, Capability.SECURE_CONNECTION, Capability.CONNECT_WITH_DB);
 
-    /** By the number of their collation; {@code binary} leaves names as servers keep them. */
+    /** The collation id selects the character set. With {@code binary}, names are in UTF-8, as servers store them. */
     @ParameterizedTest
     @CsvSource({"8, windows-1252, café", "45, UTF-8, café", "63, UTF-8, café", "28, GBK, 誠", "1, Big5, 功"})
     void namesAreInTheClientsCharacterSet(int collation, String charset, String name) {

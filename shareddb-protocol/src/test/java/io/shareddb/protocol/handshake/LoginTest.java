@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LoginTest {
-    /** What MySQL 9.7.4 stored for "pässwörd". */
+    /** The hash that MySQL 9.7.4 stored for "pässwörd". */
     private static final Bytes STORED =
             Bytes.hex("24412430304124207D7562761F0D08750E3C7A374201140D6F7C65475056792F722F4F70"
                     + "3570612E364A71687A476C2F6F7075784A4D4E6F71576865516C645346426D366B43");
@@ -65,7 +65,7 @@ class LoginTest {
         executor.shutdownNow();
     }
 
-    /** Enough for a busy machine, unlike the defaults. */
+    /** A timeout that suffices on a busy machine, unlike the defaults. */
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private static ServerLoginConfig server() {
@@ -252,7 +252,7 @@ class LoginTest {
                     }
                 }));
         assertThat(received.poll(60, TimeUnit.SECONDS)).contains("mysql_native_password");
-        // as the client of MySQL 9, which knows no mysql_native_password, does it: no answer to a foreign nonce
+        // Mimic the MySQL 9 client, which lacks mysql_native_password and does not respond to that method's nonce.
         LoginPacket recorded = LoginPacket.read(Golden.payload("login_mysql97_cli"));
         LoginPacket login = new LoginPacket(
                 recorded.capabilities(),
@@ -302,7 +302,7 @@ class LoginTest {
                 .build();
     }
 
-    /** What the server says after its greeting to an SslRequest with {@code behind} in the same write. */
+    /** Sends an SslRequest and {@code behind} in a single write, and returns the server's response. */
     private ByteBuf answerTo(InetSocketAddress server, ByteBuf behind) throws Exception {
         LinkedBlockingQueue<ByteBuf> received = new LinkedBlockingQueue<>();
         Channel channel = loopback.connect(
@@ -318,7 +318,7 @@ class LoginTest {
                         received.add(Unpooled.EMPTY_BUFFER);
                     }
                 }));
-        Objects.requireNonNull(received.poll(60, TimeUnit.SECONDS)).release(); // greeting
+        Objects.requireNonNull(received.poll(60, TimeUnit.SECONDS)).release(); // Skip the greeting.
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(1);
         SslRequest request = SslRequest.read(Golden.payload("ssl_request_mysql97_cli"));

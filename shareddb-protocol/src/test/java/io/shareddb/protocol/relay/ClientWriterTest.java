@@ -22,7 +22,7 @@ class ClientWriterTest {
         assertThat(written).allMatch(bytes -> bytes.refCnt() == 0);
     }
 
-    /** Writes bytes that go on counting where the last ones ended. */
+    /** Writes bytes whose values continue the count of the previous write. */
     private void write(int length) {
         ByteBuf bytes = Unpooled.buffer(length);
         for (int i = 0; i < length; i++) {

@@ -14,7 +14,7 @@ class CommandStreamTest {
     private final Heard heard = new Heard();
     private final CommandStream stream = new CommandStream(UnpooledByteBufAllocator.DEFAULT, 1 << 28, heard);
 
-    /** What came out. */
+    /** Counts the forwarded bytes and the completed transfers. */
     private static final class Heard implements CommandStream.Sink {
         private long passedBytes;
         private int ends;

@@ -29,11 +29,11 @@ class ResponseStreamTest {
     private static final Capabilities OLD = Capabilities.of(Capability.PROTOCOL_41);
 
     private static final String COUNT_1 = "01000001" + "01";
-    private static final String COLUMN_2 = "04000002" + "03646566"; // shortened: nobody looks inside
+    private static final String COLUMN_2 = "04000002" + "03646566"; // Truncated, because the stream does not parse it.
     private static final String ROW_3 = "02000003" + "0178";
     private static final String END_4 = "07000004" + "fe0000" + "0200" + "0000"; // OK with header FE
     private static final String END_4_MORE = "07000004" + "fe0000" + "0a00" + "0000"; // status MORE_RESULTS
-    /** Autocommitted INSERT: status SESSION_STATE_CHANGED, no info, last_gtid = 0-1-7. */
+    /** The OK of an autocommitted INSERT: status SESSION_STATE_CHANGED, no info, last_gtid = 0-1-7. */
     private static final String OK_GTID =
             "1b000001" + "000100" + "0240" + "0000" + "00" + "12" + "0010" + "096c6173745f67746964" + "05302d312d37";
 
@@ -89,7 +89,7 @@ class ResponseStreamTest {
                 form, ENGINE, client, ServerStatus.AUTOCOMMIT, UnpooledByteBufAllocator.DEFAULT, sink);
     }
 
-    /** Feeds {@code hex} in pieces of {@code size} bytes. */
+    /** Feeds {@code hex} in chunks of {@code size} bytes. */
     private static void feed(ResponseStream stream, String hex, int size) {
         byte[] bytes = ByteBufUtil.decodeHexDump(hex);
         for (int i = 0; i < bytes.length; i += size) {

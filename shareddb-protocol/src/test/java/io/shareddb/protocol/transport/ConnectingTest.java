@@ -85,7 +85,7 @@ class ConnectingTest {
                 .hasMessageContaining(String.valueOf(port));
     }
 
-    /** What {@code server}, which speaks first, has said at once to whom it accepted. */
+    /** Connects, makes {@code server} send a greeting immediately, and returns the text that the client received. */
     private static String greeting(EventLoopGroup loops, List<SocketAddress> addresses, ServerSocketChannel server)
             throws Exception {
         CompletableFuture<String> heard = connect(loops, addresses);
@@ -95,7 +95,7 @@ class ConnectingTest {
         }
     }
 
-    /** The first bytes that are heard, and what kind of connection it is. */
+    /** Connects and returns the first received text, followed by whether the channel is a Unix socket. */
     private static CompletableFuture<String> connect(EventLoopGroup loops, List<SocketAddress> addresses) {
         CompletableFuture<String> heard = new CompletableFuture<>();
         Connecting.toFirst(loops.next(), addresses, Duration.ofSeconds(3), new Connecting.Listener() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@SuppressWarnings("FutureReturnValueIgnored") // the promises tell
+@SuppressWarnings("FutureReturnValueIgnored") // The tests check the promises.
 class CompressedPacketsTest {
     private final SequenceCounter sequence = new SequenceCounter();
 
@@ -31,7 +31,7 @@ class CompressedPacketsTest {
         return Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex.replace(" ", "")));
     }
 
-    /** All that came out at the application's end. */
+    /** Returns all bytes that the decoder has emitted. */
     private static ByteBuf received(EmbeddedChannel channel) {
         channel.runPendingTasks();
         ByteBuf all = Unpooled.buffer();
@@ -99,7 +99,7 @@ class CompressedPacketsTest {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         for (int i = 0; i < length / 2; i++) {
-            bytes[i] = (byte) (i / 1000); // half of it is worth it
+            bytes[i] = (byte) (i / 1000); // Make half of the data compressible.
         }
         EmbeddedChannel from = encoder();
         from.writeOutbound(Unpooled.wrappedBuffer(bytes));
@@ -147,7 +147,8 @@ class CompressedPacketsTest {
                 sequence.reset();
                 EmbeddedChannel refuses = decoder();
                 assertThatThrownBy(() -> refuses.writeInbound(shorter)).isInstanceOf(MalformedPacketException.class);
-                refuses.writeInbound(hex("00 00 00 00 00 00 00")); // dropped: there is no way back into step
+                // Discarded, because the stream cannot be resynchronized.
+                refuses.writeInbound(hex("00 00 00 00 00 00 00"));
                 assertThat(refuses.finish()).isFalse();
             }
         }
@@ -171,7 +172,7 @@ class CompressedPacketsTest {
         EmbeddedChannel channel = decoder();
         channel.writeInbound(hex("01 00 00 00 00 00 00 aa"));
         channel.writeInbound(hex("01 00 00 01 00 00 00 bb"));
-        assertThat(sequence.next()).isEqualTo(2); // an answer
+        assertThat(sequence.next()).isEqualTo(2); // Simulates a response.
         channel.writeInbound(hex("01 00 00 03 00 00 00 cc"));
         channel.writeInbound(hex("01 00 00 00 00 00 00 dd"));
         assertThat(ByteBufUtil.hexDump(received(channel))).isEqualTo("aabbccdd");
@@ -186,7 +187,7 @@ class CompressedPacketsTest {
             Random random = new Random(seed);
             byte[] noise = new byte[random.nextInt(400)];
             random.nextBytes(noise);
-            if (noise.length > 7 && random.nextBoolean()) { // a header that fits
+            if (noise.length > 7 && random.nextBoolean()) { // Make the header valid.
                 noise[0] = (byte) (noise.length - 7);
                 noise[1] = (byte) ((noise.length - 7) >> 8);
                 noise[2] = 0;

@@ -23,7 +23,7 @@ class FieldsTest {
         "16777215, fdffffff",
         "16777216, fe0000000100000000",
         "9223372036854775807, feffffffffffffff7f",
-        "-1, feffffffffffffffff", // 2^64 - 1 means itself
+        "-1, feffffffffffffffff", // 2^64 - 1 is an ordinary value.
     })
     void lengthEncodedIntegerAtEachBoundary(long value, String hex) {
         ByteBuf out = Unpooled.buffer();

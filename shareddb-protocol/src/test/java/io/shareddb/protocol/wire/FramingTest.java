@@ -156,7 +156,7 @@ class FramingTest {
         assertThat(channel.config().isAutoRead()).isFalse();
         assertThat(reads).hasValue(0);
         decoder.resume();
-        assertThatThrownBy(channel::checkException) // zeros: number 0 twice
+        assertThatThrownBy(channel::checkException) // The zeros repeat sequence number 0.
                 .isInstanceOf(MalformedPacketException.class);
         assertThat(channel.config().isAutoRead()).isTrue();
         channel.finishAndReleaseAll();

@@ -1,16 +1,16 @@
 package io.shareddb.log;
 
-/** An append that was not confirmed. */
+/** Signals that an append was not confirmed. The {@link #reason} indicates whether the entry may still commit. */
 public final class AppendException extends RuntimeException {
-    /** What became of the entry. */
+    /** The cause of the failure, which determines the outcome for the entry. */
     public enum Reason {
-        /** Not appended: this node does not lead in the given term. */
+        /** The entry was not appended, because this node is not the leader in the given term. */
         NOT_LEADER,
-        /** Not appended: too much waits already. */
+        /** The entry was not appended, because too many entries or bytes are already pending. */
         OVERLOADED,
-        /** Unknown: it may still commit; the applied log tells. */
+        /** The entry may still commit. The caller learns the outcome from the applied log. */
         UNKNOWN,
-        /** Unknown: the log is closed or its disk failed. */
+        /** The log is closed or its disk has failed. The outcome for the entry is unknown. */
         CLOSED
     }
 

@@ -1,6 +1,6 @@
 package io.shareddb.log;
 
-/** A segment file does not hold what was written to it; the node must not go on with it. */
+/** Signals that a segment file does not contain what was written to it. The node must not continue to use the file. */
 public final class LogCorruptException extends RuntimeException {
     public LogCorruptException(String message) {
         super(message);

@@ -3,15 +3,15 @@ package io.shareddb.log;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Reads committed entries in order; one thread at a time, may read files. */
+/** Reads committed entries in order. Calls may block on file I/O. Not thread-safe. */
 public interface LogCursor extends AutoCloseable {
     /**
-     * The next committed entry.
+     * Returns the next committed entry.
      *
-     * @param timeout how long to wait at the end of the log; zero: do not wait
-     * @return null when none came in time or the log was closed
+     * @param timeout the maximum time to wait at the end of the log; zero to return immediately
+     * @return the entry, or null if the timeout elapsed or the log was closed
      * @throws LogCorruptException if a segment file is damaged
-     * @throws IllegalStateException if the next entry was dropped by retention
+     * @throws IllegalStateException if retention has deleted the next entry
      */
     @Nullable
     LogEntry next(Duration timeout) throws InterruptedException;

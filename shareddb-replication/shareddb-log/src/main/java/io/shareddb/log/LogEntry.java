@@ -3,16 +3,18 @@ package io.shareddb.log;
 import java.nio.ByteBuffer;
 
 /**
- * A committed entry; immutable. Its bytes are in memory while it is fresh, else they are read from its segment file.
+ * An immutable committed entry. The payload of a recent entry is in memory; an older payload is read from its segment
+ * file.
  */
 public interface LogEntry {
     Position position();
 
     /**
-     * The application's bytes; empty for an entry of the log itself (no-op of a new term, change of members).
+     * Returns the application's bytes. The payload is empty for an internal entry: the no-op of a new term, or a
+     * membership change.
      *
-     * @return a read-only buffer of its own position and limit
-     * @throws LogCorruptException if the segment file holds something else
+     * @return a read-only buffer with an independent position and limit
+     * @throws LogCorruptException if the entry in the segment file is damaged
      */
     ByteBuffer payload();
 }

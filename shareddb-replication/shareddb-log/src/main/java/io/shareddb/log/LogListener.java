@@ -3,46 +3,63 @@ package io.shareddb.log;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** What the log tells its application. All calls come one after the other on the log's thread and must not block. */
+/**
+ * Receives the log's events on behalf of the application. All methods are called sequentially on the log thread and
+ * must not block.
+ */
 public interface LogListener {
-    /** The next committed entry; index order, on every node, at least once after a restart. */
+    /**
+     * Delivers the next committed entry. Every node receives the entries in index order. Delivery is at least once: a
+     * restart may deliver an entry again.
+     */
     void onCommitted(LogEntry entry);
 
     /**
-     * The application's state after the last {@link #onCommitted}, to be kept in a marker: a restart begins there.
+     * Returns a snapshot of the application's state after the last {@link #onCommitted}. The log stores the snapshot
+     * and resumes from it after a restart.
      *
      * @return at most 64 KB
      */
     ByteBuffer takeMarker();
 
     /**
-     * Begin after {@code position} instead of at the start: a restart, or a log that was too far behind and skipped
-     * ahead. Entries up to {@code position} can be read with {@link ReplicatedLog#read} from {@code firstIndex} on.
+     * Restores the application's state from a snapshot, so that delivery resumes after {@code position}. This happens
+     * after a restart, or when a log that was too far behind has skipped ahead. {@link ReplicatedLog#read} can still
+     * read the entries from {@code firstIndex} up to {@code position}.
      */
     void onMarker(Position position, ByteBuffer marker, long firstIndex);
 
-    /** This node leads in {@code term} and every entry of earlier terms has been delivered: it may open for writes. */
+    /**
+     * Called when this node is the leader in {@code term} and all entries of earlier terms have been delivered. The
+     * application may now accept writes.
+     */
     void onLeader(long term);
 
-    /** This node stopped leading in {@code term}: close for writes. Pending appends fail as {@code UNKNOWN}. */
+    /**
+     * Called when this node is no longer the leader in {@code term}. The application must stop accepting writes.
+     * Pending appends fail with {@code UNKNOWN}.
+     */
     void onNotLeader(long term);
 
-    /** Who leads, as far as this node knows. */
+    /** Called when the term or the leader known to this node changes. */
     void onLeaderChanged(Optional<NodeId> leader, long term);
 
     /**
-     * This node lacks entries that nobody keeps any more, so the database must be copied from another node.
+     * Called when this node needs entries that no node retains. The database must be reseeded from another node.
      *
-     * @param firstAvailable the first index that can still be had
+     * @param firstAvailable the index of the oldest entry that is still available
      */
     void onReseedRequired(long firstAvailable);
 
     /**
-     * Old entries on this node's disk cannot be read any more. The log goes on, since what it does for the others rests
-     * on newer ones; but who needs the old ones does not get them here. May come more than once.
+     * Called, possibly more than once, when old entries on this node's disk are unreadable. The log keeps running,
+     * because replication depends only on newer entries. However, this node cannot serve the damaged entries.
      */
     default void onDamaged(LogCorruptException cause) {}
 
-    /** The log cannot go on (its disk failed, an invariant broke): fence, say so, stop. */
+    /**
+     * Called when the log has failed permanently, for example after a disk failure or a broken invariant. The
+     * application must fence this node, report the failure and stop.
+     */
     void onFatal(Throwable cause);
 }

@@ -1,9 +1,9 @@
 package io.shareddb.log;
 
 /**
- * One file of a log; files are dropped whole, the oldest first.
+ * One file of a log. Retention deletes whole files, oldest first.
  *
- * @param firstIndex its first entry; its last one is before the next file's first
- * @param bytes written so far
+ * @param firstIndex the index of the first entry; the segment ends just before the first entry of the next segment
+ * @param bytes the number of bytes written so far
  */
 public record LogSegment(long firstIndex, long bytes) {}

@@ -3,10 +3,10 @@ package io.shareddb.log;
 import java.nio.ByteBuffer;
 
 /**
- * Where the log of a new member can begin, if not with its first entry. Immutable.
+ * A snapshot from which a new member's log can start, instead of starting at the first entry. Immutable.
  *
- * @param position of the last entry before it, committed; the entries behind it are kept
- * @param members committed ones of that time
- * @param payload what {@link LogListener#takeMarker} gave there; not to be changed
+ * @param position the last entry that the snapshot covers, which is committed; later entries are retained
+ * @param members the committed membership at that position
+ * @param payload the result of {@link LogListener#takeMarker} at that position; must not be modified
  */
 public record LogStart(Position position, Members members, ByteBuffer payload) {}

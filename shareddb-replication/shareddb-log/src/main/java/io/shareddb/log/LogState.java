@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What this node knows of the log at one instant.
+ * This node's view of the log at one instant.
  *
  * @param term the current Raft term
- * @param leader who leads in that term, if known
- * @param ready this node leads and has delivered every entry of earlier terms
- * @param commitIndex the last entry known to be on a majority's disks
+ * @param leader the leader in that term, if known
+ * @param ready whether this node is the leader and has delivered every entry of earlier terms
+ * @param commitIndex the last entry known to be on the disks of a quorum
  * @param appliedIndex the last entry delivered to the listener
  * @param firstIndex the first entry that can still be read
  * @param lastIndex the last entry on this node's disk, committed or not
- * @param members the newest members in this node's log: these count, also if they are not committed yet
- * @param committedMembers the newest members that are committed, as far as this node knows
- * @param matchIndex on the leader: the last entry known to be on each other member's disk
+ * @param members the latest membership in this node's log, which is in effect even before it is committed
+ * @param committedMembers the latest membership that this node knows to be committed
+ * @param matchIndex the last entry known to be on each other member's disk; filled on the leader only
  */
 public record LogState(
         long term,
@@ -30,12 +30,12 @@ public record LogState(
         Members committedMembers,
         Map<NodeId, Long> matchIndex) {
 
-    /** The voting members. */
+    /** Returns the voting members. */
     public List<NodeId> voters() {
         return members.voters();
     }
 
-    /** No change of members is under way. */
+    /** Returns whether the latest membership is committed, so that no membership change is in progress. */
     public boolean settled() {
         return members.index() == committedMembers.index();
     }

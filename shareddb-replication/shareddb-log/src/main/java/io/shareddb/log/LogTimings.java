@@ -2,17 +2,20 @@ package io.shareddb.log;
 
 import org.HdrHistogram.Histogram;
 
-/** Copies of the histograms of the append path, in microseconds, since start; thread-safe to ask for. */
+/**
+ * Latency histograms for the stages of an append, in microseconds, accumulated since the log started. Each method
+ * returns a copy. Thread-safe.
+ */
 public interface LogTimings {
-    /** From {@code append} until the log's thread took the entry. */
+    /** Returns the time from the call to {@code append} until the log thread dequeued the entry. */
     Histogram queue();
 
-    /** From there until it was written and sent to the others. */
+    /** Returns the time from dequeuing an entry until it was written and sent to the followers. */
     Histogram write();
 
-    /** The leader's fdatasync. */
+    /** Returns the duration of the leader's fdatasync. */
     Histogram sync();
 
-    /** From {@code append} until a majority had it. */
+    /** Returns the time from the call to {@code append} until a quorum had stored the entry. */
     Histogram quorum();
 }

@@ -1,21 +1,21 @@
 package io.shareddb.log;
 
 /**
- * One step from some members to others. Steps are taken one at a time, each an entry of the log.
+ * A membership change that affects one node. Changes are applied one at a time, and each is an entry of the log.
  *
- * @param kind what happens
- * @param node to whom
- * @param expectedIndex {@link Members#index} of the members that the caller knows: nothing happens if others were
- *     decided since
+ * @param kind the type of change
+ * @param node the affected node
+ * @param expectedIndex the {@link Members#index} of the membership known to the caller; the change is rejected if the
+ *     membership has changed since
  */
 public record MemberChange(Kind kind, NodeId node, long expectedIndex) {
-    /** What happens to a node. */
+    /** The type of a membership change. */
     public enum Kind {
-        /** A new member that gets the log and does not vote. An id that ever was a member never becomes one again. */
+        /** Adds a member that receives the log but does not vote. The id of a former member is never added again. */
         ADD,
-        /** A member votes from now on; it should be up to date, or the next loss of a voter stops the log. */
+        /** Makes a member a voter. The member should be up to date, or the next loss of a voter stalls the log. */
         PROMOTE,
-        /** It is no member any more. Not for the leader itself: another node has to lead first. */
+        /** Removes a member. The leader cannot remove itself and must transfer its leadership first. */
         REMOVE
     }
 }

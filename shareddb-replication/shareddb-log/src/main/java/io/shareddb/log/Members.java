@@ -3,11 +3,11 @@ package io.shareddb.log;
 import java.util.List;
 
 /**
- * Who belongs to the log. Immutable.
+ * The membership of the log. Immutable.
  *
- * @param index of the entry that decided it; 0 for those that the log began with
+ * @param index the index of the entry that established this membership; 0 for the initial one
  * @param all every member
- * @param voters those of them whose disks count and who may lead; the others only follow
+ * @param voters the members that count toward the quorum and may become the leader; the remaining members only follow
  */
 public record Members(long index, List<NodeId> all, List<NodeId> voters) {
     public Members {
@@ -18,7 +18,7 @@ public record Members(long index, List<NodeId> all, List<NodeId> voters) {
         }
     }
 
-    /** What a log begins with: all vote. */
+    /** Returns an initial membership in which every member is a voter. */
     public static Members voting(List<NodeId> voters) {
         return new Members(0, voters, voters);
     }

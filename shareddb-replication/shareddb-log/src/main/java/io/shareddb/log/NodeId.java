@@ -3,7 +3,7 @@ package io.shareddb.log;
 import java.util.regex.Pattern;
 
 /**
- * Names one node of a cluster for good: a node that lost its disk comes back under a new id.
+ * The permanent identifier of a node. A node that has lost its disk rejoins with a new id.
  *
  * @param value 1 to 40 characters of {@code a-z}, {@code 0-9} and {@code -}
  */

@@ -7,64 +7,80 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One ordered log on several nodes: what was appended is on a majority's disks, in the same order everywhere.
- * Thread-safe.
+ * An ordered log that is replicated on several nodes. A committed entry is on the disks of a quorum, and all nodes have
+ * the entries in the same order. Thread-safe.
  *
- * <p>Knows nothing of databases: an entry is bytes. Implementations run on a clock, an executor, a transport and a disk
- * that they are given, so that a whole cluster can run on virtual time in one thread.
+ * <p>Entries are opaque bytes; the log does not depend on databases. Implementations receive their clock, executor,
+ * transport and disk from the caller, so that an entire cluster can run on virtual time in one thread.
  */
 public interface ReplicatedLog extends AutoCloseable {
-    /** Recovers from disk (blocking) and takes part from now on. Once. */
+    /**
+     * Recovers the log from disk and starts to participate in the cluster. Blocks during recovery. Must be called only
+     * once.
+     */
     void start(LogListener listener);
 
     /**
-     * Appends one entry if this node leads in {@code term}; entries are ordered as one thread calls this.
+     * Appends one entry if this node is the leader in {@code term}. Entries from one thread are appended in the order
+     * of its calls.
      *
-     * @param term the leader's term, so that nothing of an earlier leadership slips in
-     * @param payload 1 byte to 2 MB; must not change afterwards; its position and limit stay as they are
-     * @return where it is, once it is on a majority's disks and was delivered to this node's listener; completes in log
-     *     order on the log's thread, callbacks must not block; fails with {@link AppendException}
+     * <p>Futures complete in log order on the log thread; callbacks must not block.
+     *
+     * @param term the leader's term, which prevents appends left over from an earlier leadership
+     * @param payload 1 byte to 2 MB; must not be modified afterwards; this method changes neither its position nor its
+     *     limit
+     * @return the entry's position, once the entry is on the disks of a quorum and has been delivered to this node's
+     *     listener; fails with {@link AppendException}
      */
     CompletionStage<Position> append(long term, ByteBuffer payload);
 
     /**
-     * For linearizable reads: what was committed anywhere before this call is at or before the returned index.
+     * Returns the read index for a linearizable read. Every entry committed on any node before this call is at or
+     * before that index.
      *
-     * @return the index to have applied before reading; fails with {@link AppendException} without a majority
+     * @return the index that must be applied before reading; fails with {@link AppendException} without a quorum
      */
     CompletionStage<Long> readBarrier();
 
     LogState state();
 
-    /** Reads committed entries from {@code fromIndex} on, old ones from their segment files, then live ones. */
+    /**
+     * Returns a cursor over the committed entries, starting at {@code fromIndex}. The cursor reads old entries from
+     * their segment files and then follows new commits.
+     */
     LogCursor read(long fromIndex);
 
-    /** This node's files, oldest first; empty before the start. */
+    /** Returns this node's segment files, oldest first. The list is empty before {@link #start}. */
     List<LogSegment> segments();
 
-    /** Where this node's log can begin again, which is where another one's can as well; empty while it is short. */
+    /**
+     * Returns the latest stored snapshot. This node restarts from it, and another node's log can start from it too. The
+     * result is empty until the log is long enough to have a snapshot.
+     */
     CompletionStage<Optional<LogStart>> newestStart();
 
-    /** Where the log of a node can begin that needs nothing of before now. */
+    /** Takes a snapshot at the last applied entry, for a new node that needs no earlier entries. */
     CompletionStage<LogStart> presentStart();
 
-    /** Whole segments that end at or before {@code index} may be deleted. */
+    /** Allows the log to delete the segments that end at or before {@code index}. */
     void releaseUpTo(long index);
 
-    /** Hands leadership to a voter that is up to date. */
+    /** Transfers leadership to a voter that is up to date. */
     CompletionStage<Void> transferLeadership(NodeId to, Duration timeout);
 
     /**
-     * Changes who belongs to the log, on the leader.
+     * Changes the membership. Must be called on the leader.
      *
-     * @return completes when the change is committed; fails with {@link AppendException}: {@code NOT_LEADER} and
-     *     {@code OVERLOADED} (another change or a hand-over is under way, or others were decided since) mean that
-     *     nothing happened, {@code UNKNOWN} that the applied log tells; {@link IllegalArgumentException} if the change
-     *     makes no sense
+     * <p>If the result fails with {@code NOT_LEADER} or {@code OVERLOADED}, nothing has changed. {@code OVERLOADED}
+     * means that another change or a leadership transfer is in progress, or that the expected membership is outdated.
+     * After {@code UNKNOWN}, the caller learns the outcome from the applied log.
+     *
+     * @return the new membership, once it is committed; fails with {@link AppendException}, or with
+     *     {@link IllegalArgumentException} if the change is invalid
      */
     CompletionStage<Members> change(MemberChange change);
 
-    /** Stages of the append path as histograms, for metrics. */
+    /** Returns latency histograms for the stages of an append, for use in metrics. */
     LogTimings timings();
 
     @Override

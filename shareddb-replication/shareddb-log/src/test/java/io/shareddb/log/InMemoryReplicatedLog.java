@@ -15,15 +15,17 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in memory whose "majority" the test is: it commits by itself, or when told. Its listener runs on the executor
- * that it is given; with one that runs at once all is deterministic. {@link #restarted} is the same log after a crash.
- * Thread-safe.
+ * An in-memory log in which the test plays the role of the quorum. Entries commit automatically or when the test calls
+ * {@link #commit}.
+ *
+ * <p>The listener runs on the given executor; a direct executor makes the log deterministic. {@link #restarted}
+ * simulates a crash. Thread-safe.
  */
 public final class InMemoryReplicatedLog implements ReplicatedLog {
     private static final NodeId SELF = new NodeId("memory");
-    private static final int MAX_PAYLOAD_BYTES = 2 << 20; // as the real one
+    private static final int MAX_PAYLOAD_BYTES = 2 << 20; // The limit of the real log.
 
-    /** What is on disk: survives {@link #restarted}. */
+    /** The durable state, which survives {@link #restarted}. */
     private static final class Disk {
         final List<Entry> entries = new ArrayList<>();
         long firstIndex = 1;
@@ -61,16 +63,19 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         this.logThread = logThread;
     }
 
-    // ---- what tests do
+    // --- Test controls
 
-    /** The same log after a crash: what was committed is there, and is delivered again from the last marker on. */
+    /**
+     * Simulates a crash and returns the restarted log. Committed entries survive, and those after the last snapshot are
+     * delivered again.
+     */
     public synchronized InMemoryReplicatedLog restarted() {
         closed = true;
         notifyAll();
         return new InMemoryReplicatedLog(disk, logThread);
     }
 
-    /** Commits by itself, or from now on only when {@link #commit} is called. */
+    /** Sets whether entries commit automatically or only when {@link #commit} is called. */
     public synchronized void automatic(boolean value) {
         automatic = value;
         if (value) {
@@ -78,7 +83,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         }
     }
 
-    /** Commits up to {@code count} entries that wait. */
+    /** Commits up to {@code count} pending entries. */
     public synchronized void commit(int count) {
         for (int i = 0; i < count && !pending.isEmpty(); i++) {
             Pending next = pending.remove();
@@ -90,7 +95,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         return pending.size();
     }
 
-    /** This node leads from now on. */
+    /** Makes this node the leader in {@code newTerm}. */
     public synchronized void elect(long newTerm) {
         term = newTerm;
         leading = true;
@@ -99,7 +104,11 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         logThread.execute(() -> told.onLeader(newTerm));
     }
 
-    /** This node does not lead any more; what waits fails as unknown, and is committed all the same if {@code keep}. */
+    /**
+     * Revokes this node's leadership. Pending appends fail with {@code UNKNOWN}.
+     *
+     * @param keep whether the pending entries commit nevertheless
+     */
     public synchronized void depose(boolean keep) {
         leading = false;
         List<Pending> unknown = new ArrayList<>(pending);
@@ -116,12 +125,12 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         }
     }
 
-    /** An entry that another node appended. */
+    /** Commits an entry as if another node had appended it. */
     public synchronized void receive(long leaderTerm, ByteBuffer payload) {
         store(leaderTerm, copy(payload), new CompletableFuture<>());
     }
 
-    /** Keeps a marker of what was delivered; on the log's thread only. */
+    /** Stores a snapshot of the delivered entries. Must be called on the log thread. */
     public synchronized void mark() {
         disk.marker = copy(told().takeMarker());
         disk.markerPosition = delivered == 0
@@ -129,7 +138,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
                 : disk.entries.get((int) delivered - 1).position();
     }
 
-    /** Another node's marker: this one skips ahead. What it covers cannot be read here. */
+    /** Skips ahead to another node's snapshot. The entries that the snapshot covers cannot be read from this log. */
     public synchronized void install(InMemoryReplicatedLog from) {
         disk.entries.clear();
         disk.entries.addAll(from.disk.entries.subList(0, (int) from.disk.markerPosition.index()));
@@ -138,7 +147,9 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         disk.firstIndex = disk.markerPosition.index() + 1;
     }
 
-    /** Another node's log, that begins after {@code position}, from where it gets the rest of this one. */
+    /**
+     * Returns a log for another node that starts after {@code position} and contains the remaining entries of this log.
+     */
     public synchronized InMemoryReplicatedLog copyFrom(Position position, ByteBuffer marker) {
         Disk other = new Disk();
         other.entries.addAll(disk.entries);
@@ -179,7 +190,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         return bytes.put(payload.duplicate()).flip().asReadOnlyBuffer();
     }
 
-    // ---- what the log does
+    // --- ReplicatedLog methods
 
     @Override
     public synchronized void start(LogListener newListener) {

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 
 /** Reads the entries that another process appends to a log file. Thread-safe. */
 final class LogTail {
-    /** An operator rolls its log at 10 MB. */
+    /** The limit of one read. An operator rotates its log at 10 MB. */
     private static final int MAX_BYTES = 16 << 20;
 
     private static final Pattern NEXT_ENTRY = Pattern.compile("\n(?=\\d{4}-\\d\\d-\\d\\d [\\d:]{8}\\.\\d{3} )");
@@ -28,7 +28,7 @@ final class LogTail {
         this.file = file;
     }
 
-    /** Copies new entries to {@code log}: errors and stack traces as errors, all others as information. */
+    /** Copies new entries to {@code log}. Errors and stack traces are logged at ERROR, all other entries at INFO. */
     void forwardTo(Logger log) {
         for (String entry : poll()) {
             if (PROBLEM.matcher(entry).find()) {
@@ -50,7 +50,7 @@ final class LogTail {
             in.skipNBytes(offset);
             byte[] bytes = in.readNBytes(MAX_BYTES);
             int length = bytes.length;
-            while (length > 0 && bytes[length - 1] != '\n') { // the writer has not finished that line
+            while (length > 0 && bytes[length - 1] != '\n') { // The writer has not finished the last line.
                 length--;
             }
             offset += length;
@@ -60,7 +60,7 @@ final class LogTail {
                             .splitAsStream(new String(bytes, 0, length - 1, StandardCharsets.UTF_8))
                             .toList();
         } catch (IOException e) {
-            return List.of(); // the node has not started yet, or a test has taken its disk away
+            return List.of(); // The node has not started yet, or a test has removed its disk.
         }
     }
 }

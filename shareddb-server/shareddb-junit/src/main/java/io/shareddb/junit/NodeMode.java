@@ -1,13 +1,14 @@
 package io.shareddb.junit;
 
-/** The place where the operators of a test cluster run. Engines are always child processes. */
+/** Selects where the operators of a test cluster run. Engines are always child processes. */
 public enum NodeMode {
-    /** In the JVM of the tests. Nodes start quickly, but {@link TestNode#kill} is not available. */
+    /** Runs the operators in the JVM of the tests. Nodes start quickly, but {@link TestNode#kill} is not available. */
     EMBEDDED,
 
     /**
-     * In a JVM each. An operator that ends by itself or by a signal is restarted, as under an init system. The system
-     * property {@code shareddb.launcher} must name {@code shareddb-server.jar} in a distribution of Shared DB.
+     * Runs each operator in its own JVM. An operator that exits by itself or because of a signal is restarted, as under
+     * an init system. The system property {@code shareddb.launcher} must name {@code shareddb-server.jar} in a
+     * distribution of Shared DB.
      */
     PROCESS
 }

@@ -10,10 +10,10 @@ interface Operator {
     /** Starts the operator with the given environment variables, and returns before it is ready. */
     void start(Map<String, String> environment) throws IOException;
 
-    /** Stops the operator and its engine gracefully, and returns when both have ended. Idempotent. */
+    /** Stops the operator and its engine gracefully, and returns when both have exited. Idempotent. */
     void stop();
 
-    /** Sends SIGKILL to the operator and its engine, and returns when both have ended. */
+    /** Sends SIGKILL to the operator and its engine, and returns when both have exited. */
     void kill();
 
     /** Selects the {@code shareddb-server.jar} of the next {@link #start}. */
@@ -21,7 +21,7 @@ interface Operator {
         throw new IllegalStateException("only a node in NodeMode.PROCESS can run another launcher");
     }
 
-    /** Returns the exit code of the last process that ended without {@link #stop} or {@link #kill}. */
+    /** Returns the exit code of the last process that exited without a call to {@link #stop} or {@link #kill}. */
     default OptionalInt lastExitCode() {
         return OptionalInt.empty();
     }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An operator in a JVM of its own, which is restarted when it ends. Its standard input is a pipe from this JVM, so it
- * stops when the tests die. Thread-safe.
+ * An operator in its own JVM, which is restarted when it exits. Its standard input is a pipe from this JVM, so the
+ * operator stops if the test JVM dies. Thread-safe.
  */
 final class OperatorProcess implements Operator {
     private static final Logger log = LoggerFactory.getLogger(OperatorProcess.class);
@@ -30,27 +30,31 @@ final class OperatorProcess implements Operator {
     /** The exit codes of a graceful stop, SIGKILL and SIGTERM. */
     private static final Set<Integer> ORDINARY_EXITS = Set.of(0, 137, 143);
 
-    /** The exit code of wrong settings, which a restart cannot repair. */
+    /** The exit code for invalid settings, which a restart cannot repair. */
     private static final int USAGE_EXIT = 2;
 
     private static final List<String> TEST_FLAGS = List.of(
-            "-XX:TieredStopAtLevel=1", // halves the processor time of a short-lived JVM
-            "-Xmx96m", // a small heap reveals a missing bound
+            "-XX:TieredStopAtLevel=1", // Halves the CPU time of a short-lived JVM.
+            "-Xmx96m", // A small heap reveals unbounded memory use.
             "-XX:MaxDirectMemorySize=128m",
             "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote", // the class archive cannot hold signed jars, which are slow to verify
+            "-XX:-BytecodeVerificationRemote", // Signed jars verify slowly and cannot be in the CDS archive.
             "-Dio.netty.leakDetection.level=paranoid",
             "-Dio.netty.leakDetection.targetRecords=0",
             "-Dio.netty.leakDetection.trackClose=false");
 
     private final NodeLayout layout;
     private final Path output;
-    private @Nullable ProcessBuilder wanted; // guarded by this; null while the operator is to stay down
+    private @Nullable ProcessBuilder wanted; // guarded by this; null if the operator must stay down
     private @Nullable Process process; // guarded by this
     private String launcher = System.getProperty("shareddb.launcher", "not set"); // guarded by this
     private OptionalInt lastExitCode = OptionalInt.empty(); // guarded by this
 
-    /** @param output receives standard output and standard error */
+    /**
+     * Creates an operator that is not yet started.
+     *
+     * @param output the file that receives standard output and standard error
+     */
     OperatorProcess(NodeLayout layout, Path output) {
         this.layout = layout;
         this.output = output;
@@ -83,7 +87,7 @@ final class OperatorProcess implements Operator {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + jar.resolveSibling("operator.jvm"),
-                "-XX:SharedArchiveFile=" + jar.resolveSibling("shareddb.jsa"), // ignored if it is missing or stale
+                "-XX:SharedArchiveFile=" + jar.resolveSibling("shareddb.jsa"), // Ignored if missing or stale.
                 "-Xlog:cds=off",
                 "-Xlog:cds+dynamic=off",
                 "-XX:ErrorFile=" + layout.directory().resolve("operator.crash.%p.log")));
@@ -147,7 +151,7 @@ final class OperatorProcess implements Operator {
         boolean stopped = false;
         try {
             running.destroy();
-            Processes.resume(running.isAlive() ? running.pid() : 0); // a failed test may have left it suspended
+            Processes.resume(running.isAlive() ? running.pid() : 0); // A failed test may have left it suspended.
             stopped = running.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -171,7 +175,7 @@ final class OperatorProcess implements Operator {
         running.destroyForcibly().onExit().join();
         children.forEach(ProcessHandle::destroyForcibly);
         long engine = PidFile.read(layout.enginePid()).orElse(0);
-        if (Processes.mentions(engine, layout.directory())) { // the system reuses process ids
+        if (Processes.mentions(engine, layout.directory())) { // The OS reuses process ids.
             Processes.kill(engine);
         }
     }

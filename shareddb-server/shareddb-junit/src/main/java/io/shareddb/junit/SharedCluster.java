@@ -15,10 +15,13 @@ final class SharedCluster implements AutoCloseable {
 
     private @Nullable Running running;
 
-    /** A cluster, and the statements that would drop what it held when it was new. */
+    /** A running cluster, with the DROP statements for the databases and accounts that it had initially. */
     private record Running(ClusterSpec spec, TestCluster cluster, List<String> initialDrops) {}
 
-    /** Returns the running cluster if it fits, and otherwise replaces it. */
+    /**
+     * Returns the running cluster if it matches {@code spec} and {@code fresh} is false. Otherwise replaces it with a
+     * new cluster.
+     */
     TestCluster acquire(ClusterSpec spec, boolean fresh) throws IOException, SQLException {
         if (running != null && !fresh && running.spec().equals(spec)) {
             return running.cluster();
@@ -59,7 +62,7 @@ final class SharedCluster implements AutoCloseable {
         }
     }
 
-    /** Ends the sessions that match {@code condition}, because a forgotten transaction would block a drop. */
+    /** Kills the sessions that match {@code condition}, because a transaction left open would block a DROP. */
     static void endSessions(Statement statement, String condition) throws SQLException {
         for (String id : Engines.column(
                 statement,
@@ -75,15 +78,15 @@ final class SharedCluster implements AutoCloseable {
     }
 
     private static List<String> drops(Statement statement) throws SQLException {
-        statement.execute("SET foreign_key_checks = 0"); // keys may refer to other databases
+        statement.execute("SET foreign_key_checks = 0"); // Foreign keys may refer to other databases.
         List<String> drops = new ArrayList<>();
         for (String database : Engines.column(statement, "SHOW DATABASES")) {
-            if (!database.equals("shareddb")) { // the cluster creates its own database on first use
+            if (!database.equals("shareddb")) { // The cluster creates its own database on first use.
                 drops.add("DROP DATABASE `" + database.replace("`", "``") + "`");
             }
         }
         Engines.accounts(statement).forEach(account -> drops.add("DROP USER " + account));
-        // MariaDB's roles have no host. MySQL's are accounts.
+        // MariaDB's roles have no host. MySQL's roles are accounts, which are covered above.
         drops.addAll(Engines.column(
                 statement,
                 "SELECT CONCAT('DROP ROLE ', QUOTE(User)) FROM mysql.user WHERE Host = '' AND User <> 'PUBLIC'"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.ClassOrdererContext;
  * it, set {@code junit.jupiter.testclass.order.default} to the name of this class.
  */
 public final class SharedClusterOrderer implements ClassOrderer {
-    /** JUnit creates the instance. */
+    /** Creates the orderer. JUnit calls this constructor. */
     public SharedClusterOrderer() {}
 
     @Override

@@ -53,7 +53,7 @@ final class SharedDbExtension
     public void afterEach(ExtensionContext context) throws IOException {
         Lease lease = lease(context);
         boolean reusable = lease.reusable && !failed(context);
-        lease.reusable = false; // stays so if a step below throws
+        lease.reusable = false; // Remains false if a step below throws.
         try {
             lease.cluster.restoreNodes();
             lease.cluster.assertEnginesEqual();
@@ -100,7 +100,7 @@ final class SharedDbExtension
         if (parameter.getParameter().getType() == TestCluster.class) {
             return cluster;
         }
-        Store store = context.getStore(NAMESPACE); // closes the database when the test or class ends
+        Store store = context.getStore(NAMESPACE); // The store closes the database after the test or class.
         TestDatabase database = store.get(context.getUniqueId(), TestDatabase.class);
         if (database == null) {
             try {
@@ -149,7 +149,7 @@ final class SharedDbExtension
         return new ClusterSpec(annotation.nodes(), annotation.mode(), settings);
     }
 
-    @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement
+    @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement method.
     private static SharedCluster shared(ExtensionContext context) {
         return Objects.requireNonNull(context.getRoot()
                 .getStore(NAMESPACE)

@@ -35,7 +35,7 @@ public @interface SharedDbTest {
     /** The number of nodes, from 1 to 9. */
     int nodes() default 3;
 
-    /** Where the operators run. */
+    /** The mode in which the operators run. */
     NodeMode mode() default NodeMode.EMBEDDED;
 
     /** Settings of every node as {@code NAME=VALUE}, such as {@code READ_CONSISTENCY=strong}. */

@@ -34,11 +34,11 @@ import org.slf4j.LoggerFactory;
 /**
  * A real cluster on free ports of 127.0.0.1. Tests get one from {@link SharedDbTest} or from {@link #builder}.
  *
- * <p>Every wait ends with an {@link AssertionError} after two minutes, which describes each node. The logs of all nodes
- * go to SLF4J. Thread-safe.
+ * <p>Every wait times out after two minutes with an {@link AssertionError} that describes each node. The logs of all
+ * nodes go to SLF4J. Thread-safe.
  */
 public final class TestCluster implements AutoCloseable {
-    /** The password of {@code root}, unless the setting {@code DB_INIT_PASS} gives another one. */
+    /** The password of {@code root}, unless the setting {@code DB_INIT_PASS} overrides it. */
     public static final String DEFAULT_PASSWORD = "test-password";
 
     static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -64,7 +64,7 @@ public final class TestCluster implements AutoCloseable {
         mode = builder.mode;
         size = builder.nodes;
         settings = new HashMap<>(builder.settings);
-        int first = FreePorts.block(PORTS_PER_NODE * size); // in the order of "shareddb up"
+        int first = FreePorts.block(PORTS_PER_NODE * size); // Ports are ordered as in "shareddb up".
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < size; i++) {
             peers.append(i == 0 ? "" : ",").append("127.0.0.1:").append(first + 2 * size + i);
@@ -76,7 +76,7 @@ public final class TestCluster implements AutoCloseable {
                     .setPorts(first + i, first + size + i, first + 2 * size + i));
         }
         log.info("test cluster created: nodes={} mode={} directory={}", size, mode, directory);
-        Runtime.getRuntime().addShutdownHook(shutdownHook); // engines would outlive an interrupted run
+        Runtime.getRuntime().addShutdownHook(shutdownHook); // Engines would otherwise outlive an interrupted run.
     }
 
     /** Returns a builder for three embedded nodes in a temporary directory. */
@@ -117,14 +117,17 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Declares that another program runs the founding nodes on this cluster's directory and ports, as {@code shareddb
-     * up} does. The cluster then observes these nodes, but neither starts nor stops them.
+     * Declares that another program, such as {@code shareddb up}, runs the founding nodes with this cluster's directory
+     * and ports. The cluster then observes these nodes, but neither starts nor stops them.
      */
     public void attach() {
         nodes.forEach(TestNode::attach);
     }
 
-    /** Returns a further node, which joins when the caller starts it. {@link SharedDbTest} removes it after the test. */
+    /**
+     * Returns an additional node, which joins when the caller starts it. {@link SharedDbTest} removes it after the
+     * test.
+     */
     public synchronized TestNode addNode() {
         TestNode node =
                 new TestNode(size + added.size(), directory, mode, settings).setPorts(FreePorts.block(PORTS_PER_NODE));
@@ -132,20 +135,20 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** Waits until a node takes writes, and returns it. */
+    /** Waits until a node accepts writes, and returns it. */
     public TestNode leader() {
         return Poll.value(() -> "a node leads; " + describe(), TIMEOUT, this::findLeader);
     }
 
-    /** Returns the node that takes writes at this moment, if there is one. */
+    /** Returns the node that currently accepts writes, if there is one. */
     public Optional<TestNode> findLeader() {
         return running().stream().filter(TestNode::isLeader).findFirst();
     }
 
     /**
-     * Returns the running node that follows {@link #leader} in the list of nodes.
+     * Returns the next running node after {@link #leader} in the list of nodes.
      *
-     * @throws IllegalStateException if only one node runs
+     * @throws IllegalStateException if only one node is running
      */
     public TestNode follower() {
         TestNode leader = leader();
@@ -174,12 +177,15 @@ public final class TestCluster implements AutoCloseable {
         return successor;
     }
 
-    /** Waits until one node leads and every running node serves. Clients may write meanwhile. */
+    /** Waits until the cluster has one leader and every running node is ready. Clients may write meanwhile. */
     public void awaitReady() {
         await("one node leads and all serve", TIMEOUT, () -> isServing(false));
     }
 
-    /** Waits until one node leads and every running node serves and has applied everything. Writes must have paused. */
+    /**
+     * Waits until the cluster has one leader and every running node is ready and has applied all transactions. Clients
+     * must not write meanwhile.
+     */
     public void awaitHealthy() {
         awaitHealthy(TIMEOUT);
     }
@@ -205,7 +211,7 @@ public final class TestCluster implements AutoCloseable {
             boolean leads = status.path("state").asText().equals("LEADING");
             long engine = status.at("/engine/pid").asLong();
             if (!serves(status)
-                    || (engine > 0 && !Processes.alive(engine)) // the operator has not noticed the end yet
+                    || (engine > 0 && !Processes.alive(engine)) // The operator has not noticed the exit yet.
                     || !(kind.equals("replica") || status.path("votes").asBoolean())
                     || !(kind.equals("witness") || node.isReady())
                     || (leads && !node.isLeader())) {
@@ -223,8 +229,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until the cluster is healthy, and asserts that all engines hold the same rows, definitions and privileges.
-     * The comparison queries each engine directly.
+     * Waits until the cluster is healthy, and asserts that all engines hold the same rows, schemas and privileges. The
+     * comparison queries each engine directly.
      */
     public void assertEnginesEqual() {
         Map<String, List<String>> differences =
@@ -266,7 +272,7 @@ public final class TestCluster implements AutoCloseable {
         return running().stream().map(node -> node + ": " + node.status()).collect(Collectors.joining("\n", "\n", ""));
     }
 
-    /** Copies what nodes in other processes have logged since the last call to SLF4J. */
+    /** Forwards to SLF4J the entries that nodes in other processes have logged since the last call. */
     public void forwardLogs() {
         nodes.forEach(TestNode::forwardLogs);
         added.forEach(TestNode::forwardLogs);
@@ -284,7 +290,7 @@ public final class TestCluster implements AutoCloseable {
         added.clear();
     }
 
-    /** Requests the removal of {@code node}, and tells whether the cluster no longer knows it. */
+    /** Requests the removal of {@code node}, and returns true once it is no longer a member. */
     private boolean remove(TestNode node) throws IOException {
         TestNode leader = leader();
         if (leader == node) {
@@ -305,13 +311,13 @@ public final class TestCluster implements AutoCloseable {
         return closed;
     }
 
-    /** Ends all nodes, and deletes the directory if it is a temporary one. Idempotent. */
+    /** Stops all nodes, and deletes the directory if it is a temporary one. Idempotent. */
     @Override
     public void close() {
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException shuttingDown) {
-            return; // the hook is running
+            return; // The shutdown hook is already running.
         }
         end();
     }
@@ -319,7 +325,7 @@ public final class TestCluster implements AutoCloseable {
     private void end() {
         closed = true;
         try {
-            // A graceful stop preserves data, which has no value here, and takes seconds.
+            // Processes are killed because a graceful stop takes seconds and the data is no longer needed.
             CompletableFuture.allOf(running().stream()
                             .filter(node -> !node.isAttached())
                             .map(node -> CompletableFuture.runAsync(

@@ -50,7 +50,7 @@ public final class TestDatabase implements AutoCloseable {
         return cluster.password();
     }
 
-    /** Returns a data source without a pool for {@link #jdbcUrl}. */
+    /** Returns an unpooled data source for {@link #jdbcUrl}. */
     public DataSource dataSource() {
         MysqlDataSource source = new MysqlDataSource();
         source.setUrl(jdbcUrl());
@@ -64,7 +64,7 @@ public final class TestDatabase implements AutoCloseable {
         return dataSource().getConnection();
     }
 
-    /** Drops the database. The extension calls this. Sessions that still use the database are ended first. */
+    /** Kills the sessions that still use the database, and drops it. The extension calls this method. */
     @Override
     public void close() throws SQLException {
         if (cluster.isClosed()) {

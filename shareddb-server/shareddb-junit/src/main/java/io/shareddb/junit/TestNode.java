@@ -90,7 +90,7 @@ public final class TestNode {
         return Integer.parseInt(setting(Setting.ADMIN_PORT));
     }
 
-    /** Returns the port on which other nodes call this one. */
+    /** Returns the cluster port, which carries the traffic between nodes. */
     public int apiPort() {
         return Integer.parseInt(setting(Setting.CLUSTER_PORT));
     }
@@ -100,7 +100,7 @@ public final class TestNode {
         return "http://" + host() + ":" + uiPort();
     }
 
-    /** Returns the places of the node's files. */
+    /** Returns the locations of the node's files. */
     public NodeLayout layout() {
         return layout;
     }
@@ -149,7 +149,7 @@ public final class TestNode {
     }
 
     /**
-     * Starts the node unless it runs, and returns before it is ready.
+     * Starts the node unless it is already running, and returns before it is ready.
      *
      * @throws IOException if its directory or a port is not available
      */
@@ -166,7 +166,7 @@ public final class TestNode {
         return this;
     }
 
-    /** Stops the node gracefully, and waits for it to exit. A leader hands its role over first. Idempotent. */
+    /** Stops the node gracefully, and waits for it to exit. A leader transfers its leadership first. Idempotent. */
     public void stop() {
         end(operator::stop);
     }
@@ -216,12 +216,15 @@ public final class TestNode {
         logs.forEach(tail -> tail.forwardTo(LoggerFactory.getLogger("io.shareddb.junit." + name())));
     }
 
-    /** Returns the id of the operator's process, or 0 if it does not run. For an embedded node, this is the JVM's. */
+    /**
+     * Returns the operator's process id, or 0 if it is not running. For an embedded node, this is the id of the test
+     * JVM.
+     */
     public long operatorPid() {
         return livePid(layout.operatorPid());
     }
 
-    /** Returns the id of the engine's process, or 0 if it does not run. */
+    /** Returns the engine's process id, or 0 if it is not running. */
     public long enginePid() {
         return livePid(layout.enginePid());
     }
@@ -231,7 +234,7 @@ public final class TestNode {
         return pid > 0 && Processes.alive(pid) ? pid : 0;
     }
 
-    /** Returns the exit code with which the operator's process last ended since {@link #start}, if it has. */
+    /** Returns the last exit code of the operator's process, or empty if it has not exited since {@link #start}. */
     public OptionalInt lastExitCode() {
         return operator.lastExitCode();
     }
@@ -241,7 +244,11 @@ public final class TestNode {
         return connect(database, "");
     }
 
-    /** As {@link #connect(String)}, with options of Connector/J that each begin with {@code &}. */
+    /**
+     * Opens a client connection like {@link #connect(String)}, with additional driver options.
+     *
+     * @param options Connector/J options, each beginning with {@code &}
+     */
     public Connection connect(String database, String options) throws SQLException {
         return connect(host(), mysqlPort(), database, options);
     }
@@ -274,7 +281,9 @@ public final class TestNode {
         }
     }
 
-    /** Returns the node's own entry in {@code GET /v1/cluster}, or a missing node if it does not answer. */
+    /**
+     * Returns the node's own entry in {@code GET /v1/cluster}, or a {@code MissingNode} if the node does not respond.
+     */
     public JsonNode status() {
         try {
             for (JsonNode node :
@@ -290,7 +299,9 @@ public final class TestNode {
         }
     }
 
-    /** Returns the state, such as {@code LEADING} or {@code FOLLOWING}, or an empty text without an answer. */
+    /**
+     * Returns the state, such as {@code LEADING} or {@code FOLLOWING}, or an empty string if the node does not respond.
+     */
     public String state() {
         return status().path("state").asText();
     }
@@ -300,12 +311,12 @@ public final class TestNode {
         return status().path("reason").asText();
     }
 
-    /** Tells whether the node answers reads, as {@code /readyz} does. */
+    /** Returns whether the node serves reads, according to {@code /readyz}. */
     public boolean isReady() {
         return httpStatus("/readyz") == 200;
     }
 
-    /** Tells whether the node leads and takes writes, as {@code /primary} does. */
+    /** Returns whether the node is the leader and accepts writes, according to {@code /primary}. */
     public boolean isLeader() {
         return httpStatus("/primary") == 200;
     }
@@ -321,7 +332,7 @@ public final class TestNode {
                 () -> name() + " " + expected + "; " + status(), TestCluster.TIMEOUT, () -> condition.test(status()));
     }
 
-    /** Returns the status code of {@code GET path}, or 0 if the node does not answer. */
+    /** Returns the status code of {@code GET path}, or 0 if the node does not respond. */
     public int httpStatus(String path) {
         try {
             return send("GET", path, "").statusCode();
@@ -333,8 +344,9 @@ public final class TestNode {
     /**
      * Calls the management API as an administrator.
      *
-     * @param json the body, or an empty text
-     * @throws IOException without an answer to a {@code GET} in 3 seconds, or to another method in 30
+     * @param json the request body, or an empty string
+     * @throws IOException if the request fails or times out; the timeout is 3 seconds for {@code GET} and 30 seconds
+     *     for other methods
      */
     public HttpResponse<String> send(String method, String path, String json) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url() + path))

@@ -1,4 +1,4 @@
-/** Holds the modules to the direction of their dependencies. */
+/** Tests that enforce the direction of dependencies between modules. */
 @NullMarked
 package io.shareddb.architecture;
 

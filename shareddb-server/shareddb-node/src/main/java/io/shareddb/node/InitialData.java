@@ -61,10 +61,10 @@ final class InitialData implements AutoCloseable {
     private final AtomicReference<State> state;
 
     /**
-     * Prepares the work, which {@link #watch} starts.
+     * Prepares the initial load, which {@link #watch} starts.
      *
-     * @param failed gets the error if a file fails
-     * @throws IOException if the directory of the files cannot be listed
+     * @param failed receives the error if a script fails
+     * @throws IOException if the script directory cannot be listed
      */
     InitialData(NodeConfig config, MySqlProxy proxy, Consumer<Throwable> failed) throws IOException {
         this.config = config;
@@ -76,7 +76,9 @@ final class InitialData implements AutoCloseable {
         this.thread = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("initial-data", true));
     }
 
-    /** Starts the work as soon as {@code member} takes writes, unless the cluster already has data by then. */
+    /**
+     * Starts the initial load as soon as {@code member} accepts writes, unless the cluster already has data by then.
+     */
     void watch(ClusterMember member) {
         if (state.get() == State.DONE) {
             return;
@@ -92,7 +94,7 @@ final class InitialData implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(() -> poll(member), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Notices that another node, or an earlier start of this one, has finished the work. */
+    /** Detects that another node, or an earlier run of this node, has finished the initial load. */
     private void poll(ClusterMember member) {
         NodeStatus status = member.roleStatus();
         boolean serves = status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING;
@@ -117,7 +119,7 @@ final class InitialData implements AutoCloseable {
         }
     }
 
-    /** Returns why the initial data is not complete, or nothing if it is. */
+    /** Returns the reason why the initial load is incomplete, or empty if it is complete. */
     Optional<String> pending() {
         return switch (state.get()) {
             case DONE -> Optional.empty();
@@ -192,7 +194,10 @@ final class InitialData implements AutoCloseable {
                 config.access().user(), config.access().password().value()));
     }
 
-    /** Works even after a file or an administrator has changed the password of {@code DB_USER}. */
+    /**
+     * Connects with the cluster's internal account, which works even after a script or an administrator has changed the
+     * password of {@code DB_USER}.
+     */
     private BulkConnection connectAsCluster() throws IOException {
         return connect(new Credentials(ApiLogin.CLUSTER, proxy.apiLogin().key()));
     }

@@ -8,27 +8,30 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Sets up a {@link SharedDbNode}. What is not set has the default of {@link Setting}; the environment is not read. Not
- * thread-safe.
+ * Configures and starts a {@link SharedDbNode}. Unset values use the defaults of {@link Setting}. The builder does not
+ * read environment variables. Not thread-safe.
  */
 public final class SharedDbNodeBuilder {
     private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
 
     SharedDbNodeBuilder() {}
 
-    /** Directory of this node alone; made if it is missing. */
+    /** Sets the data directory, which must not be shared with another node. The node creates it if it is missing. */
     public SharedDbNodeBuilder dataDirectory(Path directory) {
         return set(Setting.DATA_DIR, directory.toString());
     }
 
-    /** The password of {@link Setting#DB_USER}, for clients and on the engine, the same on every node; required. */
+    /**
+     * Sets the password of {@link Setting#DB_USER}, which is used by clients and on the engine. The password is
+     * required and must be the same on every node.
+     */
     public SharedDbNodeBuilder password(String password) {
         return set(Setting.DB_INIT_PASS, password);
     }
 
     /**
-     * All nodes of the cluster, this one among them, as {@code host:port} of their cluster APIs. Also sets how many
-     * nodes form the cluster at its very first start. Without: a cluster of one.
+     * Sets all nodes of the cluster, including this one, as {@code host:port} of their cluster ports. Also sets the
+     * number of nodes that form the cluster at its first start. Without peers, the node forms a single-node cluster.
      */
     public SharedDbNodeBuilder peers(String... peers) {
         set(Setting.PEERS, String.join(",", peers));
@@ -36,12 +39,11 @@ public final class SharedDbNodeBuilder {
     }
 
     /**
-     * The ports of this node.
+     * Sets the ports of this node.
      *
-     * @param mysql of the MySQL endpoint
-     * @param ui of the management API
-     * @param api for the other nodes
-     *
+     * @param mysql the port for MySQL clients
+     * @param ui the port of the web UI and the management API
+     * @param api the port for other nodes
      */
     public SharedDbNodeBuilder ports(int mysql, int ui, int api) {
         set(Setting.CLIENT_PORT, String.valueOf(mysql));
@@ -49,7 +51,7 @@ public final class SharedDbNodeBuilder {
         return set(Setting.CLUSTER_PORT, String.valueOf(api));
     }
 
-    /** Any other setting, written as in the environment. */
+    /** Sets any setting. The value has the same syntax as in an environment variable. */
     public SharedDbNodeBuilder set(Setting setting, String value) {
         settings.put(setting, value);
         return this;
@@ -58,8 +60,8 @@ public final class SharedDbNodeBuilder {
     /**
      * Starts the node.
      *
-     * @throws io.shareddb.node.config.ConfigException naming every wrong setting
-     * @throws IOException if the directory or a port cannot be had, naming it
+     * @throws io.shareddb.node.config.ConfigException if any setting is invalid; the message lists all problems
+     * @throws IOException if the data directory or a port is unavailable; the message names it
      */
     public SharedDbNode start() throws IOException {
         return SharedDbNode.start(NodeConfig.read(Map.of(), settings));

@@ -1,4 +1,4 @@
-/** A node of Shared DB to run or to embed. */
+/** A Shared DB node, which runs standalone or embedded in an application. */
 @NullMarked
 package io.shareddb.node;
 

@@ -27,7 +27,10 @@ public enum Depth {
                 });
     }
 
-    /** As {@link #rounds(String, int, int, int)}, for a test that does more under {@code -Psoak} only. */
+    /**
+     * Returns the number of rounds for a test that does more only under {@code -Psoak}. See {@link #rounds(String, int,
+     * int, int)}.
+     */
     public static int rounds(String property, int usual, int whenSoak) {
         return rounds(property, usual, usual, whenSoak);
     }

@@ -9,6 +9,9 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
 public @interface ExpectedLog {
-    /** Regular expressions. Any match in its message or stack trace permits an entry, unless it reports a leak. */
+    /**
+     * Returns regular expressions. A log entry is permitted if one of them matches its message or stack trace, unless
+     * the entry reports a leak.
+     */
     String[] value();
 }

@@ -22,7 +22,7 @@ public final class LeakCheck implements AfterAllCallback {
 
     private final BlockingQueue<String> reports = new LinkedBlockingQueue<>(MAX_REPORTS);
 
-    /** Becomes the leak listener of this JVM. */
+    /** Registers this check as Netty's leak listener for the JVM. */
     public LeakCheck() {
         ByteBufUtil.setLeakListener((type, records) -> reports.offer(type + records));
     }
@@ -30,8 +30,8 @@ public final class LeakCheck implements AfterAllCallback {
     @Override
     public void afterAll(ExtensionContext context) throws InterruptedException {
         collectGarbage();
-        collectGarbage(); // the second marker is enqueued after every reference of the first collection
-        ByteBufAllocator.DEFAULT.buffer(1).release(); // Netty reports collected buffers at the next allocation
+        collectGarbage(); // The second marker is enqueued after all references of the first collection.
+        ByteBufAllocator.DEFAULT.buffer(1).release(); // Netty reports collected buffers at the next allocation.
         List<String> leaks = new ArrayList<>();
         reports.drainTo(leaks);
         if (!leaks.isEmpty()) {
@@ -39,7 +39,10 @@ public final class LeakCheck implements AfterAllCallback {
         }
     }
 
-    /** Waits for a reference of its own, because the JVM enqueues references on another thread. */
+    /**
+     * Runs a garbage collection and waits for a marker reference, because the JVM enqueues references on another
+     * thread.
+     */
     private static void collectGarbage() throws InterruptedException {
         ReferenceQueue<Object> queue = new ReferenceQueue<>();
         WeakReference<Object> marker = new WeakReference<>(new Object(), queue);

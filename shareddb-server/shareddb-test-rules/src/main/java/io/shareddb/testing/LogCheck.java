@@ -53,7 +53,7 @@ public final class LogCheck implements BeforeAllCallback, AfterEachCallback, Aft
             Thread.setDefaultUncaughtExceptionHandler(
                     (thread, thrown) -> root.error("thread {} has died", thread.getName(), thrown));
             ExtensionContext run = context.getRoot();
-            AutoCloseable lastCheck = () -> failOnUnexpected(run); // JUnit closes it after the last shared cluster
+            AutoCloseable lastCheck = () -> failOnUnexpected(run); // JUnit closes this after the last shared cluster.
             run.getStore(ExtensionContext.Namespace.GLOBAL).put(LogCheck.class, lastCheck);
         }
     }

@@ -6,12 +6,15 @@ import java.security.SecureRandom;
 public final class Seed {
     private static final String PROPERTY = "shareddb.test.seed";
 
-    /** One seed serves the whole run, so that one property repeats it. */
+    /** The seed for a whole soak run, so that a single property can reproduce the run. */
     private static final long SOAK_SEED = new SecureRandom().nextInt(1_000_000_000);
 
     private Seed() {}
 
-    /** Prints and returns {@code shareddb.test.seed} if it is set, a new seed under soak, else {@code usual}. */
+    /**
+     * Prints and returns the seed. It is {@code shareddb.test.seed} if that is set, a random seed under {@code -Psoak},
+     * and {@code usual} otherwise.
+     */
     public static long of(long usual) {
         long seed = Long.getLong(PROPERTY, Depth.current() == Depth.SOAK ? SOAK_SEED : usual);
         System.out.println("Repeat this test with -D" + PROPERTY + "=" + seed);

@@ -19,7 +19,7 @@ import org.junit.platform.launcher.TestIdentifier;
  * run, so {@link SkipCheck} reports the records. Thread-safe.
  */
 public final class SkipListener implements TestExecutionListener {
-    private static final List<String> skips = new ArrayList<>(); // guarded by itself
+    private static final List<String> skips = new ArrayList<>(); // Guarded by itself.
 
     private final Properties allowed = new Properties();
     private final Set<String> parents = ConcurrentHashMap.newKeySet();
@@ -33,7 +33,7 @@ public final class SkipListener implements TestExecutionListener {
         }
     }
 
-    /** Returns and forgets the skips that are not on the list. */
+    /** Returns and clears the recorded skips that are not allowed. */
     static List<String> takeSkips() {
         synchronized (skips) {
             List<String> taken = List.copyOf(skips);

@@ -15,7 +15,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.slf4j.LoggerFactory;
 
-/** Runs classes that break one rule each in a launcher of their own. Surefire does not run nested classes itself. */
+/** Uses a separate launcher to run classes that each break one rule. Surefire does not run nested classes itself. */
 class RulesTest {
     @Test
     void everyKindOfSkipFailsTheRun() {

@@ -6,11 +6,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a token; not the token itself.
+ * The metadata of an API token, without its secret value.
  *
  * @param scope {@code secrets}, {@code read}, {@code write}, {@code operate} or {@code admin}
- * @param expiresAt null: never
- * @param usedAt to some minutes; null: not yet
+ * @param expiresAt the expiry time; null if the token never expires
+ * @param usedAt the time of the last use, accurate to several minutes; null if the token was never used
  */
 public record ApiToken(
         String id,

@@ -17,16 +17,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens for programs. The database has their hashes alone, which suffices: tokens are random and long. Thread-safe.
+ * Creates, verifies and revokes API tokens. The database stores only their hashes, which is sufficient because tokens
+ * are long and random. Thread-safe.
  *
- * <pre>sdb_RANDOM</pre>
+ * <p>Token format:
+ *
+ * <pre>
+ * sdb_RANDOM
+ * </pre>
  */
 public final class ApiTokens {
     static final String PREFIX = "sdb_";
     private static final int RANDOM_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** A token that was revoked may be used for this long at most, while the database answers. */
+    /** While the database is available, a revoked token remains valid for at most this long. */
     private static final long FRESH_MILLIS = Duration.ofSeconds(5).toMillis();
 
     private static final long USABLE_MILLIS = Duration.ofHours(1).toMillis();
@@ -36,12 +41,13 @@ public final class ApiTokens {
 
     private final TokenRecords records;
     private final Clock clock;
-    private final Map<String, Known> known = new ConcurrentHashMap<>(); // by hash
-    private final Map<String, Long> refreshing = new ConcurrentHashMap<>(); // since when, by hash
+    private final Map<String, Known> known = new ConcurrentHashMap<>(); // The key is the token's hash.
+    // Maps a token's hash to the start time of its refresh.
+    private final Map<String, Long> refreshing = new ConcurrentHashMap<>();
 
     private record Known(Token row, long sinceMillis) {}
 
-    /** A new token, which nobody can show again. */
+    /** A newly created token. Its secret value cannot be retrieved again later. */
     public record Created(ApiToken about, String token) {}
 
     public ApiTokens(TokenRecords records, Clock clock) {
@@ -53,7 +59,7 @@ public final class ApiTokens {
         return records.list().stream().map(ApiTokens::describe).toList();
     }
 
-    /** The token that somebody shows, if it is one and has not expired. */
+    /** Returns the metadata of the token that a client presented, or empty if the token is unknown or has expired. */
     public Optional<ApiToken> find(String text) {
         if (!text.startsWith(PREFIX)) {
             return Optional.empty();
@@ -72,7 +78,7 @@ public final class ApiTokens {
                 .map(ApiTokens::describe);
     }
 
-    /** While the database keeps one request waiting, the others go on with what is known. */
+    /** Reloads a cached token. While one request is stalled on the database, other requests use the cached entry. */
     private @Nullable Known refresh(String hash, Known before, long now) {
         Long began = refreshing.putIfAbsent(hash, now);
         if (began != null && now - began > STUCK_MILLIS && now - before.sinceMillis() < USABLE_MILLIS) {
@@ -89,7 +95,7 @@ public final class ApiTokens {
         Optional<Token> found;
         try {
             found = records.find(hash);
-        } catch (ProblemException e) { // what was true a while ago
+        } catch (ProblemException e) { // Fall back to the cached entry if it is recent enough.
             if (before != null && now - before.sinceMillis() < USABLE_MILLIS) {
                 return before;
             }
@@ -113,7 +119,7 @@ public final class ApiTokens {
     /**
      * Creates and stores a token.
      *
-     * @param life null: until it is revoked
+     * @param life the token's lifetime; null if it is valid until it is revoked
      */
     public Created add(String name, Scope scope, @Nullable Duration life, String by) {
         byte[] random = new byte[RANDOM_BYTES];
@@ -136,7 +142,11 @@ public final class ApiTokens {
         }
     }
 
-    /** Ends the request if there is no token {@code id}. */
+    /**
+     * Returns the token with the given id.
+     *
+     * @throws ProblemException with status 404 if the token does not exist
+     */
     public ApiToken require(String id) {
         return list().stream()
                 .filter(token -> token.id().equals(id))

@@ -4,14 +4,14 @@ import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Scope;
 
 /**
- * What the cookie of somebody who logged in says.
+ * The content of a logged-in user's session cookie.
  *
- * @param id random
- * @param csrfToken random; changes are taken only with it
- * @param user database account
- * @param password its password
- * @param scope what the account might do when it logged in
- * @param expiresMillis since 1970
+ * @param id a random identifier
+ * @param csrfToken a random value that every modifying request must include
+ * @param user the database account
+ * @param password the account's password
+ * @param scope the account's permissions at the time of the login
+ * @param expiresMillis the expiry time, in milliseconds since the Unix epoch
  */
 public record BrowserSession(
         String id, String csrfToken, String user, String password, Scope scope, long expiresMillis) {

@@ -13,8 +13,9 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Sessions of browsers. Nodes keep none: all that there is to know stands in the cookie, which only nodes can read and
- * write. So a login holds on every node, whichever a load balancer picks, and after restarts. Thread-safe.
+ * Creates and validates browser sessions. Nodes do not store sessions: the entire state is in a cookie that only nodes
+ * can decrypt or create. A login is therefore valid on any node that a load balancer picks, and survives restarts.
+ * Thread-safe.
  */
 public final class BrowserSessions {
     public static final Duration LIFE = Duration.ofHours(12);
@@ -52,7 +53,10 @@ public final class BrowserSessions {
         }
     }
 
-    /** Empty if it is none of this cluster's, has expired or was ended. May block. */
+    /**
+     * Returns the session in {@code cookie}, or empty if the session is not from this cluster, has expired or was
+     * revoked. May block.
+     */
     public Optional<BrowserSession> open(String cookie) {
         try {
             Optional<byte[]> content = sealer.open(Base64.getUrlDecoder().decode(cookie), ABOUT);
@@ -63,11 +67,11 @@ public final class BrowserSessions {
             return Optional.of(session)
                     .filter(open -> open.expiresMillis() > clock.millis() && !logouts.contains(open));
         } catch (IllegalArgumentException | IOException e) {
-            return Optional.empty(); // another version's
+            return Optional.empty(); // The cookie is malformed or was written by another version.
         }
     }
 
-    /** This node takes it no more. */
+    /** Revokes {@code session}. This node rejects it immediately. */
     public void end(BrowserSession session) {
         logouts.add(session);
     }

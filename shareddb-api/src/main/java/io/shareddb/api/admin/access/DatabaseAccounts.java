@@ -9,14 +9,19 @@ import java.net.InetAddress;
 @FunctionalInterface
 public interface DatabaseAccounts {
     /**
-     * What the account may do here. Blocks: some milliseconds if the password is right, and longer after each failure.
+     * Verifies a login and returns the account's API permissions. Blocks for a few milliseconds if the password is
+     * correct, and longer after each failed attempt.
      *
-     * @param client where it is used
-     * @throws ProblemException with 401 if the database lets nobody in with it, with 503 if it cannot tell now
+     * @param client the address that the login comes from
+     * @throws ProblemException with status 401 if the database rejects the login, or 503 if the login cannot be
+     *     verified now
      */
     Scope check(Caller.Login login, InetAddress client);
 
-    /** A number that changes with each change of accounts or grants; constant if nobody knows. Does not block. */
+    /**
+     * Returns a number that changes whenever accounts or grants change. The number is constant if such changes are not
+     * tracked. Does not block.
+     */
     default long version() {
         return 0;
     }

@@ -10,11 +10,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Sends requests to the management API of a node on this machine, and proves with the node's {@linkplain LocalToken
- * file} that it may. Stateless.
+ * Sends requests to the management API of a node on this machine, and authenticates with the node's {@linkplain
+ * LocalToken token file}. Stateless.
  */
 public final class LocalClient {
-    /** A node hangs up on a longer upload of a stranger, so a short request asks for the file first. */
+    /**
+     * A node closes the connection on a larger unauthenticated upload, so a small probe request locates the token file
+     * first.
+     */
     private static final int REPEATABLE_BYTES = 4096;
 
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
@@ -22,8 +25,8 @@ public final class LocalClient {
     private LocalClient() {}
 
     /**
-     * As {@link HttpClient#send}. If the node wants to know who asks and names its file, the request is sent again with
-     * what is in it; if that cannot be read, the node's refusal is the answer.
+     * Sends a request like {@link HttpClient#send}. If the node requires authentication and names its token file, the
+     * request is retried with that token. If the file cannot be read, this method returns the node's 401 response.
      */
     public static <T> HttpResponse<T> send(HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> body)
             throws IOException, InterruptedException {
@@ -62,7 +65,7 @@ public final class LocalClient {
                             && InetAddress.getByName(request.uri().getHost()).isLoopbackAddress()
                     ? LocalToken.read(file.get(), request.uri())
                     : Optional.empty();
-        } catch (IOException e) { // another user's
+        } catch (IOException e) { // The file belongs to another user.
             return Optional.empty();
         }
     }

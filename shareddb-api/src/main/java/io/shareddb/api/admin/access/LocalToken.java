@@ -15,16 +15,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Proves that a client on a node's machine may read the node's directory, and so may do everything: a random token in a
- * file for the node's user alone, another one at each start. Immutable, thread-safe.
+ * A token that proves that a client on a node's machine can read the node's directory, which grants all permissions.
+ * The token is random, changes at each start, and is stored in a file that only the node's user can read. Immutable and
+ * thread-safe.
  *
- * <pre>local-PORT-RANDOM</pre>
+ * <p>Token format:
  *
- * <p>A node tells clients of its machine where the file is when it refuses them. The port is part of the token so that
- * another server cannot have it: clients send it to that port alone.
+ * <pre>
+ * local-PORT-RANDOM
+ * </pre>
  *
- * @param text what clients send as a bearer token
- * @param file where it is
+ * <p>A node includes the file's location when it rejects a local client. The token contains the port, and clients send
+ * it only to that port, so another server cannot obtain it.
+ *
+ * @param text the bearer token that clients send
+ * @param file the file that contains the token
  */
 public record LocalToken(String text, Path file) {
     static final String PREFIX = "local-";
@@ -33,7 +38,7 @@ public record LocalToken(String text, Path file) {
     private static final Pattern TEXT = Pattern.compile(PREFIX + "([0-9]+)-[A-Za-z0-9_-]{43}");
     private static final int RANDOM_BYTES = 32;
 
-    /** Makes a new one for the management API on {@code port} and writes it to {@code file}. */
+    /** Creates a token for the management API on {@code port} and writes it to {@code file}. */
     public static LocalToken make(Path file, int port) throws IOException {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
@@ -47,12 +52,12 @@ public record LocalToken(String text, Path file) {
         return MessageDigest.isEqual(text.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** For {@code WWW-Authenticate}: where a client finds it. */
+    /** Returns the {@code WWW-Authenticate} value that directs a client to the token file. */
     public String challenge() {
         return SCHEME + " file=\"" + file.toUri().toASCIIString() + "\"";
     }
 
-    /** The file that a node names in {@code refusal}; empty if it names none. */
+    /** Returns the token file that a node names in its response, or empty if the response names none. */
     static Optional<Path> fileIn(HttpResponse<?> refusal) {
         for (String challenge : refusal.headers().allValues("WWW-Authenticate")) {
             Matcher found = CHALLENGE.matcher(challenge);
@@ -60,7 +65,7 @@ public record LocalToken(String text, Path file) {
                 try {
                     return Optional.of(Path.of(URI.create(found.group(1))));
                 } catch (IllegalArgumentException e) {
-                    return Optional.empty(); // no node
+                    return Optional.empty(); // The server is not a Shared DB node.
                 }
             }
         }
@@ -68,7 +73,7 @@ public record LocalToken(String text, Path file) {
     }
 
     /**
-     * The token in {@code file}, if it is one for the server at {@code url}.
+     * Returns the token in {@code file}, or empty if the file holds no token for the port of {@code url}.
      *
      * @throws IOException if the file cannot be read
      */

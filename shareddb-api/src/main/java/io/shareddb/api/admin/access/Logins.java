@@ -23,19 +23,19 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Database accounts whose passwords were right a short while ago, so that not each request costs a login at the
- * database. A change of accounts counts at once. While the database cannot tell, what it said since the last change
- * holds. Thread-safe.
+ * Caches successful logins of database accounts, so that not every request needs a login at the database. A change of
+ * accounts invalidates the cache immediately. While the database is unavailable, results that were cached since the
+ * last change remain valid. Thread-safe.
  */
 public final class Logins {
     private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long USABLE_NANOS = Duration.ofHours(1).toNanos();
     private static final int MAX_KNOWN = 1000;
 
-    /** Answers to wrong passwords take their time; those who wait for them must leave threads to others. */
+    /** Responses to wrong passwords are delayed, so this limit keeps failed logins from occupying all threads. */
     private static final int AT_A_TIME = 8;
 
-    /** How long a request waits for the check of another. */
+    /** The maximum time that a request waits for another request's check of the same login. */
     private static final int SHARE_SECONDS = 2;
 
     private record Known(Scope scope, long version, long nanos) {}
@@ -44,7 +44,7 @@ public final class Logins {
     private final LongSupplier nanos;
     private final Semaphore places = new Semaphore(AT_A_TIME);
     private final Map<String, CompletableFuture<Scope>> underWay = new ConcurrentHashMap<>();
-    private final SecretKeySpec nameKey; // no password stays in memory for this
+    private final SecretKeySpec nameKey; // Cache keys are HMACs, so the cache keeps no password in memory.
 
     private final Map<String, Known> known = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -53,9 +53,13 @@ public final class Logins {
         protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
             return size() > MAX_KNOWN;
         }
-    }; // guarded by itself
+    }; // Guarded by itself.
 
-    /** @param nanos a clock, as {@link System#nanoTime} */
+    /**
+     * Creates an empty cache.
+     *
+     * @param nanos a monotonic clock such as {@link System#nanoTime}
+     */
     public Logins(DatabaseAccounts accounts, LongSupplier nanos) {
         this.accounts = accounts;
         this.nanos = nanos;
@@ -65,9 +69,11 @@ public final class Logins {
     }
 
     /**
-     * As {@link DatabaseAccounts#check}, and 429 if too many others wait for the same.
+     * Verifies a login like {@link DatabaseAccounts#check}, using the cache if possible. Fails with status 429 if too
+     * many other logins are being verified.
      *
-     * @param otherwise holds if the database cannot tell now and has not told before; null for none
+     * @param otherwise the scope to use if the database is unavailable and the login is not cached; null to fail
+     *     instead
      */
     public Scope check(Caller.Login login, InetAddress client, @Nullable Scope otherwise) {
         String name = name(login, client);
@@ -89,7 +95,8 @@ public final class Logins {
                 throw e;
             }
             Scope last = before.map(Known::scope).orElse(otherwise);
-            boolean provoked = before.isEmpty() && e.problem().status() == 429; // anybody can bring that about
+            // Any client can provoke a 429, so it must not enable the fallback.
+            boolean provoked = before.isEmpty() && e.problem().status() == 429;
             if (last == null || outdated || provoked) {
                 throw e;
             }
@@ -97,7 +104,7 @@ public final class Logins {
         }
     }
 
-    /** Requests that come together with the same login, as those of a page do, share one check. */
+    /** Shares one check among concurrent requests with the same login, such as the requests of one web page. */
     private Scope checkOnce(String key, Caller.Login login, InetAddress client) {
         CompletableFuture<Scope> own = new CompletableFuture<>();
         CompletableFuture<Scope> first = underWay.putIfAbsent(key, own);
@@ -120,7 +127,7 @@ public final class Logins {
                 .join();
     }
 
-    /** The same without what is known from before. */
+    /** Verifies a login at the database, bypassing the cache, and caches the result. */
     public Scope checkNow(Caller.Login login, InetAddress client) {
         if (!places.tryAcquire()) {
             throw new ProblemException(new Problem(
@@ -131,7 +138,8 @@ public final class Logins {
                     "try again in a few seconds"));
         }
         try {
-            long version = accounts.version(); // first, so that a change meanwhile outdates the answer
+            // Read the version first, so that a concurrent change invalidates the result.
+            long version = accounts.version();
             Scope scope = accounts.check(login, client);
             synchronized (known) {
                 known.put(name(login, client), new Known(scope, version, nanos.getAsLong()));

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Browser sessions that were ended before their cookies expire. They are in the database too, for nodes that were away
- * or have started since. Thread-safe.
+ * The browser sessions that were revoked before their cookies expire. They are also stored in the database, for nodes
+ * that were unreachable or started later. Thread-safe.
  */
 final class Logouts {
     private static final Logger log = LoggerFactory.getLogger(Logouts.class);
@@ -29,13 +29,16 @@ final class Logouts {
         this.clock = clock;
     }
 
-    /** Counts on this node at once. Does not block. */
+    /** Revokes {@code session}, with immediate effect on this node. Does not block. */
     void add(BrowserSession session) {
         expiryById.put(session.id(), session.expiresMillis());
         records.add(session.id(), session.expiresMillis(), clock.millis());
     }
 
-    /** Blocks while it asks the database: at the first call, and then one caller every ten seconds. */
+    /**
+     * Returns whether {@code session} was revoked. The first call blocks to query the database, and so does one call
+     * every ten seconds after that.
+     */
     boolean contains(BrowserSession session) {
         long now = System.nanoTime();
         long last = refreshedNanos.get();
@@ -49,7 +52,8 @@ final class Logouts {
         try {
             expiryById.putAll(records.readLocally());
 
-        } catch (ProblemException e) { // the pages are needed most while the database is in trouble
+        // Keep the old list: users need the web UI most while the database is unavailable.
+        } catch (ProblemException e) {
             log.debug("cannot read the list of logouts: {}", e.getMessage());
         }
         loaded = true;

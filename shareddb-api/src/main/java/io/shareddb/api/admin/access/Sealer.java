@@ -11,9 +11,14 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts with AES-256-GCM what only nodes of the cluster may read, whoever keeps it. Immutable, thread-safe.
+ * Encrypts data with AES-256-GCM so that only nodes of the cluster can read it, wherever it is stored. Immutable and
+ * thread-safe.
  *
- * <pre>nonce[12] | encrypted | tag[16]</pre>
+ * <p>Output layout:
+ *
+ * <pre>
+ * nonce[12] | ciphertext | tag[16]
+ * </pre>
  */
 public final class Sealer {
     private static final String TRANSFORMATION = "AES/GCM/NoPadding";
@@ -23,15 +28,20 @@ public final class Sealer {
 
     private final List<SecretKeySpec> keys;
 
-    /** @param keys of 32 bytes, at least one: the first seals, each of them opens */
+    /**
+     * Creates a cipher.
+     *
+     * @param keys at least one key, 32 bytes each; the first key encrypts, and all keys decrypt
+     */
     public Sealer(List<byte[]> keys) {
         this.keys = keys.stream().map(key -> new SecretKeySpec(key, "AES")).toList();
     }
 
     /**
-     * Encrypts {@code plain}.
+     * Encrypts {@code plain} with the first key.
      *
-     * @param about what it is; needed to open it, so that nothing can be put in the place of something else
+     * @param about identifies the value; decryption requires the same text, so that one encrypted value cannot be
+     *     substituted for another
      */
     public byte[] seal(byte[] plain, String about) {
         byte[] nonce = new byte[NONCE_BYTES];
@@ -47,7 +57,7 @@ public final class Sealer {
         }
     }
 
-    /** Empty if none of the keys sealed it, or it was about something else. */
+    /** Decrypts {@code sealed}. Returns empty if none of the keys encrypted it, or if {@code about} does not match. */
     public Optional<byte[]> open(byte[] sealed, String about) {
         return keys.stream()
                 .map(key -> open(key, sealed, about))
@@ -55,7 +65,7 @@ public final class Sealer {
                 .findFirst();
     }
 
-    /** Whether the first key sealed it, which will be known for longest. */
+    /** Returns whether {@code sealed} was encrypted with the first key, which remains available the longest. */
     public boolean isCurrent(byte[] sealed, String about) {
         return open(keys.get(0), sealed, about).isPresent();
     }

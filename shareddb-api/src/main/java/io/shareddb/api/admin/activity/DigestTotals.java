@@ -4,12 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the executions of one digest on one node add up to.
+ * The totals of all executions of one statement digest on one node.
  *
  * @param text the digest
- * @param leader how many the leader executed
- * @param latencies how many took how long, in order
- * @param trend seconds that it took in each twelfth of the time asked for
+ * @param leader the number of executions that ran on the leader
+ * @param latencies the latency distribution, in order
+ * @param trend the execution time in seconds for each twelfth of the requested time range
  */
 public record DigestTotals(
         String text,
@@ -22,7 +22,7 @@ public record DigestTotals(
         long rowsChanged,
         List<Latency> latencies,
         List<Double> trend) {
-    /** How many parts a trend has. */
+    /** The number of buckets in a trend. */
     public static final int TREND = 12;
 
     public DigestTotals {
@@ -30,6 +30,6 @@ public record DigestTotals(
         trend = List.copyOf(trend);
     }
 
-    /** So many executions took about as long. */
+    /** The number of executions that took approximately {@code millis} milliseconds. */
     public record Latency(double millis, long count) {}
 }

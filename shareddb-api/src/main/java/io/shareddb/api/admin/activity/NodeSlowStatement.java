@@ -3,13 +3,13 @@ package io.shareddb.api.admin.activity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A slow statement as its node tells the others.
+ * A slow statement as its node reports it to other nodes.
  *
- * @param session that it came from
- * @param peer that one is another node's proxy, which tells of the same statement
- * @param worksAs the session that its proxy has at the leader's; null if this node executed it
- * @param endedMillis since 1970
- * @param explainedMillis how much of its time the reason explains
+ * @param session the session that sent the statement
+ * @param peer whether that session belongs to another node's proxy, which reports the same statement
+ * @param worksAs the session that this node's proxy holds on the leader; null if this node executed the statement
+ * @param endedMillis the end time, in milliseconds since the Unix epoch
+ * @param explainedMillis the part of the statement's duration that its reason accounts for
  */
 public record NodeSlowStatement(
         SlowStatementView statement,

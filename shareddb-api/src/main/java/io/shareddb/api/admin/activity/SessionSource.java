@@ -3,16 +3,17 @@ package io.shareddb.api.admin.activity;
 import io.shareddb.api.admin.Caller;
 import java.util.List;
 
-/** The sessions of this node. Thread-safe; methods block, for some seconds at most. */
+/** Lists and terminates the sessions of this node. Thread-safe; methods block for at most a few seconds. */
 public interface SessionSource {
-    /** Those that {@code caller} may see. */
+    /** Returns the sessions that {@code caller} may see. */
     List<NodeSession> sessions(Caller caller);
 
     /**
-     * Ends a session or its statement.
+     * Terminates a session, or only its running statement if {@code queryOnly} is true.
      *
      * @return false if this node has no such session
-     * @throws io.shareddb.api.admin.ProblemException if {@code caller} may not do it, or it cannot be done
+     * @throws io.shareddb.api.admin.ProblemException if {@code caller} lacks the permission, or if the termination
+     *     fails
      */
     boolean end(Caller caller, long id, boolean queryOnly);
 }

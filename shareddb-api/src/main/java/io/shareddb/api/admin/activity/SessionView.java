@@ -6,21 +6,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client's session in {@code GET /v1/sessions}.
  *
- * @param id what {@code KILL} takes
- * @param client address and port
- * @param program as the client names itself; empty if it does not
- * @param node whose proxy it is connected to
- * @param engineNode whose engine works for it now, or keeps its transaction; null for none
- * @param database the default one; null for none
+ * @param id the id to use with {@code KILL}
+ * @param client the client's address and port
+ * @param program the program name that the client reports; empty if it reports none
+ * @param node the node whose proxy the client is connected to
+ * @param engineNode the node whose engine runs the current statement or holds the open transaction; null if there is
+ *     none
+ * @param database the default database; null if none is selected
  * @param state {@code idle}, {@code idle in transaction}, {@code running}, {@code waiting for lock}, {@code waiting for
  *     replication} or {@code waiting for a node}
- * @param engineState what the engine says that the statement does; null for nothing
- * @param seconds for how long it has been doing that
- * @param statement the one at hand or, while the session is idle, the last one: its beginning; null for none
- * @param rowsRead by the statement at hand; null where the engine does not tell
- * @param transaction null while none is open
- * @param tiedBy what ties it to the leader; empty if any node could serve its reads
- * @param blockedBy the session that holds the row lock that it waits for
+ * @param engineState the statement's state as the engine reports it; null if it reports none
+ * @param seconds the time spent in the current state
+ * @param statement the beginning of the current statement, or of the last one if the session is idle; null if there is
+ *     none
+ * @param rowsRead the rows read by the current statement; null if the engine does not report them
+ * @param transaction the open transaction; null if there is none
+ * @param tiedBy the reasons why the session is pinned to the leader; empty if any node can serve its reads
+ * @param blockedBy the session that holds the row lock that this session waits for
  */
 public record SessionView(
         String id,
@@ -43,10 +45,10 @@ public record SessionView(
     }
 
     /**
-     * A transaction that is open.
+     * An open transaction.
      *
-     * @param seconds since it began
-     * @param rows that it has changed; null where the engine does not tell
+     * @param seconds the time since the transaction began
+     * @param rows the number of changed rows; null if the engine does not report it
      */
     public record OpenTransaction(double seconds, @Nullable Long rows) {}
 
@@ -54,7 +56,7 @@ public record SessionView(
         return state.startsWith("idle");
     }
 
-    /** The same with what the node knows that executes its statements. */
+    /** Returns a copy of this view, merged with the view from the node that executes the session's statements. */
     public SessionView at(SessionView there, @Nullable String blocker) {
         return new SessionView(
                 id,

@@ -5,15 +5,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * One statement in {@code GET /v1/statements/slow}.
  *
- * @param at when it ended, ISO 8601
- * @param millis from its arrival to the end of its answer
- * @param user whose it was
- * @param node that the client was connected to
- * @param database the default one; null for none
- * @param text its beginning
- * @param rowsRead null where the engine does not tell
- * @param failed the client got an error
- * @param reason why it took so long; null where nobody knows
+ * @param at the end time, in ISO 8601 format
+ * @param millis the time from the statement's arrival to the end of its response
+ * @param user the account that sent the statement
+ * @param node the node that the client was connected to
+ * @param database the default database; null if none was selected
+ * @param text the beginning of the statement
+ * @param rowsRead the number of rows read; null if the engine does not report it
+ * @param failed whether the client received an error
+ * @param reason the reason why the statement was slow; null if unknown
  */
 public record SlowStatementView(
         String at,

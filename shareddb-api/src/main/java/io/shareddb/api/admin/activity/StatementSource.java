@@ -4,15 +4,15 @@ import io.shareddb.api.admin.Caller;
 import java.time.Duration;
 import java.util.List;
 
-/** What this node's proxy has counted. Thread-safe; methods block, for some seconds at most. */
+/** The statement statistics of this node's proxy. Thread-safe; methods block for at most a few seconds. */
 public interface StatementSource {
     /**
-     * By digest.
+     * Returns the totals for each statement digest.
      *
-     * @throws io.shareddb.api.admin.ProblemException if {@code caller} may not see what others do
+     * @throws io.shareddb.api.admin.ProblemException if {@code caller} may not see the activity of other users
      */
     List<DigestTotals> statements(Caller caller, Duration range);
 
-    /** The slow ones that {@code caller} may see. */
+    /** Returns the slow statements that {@code caller} may see. */
     List<NodeSlowStatement> slow(Caller caller, Duration range);
 }

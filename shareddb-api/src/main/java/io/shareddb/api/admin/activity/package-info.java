@@ -1,4 +1,4 @@
-/** What the database does now and did lately: sessions, statements. */
+/** The current and recent activity of the database: sessions and statements. */
 @NullMarked
 package io.shareddb.api.admin.activity;
 

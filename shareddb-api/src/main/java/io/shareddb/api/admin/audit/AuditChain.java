@@ -10,18 +10,20 @@ import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that entries are those that were written: each has a hash that depends on its text and on the hash of the one
- * before it, so none can be altered, removed or added in between without all that follow. One thread.
+ * Verifies the hash chain of the audit log. Each entry's hash depends on its text and on the previous hash, so
+ * altering, removing or inserting an entry invalidates all later hashes. Not thread-safe.
  *
- * <p>An export has a line for each entry, which anybody can check:
+ * <p>An export has one line per entry and can be verified independently:
  *
- * <pre>SHA-256(hash before it, line feed, entry) as hex | blank | entry as JSON</pre>
+ * <pre>
+ * SHA-256(previous hash, line feed, entry) as hex | space | entry as JSON
+ * </pre>
  *
- * <p>What an export cannot show is that the newest entries are missing, or that somebody made a whole new one: compare
- * the last hash with one that you have kept, or that a node tells.
+ * <p>An export cannot reveal that the newest entries are missing, or that the entire chain was replaced. To detect
+ * that, compare the last hash with one that you saved or that a node reports.
  */
 public final class AuditChain {
-    /** Before the first entry. */
+    /** The hash that precedes the first entry. */
     static final String START = AuditRecords.START_HASH;
 
     private String last = START;
@@ -30,16 +32,16 @@ public final class AuditChain {
     private @Nullable String problem;
 
     /**
-     * What came out.
+     * The result of a verification.
      *
-     * @param entries that are as they were written
-     * @param hash of the last of them
-     * @param problem what is wrong with the one behind it; null if all are right
+     * @param entries the number of intact entries
+     * @param hash the hash of the last intact entry
+     * @param problem the defect of the next entry; null if all entries are intact
      */
     public record Result(
             long entries, String hash, @Nullable String problem) {}
 
-    /** Reads an export. */
+    /** Verifies an exported audit log. */
     public static Result verify(Reader export) throws IOException {
         AuditChain chain = new AuditChain();
         BufferedReader lines = new BufferedReader(export);
@@ -56,7 +58,10 @@ public final class AuditChain {
         return Digests.sha256Hex(before + "\n" + entry);
     }
 
-    /** The next entry; false if it is not what was written. */
+    /**
+     * Verifies the next entry and adds it to the chain. Returns false if the entry is out of sequence or its hash does
+     * not match.
+     */
     boolean add(String hash, String entry) {
         long next = number(entry);
         if (next != number + 1) {

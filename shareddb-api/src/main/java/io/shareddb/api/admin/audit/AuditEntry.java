@@ -5,18 +5,18 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody did, or tried.
+ * An action that a user performed or attempted.
  *
- * @param number from 1, without gaps
- * @param at ISO 8601, UTC
- * @param user database account, name of a token, or {@code local}
- * @param address where it came from
- * @param client the program, for people
- * @param node the one that was asked
- * @param action for people
+ * @param number the position in the audit log, starting at 1 and without gaps
+ * @param at the time, in ISO 8601 format and UTC
+ * @param user the database account, the name of the API token, or {@code local}
+ * @param address the address that the request came from
+ * @param client a human-readable name of the client program
+ * @param node the node that received the request
+ * @param action a human-readable description of the action
  * @param result {@code done}, {@code refused} or {@code failed}
- * @param reason why it was not done
- * @param request method and path
+ * @param reason the reason why the action was refused or failed
+ * @param request the HTTP method and path
  */
 @JsonPropertyOrder({"number", "at", "user", "address", "client", "node", "action", "result", "reason", "request"})
 public record AuditEntry(

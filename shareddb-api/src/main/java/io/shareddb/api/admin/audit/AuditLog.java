@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The audit log in the database. Who may write to the database could make a new chain; so the last hash is kept sealed,
- * which only nodes can do. Thread-safe; blocks.
+ * The audit log, stored in the database. A user with write access to the database could forge a new chain, so the last
+ * hash is also stored encrypted with a key that only nodes have. Thread-safe; methods block.
  */
 public final class AuditLog {
     private static final String ABOUT = "audit head";
@@ -24,7 +24,7 @@ public final class AuditLog {
     private final AuditRecords records;
     private final Sealer sealer;
 
-    /** An entry as it is kept. */
+    /** A stored entry and its hash. */
     public record Line(String hash, String entry) {
         public JsonNode json() {
             try {
@@ -40,7 +40,7 @@ public final class AuditLog {
         this.sealer = sealer;
     }
 
-    /** Writes {@code entries} in order; returns when a majority of the nodes has them. */
+    /** Appends {@code entries} in order, and returns once a quorum has stored them. */
     void append(List<AuditEntry> entries) {
         records.append(head -> {
             List<Entry> chained = new ArrayList<>();
@@ -64,7 +64,12 @@ public final class AuditLog {
         }
     }
 
-    /** @param genuine false if no node wrote the head before this one: a seal would vouch for a forged chain */
+    /**
+     * Creates the head record of the chain.
+     *
+     * @param genuine false if the previous head was not written by a node; the new head then gets no seal, because a
+     *     seal would vouch for a forged chain
+     */
     private Head newHead(long number, String hash, boolean genuine) {
         return new Head(number, hash, genuine ? sealer.seal(sealedText(number, hash), ABOUT) : new byte[0]);
     }
@@ -73,7 +78,7 @@ public final class AuditLog {
         return (number + " " + hash).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Seals the last hash anew if the cluster's secret was changed. For the leader, now and then. */
+    /** Re-encrypts the last hash if the cluster secret has changed. The leader calls this method periodically. */
     public void renew() {
         Head head = records.head();
         if (head.number() > 0 && !sealer.isCurrent(head.seal(), ABOUT) && isSealed(head)) {
@@ -91,12 +96,15 @@ public final class AuditLog {
         return records.head().number();
     }
 
-    /** The newest first, older than {@code before}. */
+    /** Returns up to {@code limit} entries with numbers below {@code before}, newest first. */
     public List<Line> page(long before, int limit) {
         return lines(records.before(before, limit));
     }
 
-    /** The oldest first, from behind {@code after}; empty at the end. */
+    /**
+     * Returns the next page of entries with numbers above {@code after}, oldest first. The list is empty at the end of
+     * the log.
+     */
     public List<Line> next(long after) {
         return lines(records.after(after, PAGE));
     }
@@ -107,7 +115,7 @@ public final class AuditLog {
                 .toList();
     }
 
-    /** Looks at every entry. What is written meanwhile does not matter. */
+    /** Verifies the entire chain. Entries that are appended during the verification are ignored. */
     public AuditChain.Result verify() {
         Head head = records.head();
         AuditChain chain = new AuditChain();

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entries that the database does not have yet. They are also in a file, one JSON object per line, so that they
- * survive this process. While the file cannot be written, they wait in memory alone. Thread-safe, with one consumer.
+ * Queues the audit entries that are not in the database yet. The entries are also kept in a file, one JSON object per
+ * line, so that they survive a restart. If the file cannot be written, they are kept only in memory. Thread-safe, with
+ * a single consumer.
  */
 final class AuditSpool {
     private static final Logger log = LoggerFactory.getLogger(AuditSpool.class);
@@ -28,9 +29,9 @@ final class AuditSpool {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path file;
-    private final List<AuditEntry> entries = new ArrayList<>(); // guarded by this, as the file is
+    private final List<AuditEntry> entries = new ArrayList<>(); // Guarded by this, like the file.
 
-    /** Reads what an earlier process left in {@code file}. */
+    /** Loads the entries that an earlier process left in {@code file}. */
     AuditSpool(Path file) throws IOException {
         this.file = file;
         if (Files.exists(file)) {
@@ -49,9 +50,10 @@ final class AuditSpool {
         }
     }
 
-    /** Returns when {@code entry} is on disk; false if too many wait already. */
+    /** Adds {@code entry} and blocks until it is on disk. Returns false if the spool is full. */
     synchronized boolean add(AuditEntry entry) {
-        int room = entry.reason() == null ? MAX_ENTRIES : MAX_ENTRIES / 2; // refusals must not crowd out changes
+        // Refused requests must not crowd out actual changes.
+        int room = entry.reason() == null ? MAX_ENTRIES : MAX_ENTRIES / 2;
         if (entries.size() >= room) {
             return false;
         }
@@ -65,7 +67,10 @@ final class AuditSpool {
         return true;
     }
 
-    /** Waits for entries, and returns up to {@code limit} of the oldest. They stay until {@link #remove}. */
+    /**
+     * Waits for entries and returns the oldest ones, up to {@code limit}. They remain in the spool until
+     * {@link #remove} is called.
+     */
     synchronized List<AuditEntry> peek(int limit) throws InterruptedException {
         while (entries.isEmpty()) {
             wait();
@@ -73,7 +78,7 @@ final class AuditSpool {
         return List.copyOf(entries.subList(0, Math.min(limit, entries.size())));
     }
 
-    /** Forgets the {@code count} oldest entries. */
+    /** Removes the {@code count} oldest entries. */
     synchronized void remove(int count) {
         entries.subList(0, count).clear();
         try {
@@ -85,7 +90,7 @@ final class AuditSpool {
         }
     }
 
-    /** The line break comes first, so that a torn entry does not damage the next one. */
+    /** Writes each entry after a line break, so that a torn entry cannot damage the next one. */
     private static void write(Path to, List<AuditEntry> some, StandardOpenOption mode) throws IOException {
         try (OutputStream out = new BufferedOutputStream(
                 Files.newOutputStream(to, StandardOpenOption.CREATE, mode, StandardOpenOption.DSYNC), BUFFER_BYTES)) {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves entries from the node's {@linkplain AuditSpool spool} to the database, on a thread of its own. Each is written
- * at least once, and stands in the node's log as well. Thread-safe.
+ * Moves entries from the node's {@linkplain AuditSpool spool} to the database on a dedicated thread. Each entry is
+ * written at least once, and also appears in the node's log output. Thread-safe.
  */
 public final class AuditWriter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditWriter.class);
@@ -27,10 +27,10 @@ public final class AuditWriter implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Starts with what an earlier process left.
+     * Starts the writer thread, which first writes the entries that an earlier process left.
      *
-     * @param node the name of this one
-     * @param spoolFile where entries wait for a leader
+     * @param node the name of this node
+     * @param spoolFile the file that holds entries until a leader is available
      */
     public AuditWriter(AuditLog audit, String node, Path spoolFile) throws IOException {
         this.spool = new AuditSpool(spoolFile);
@@ -54,7 +54,7 @@ public final class AuditWriter implements AutoCloseable {
         }
     }
 
-    /** Records a change that somebody made through the node's directory instead of the API. */
+    /** Records a change that a user made through the node's directory instead of the API. */
     public void addLocal(String command, String action) {
         add(new AuditEntry(
                 0,
@@ -99,7 +99,7 @@ public final class AuditWriter implements AutoCloseable {
         }
     }
 
-    /** Lets a write that is under way finish. */
+    /** Stops the writer thread, and waits briefly for a write in progress to finish. */
     @Override
     public void close() {
         thread.interrupt();

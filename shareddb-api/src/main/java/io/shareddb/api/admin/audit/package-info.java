@@ -1,4 +1,4 @@
-/** Who changed what through the management API, in a log that shows if somebody tampers with it. */
+/** The audit log: a tamper-evident record of changes made through the management API. */
 @NullMarked
 package io.shareddb.api.admin.audit;
 

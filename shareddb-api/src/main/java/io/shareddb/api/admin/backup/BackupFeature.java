@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Backups, restores, branches and queries of the past on one node. Thread-safe. */
+/** Provides backups, restores, branches and point-in-time queries on one node. Thread-safe. */
 public final class BackupFeature implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
     private static final Duration TICK = Duration.ofMillis(250);
@@ -104,8 +104,8 @@ public final class BackupFeature implements AutoCloseable {
     }
 
     /**
-     * Read-only sessions on the state of a sequence number, time or backup. That has no accounts, so it is for
-     * administrators.
+     * Returns a source of read-only sessions on the data as of a sequence number, a time or a backup. That data has no
+     * user accounts, so only administrators may connect.
      */
     public SqlConnections at(String when) {
         return (caller, options) -> {

@@ -12,37 +12,46 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
 
-/** What backups need of their node. Thread-safe. What the node cannot give now ends with a problem. */
+/**
+ * The services that backups need from their node. Methods fail with a {@code ProblemException} if a service is
+ * currently unavailable. Thread-safe.
+ */
 public interface BackupHost {
     BackupSettings settings();
 
-    /** For dumps that name none; may be empty. */
+    /** Returns the database for dumps that do not name one. The name may be empty. */
     String defaultDatabase();
 
-    /** For scratch engines and temporary files; emptied at each start. */
+    /** Returns the directory for scratch engines and temporary files, which is emptied at each start. */
     Path scratchDirectory();
 
-    /** Work stops when a disk has fewer bytes left, well before the node would refuse writes. */
+    /**
+     * Returns the free disk space, in bytes, below which a job stops. This limit is reached well before the node would
+     * refuse writes.
+     */
     long reserveBytes();
 
     LogArchive archive();
 
-    /** False if the cluster adopted a database, whose content is not in the log. */
+    /** Returns false if the cluster adopted an existing database, whose content is not in the Raft log. */
     boolean beganEmpty();
 
-    /** Its engine, while that is whole and not about to lead: a promotion must not wait for a backup. */
+    /**
+     * Returns the node's engine. Fails if the engine's data is incomplete or the node is about to become the leader,
+     * because a promotion must not wait for a backup.
+     */
     MySqlProcess engine();
 
-    /** A program of the series of its engine. */
+    /** Returns a server program of the same series as the node's engine. */
     ScratchEngine.Program scratchProgram();
 
-    /** Whether it takes writes. */
+    /** Returns whether this node is the leader and accepts writes. */
     boolean leads();
 
     RestoreFence fence();
 
     RestoreTarget restoreTarget();
 
-    /** A session for queries of the API on another server than the cluster. */
+    /** Opens a session for API queries on a server outside the cluster. */
     SqlSession connect(InetSocketAddress server, Caller caller, SqlConnections.Options options) throws SQLException;
 }

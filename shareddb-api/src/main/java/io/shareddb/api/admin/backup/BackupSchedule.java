@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * When backups are made, and how long those are kept.
+ * The times and the retention limits of scheduled backups.
  *
- * @param times of day, in UTC; none switches the schedule off
- * @param keep at least 1
+ * @param times the times of day, in UTC; an empty list disables the schedule
+ * @param keep the maximum number of backups to keep, at least 1
  */
 public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Duration maxAge, long maxBytes) {
-    /** The latest time of the schedule that has come. */
+    /** Returns the latest scheduled time that is not after {@code now}. */
     Optional<Instant> previous(Instant now) {
         return around(now).filter(time -> !time.isAfter(now)).max(Instant::compareTo);
     }
@@ -33,9 +33,10 @@ public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Du
     }
 
     /**
-     * The scheduled backups that exceed a limit. The newest good one always stays, and failed ones displace none.
+     * Returns the scheduled backups that exceed a retention limit. The newest good backup is always kept, and failed
+     * backups do not count toward the limits.
      *
-     * @param scheduled newest first
+     * @param scheduled the scheduled backups, newest first
      */
     List<Backup> expired(List<Backup> scheduled, Instant now) {
         List<Backup> expired = new ArrayList<>();

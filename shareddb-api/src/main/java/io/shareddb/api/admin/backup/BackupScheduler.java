@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the backups of the schedule and deletes old ones, while this node leads. A backup is due if none is newer than
- * the last time of the schedule. Followers look too, so that the next leader knows of a backup whose node is down.
- * One thread.
+ * Starts scheduled backups and deletes expired ones while this node is the leader. A backup is due if none is newer
+ * than the last scheduled time. Followers poll the catalog too, so that the next leader knows about a backup whose node
+ * is down. Not thread-safe.
  */
 final class BackupScheduler {
     private static final Duration LOOK = Duration.ofMinutes(1);
@@ -67,7 +67,7 @@ final class BackupScheduler {
         deleteExpired(schedule, scheduled, now);
     }
 
-    /** A backup that has not reached the bucket displaces none that has. */
+    /** Deletes expired backups. A backup that has not reached the bucket never displaces one that has. */
     private static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now)
             throws IOException {
         Predicate<StoredBackup> inBucket = item -> item.stores().stream().anyMatch(S3Store.class::isInstance);

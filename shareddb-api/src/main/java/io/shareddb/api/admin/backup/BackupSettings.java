@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a node is told about backups.
+ * The backup settings of a node.
  *
- * @param directory of its backups
- * @param codec has the key
+ * @param directory the directory that holds the node's backups
+ * @param codec the codec, which holds the encryption key
  */
 public record BackupSettings(
         Path directory, BackupCodec codec, Optional<S3Store.Bucket> bucket, BackupSchedule schedule) {}

@@ -31,7 +31,10 @@ public final class BackupStarter {
         this.operations = operations;
     }
 
-    /** The follower with the most room, so that backups spread over the nodes; the leader if there is none. */
+    /**
+     * Returns the node that should create a backup. If {@code wanted} is empty, this is the follower with the most free
+     * disk space, which spreads backups over the nodes, or the leader if no follower is available.
+     */
     public NodeView donor(String wanted) {
         return timeline.monitor().view().nodes().stream()
                 .filter(node -> node.serves() && !node.kind().equals("witness"))

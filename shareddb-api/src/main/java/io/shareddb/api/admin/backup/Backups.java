@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, receives and verifies backups on this node. Thread-safe; blocks. */
+/** Creates, receives and verifies backups on this node. Thread-safe; methods block. */
 public final class Backups {
     private static final int COPY_BYTES = 256 << 10;
 
@@ -46,7 +46,7 @@ public final class Backups {
     private final ClusterMonitor monitor;
     private final ReentrantLock dumping = new ReentrantLock(true);
 
-    /** Who wants which backup. */
+    /** A request for a backup, with the name of the user who made it. */
     public record Order(String name, Backup.Kind kind, String by) {}
 
     Backups(Timeline timeline, PastStates states) {
@@ -57,7 +57,7 @@ public final class Backups {
         this.states = states;
     }
 
-    /** Dumps this node's engine, and tells the cluster's events how it went. */
+    /** Dumps this node's engine and records the outcome as a cluster event. */
     StoredBackup create(Order order, boolean verify, Job job) throws IOException, InterruptedException {
         try {
             StoredBackup stored = copyToBucket(local(dump(order, job)), job);
@@ -82,7 +82,7 @@ public final class Backups {
         try (NewFile file = new NewFile(order)) {
             MySqlProcess engine = host.engine();
             Workspace workspace = new Workspace(host.scratchDirectory(), phase -> {
-                var unused = host.engine(); // throws when this node comes to lead
+                var unused = host.engine(); // Throws if this node is about to become the leader.
                 job.report(phase, catalog.directory().directory());
             });
             Engine administered = engine.administer();
@@ -108,7 +108,7 @@ public final class Backups {
         return engine.awaitApplied(position, Duration.ofMillis(200));
     }
 
-    /** Stores a file as it is, but encrypted if there is a key. */
+    /** Stores an uploaded file unchanged, except that it is encrypted if a key is configured. */
     public StoredBackup receive(Order order, String database, InputStream body, Job job) throws IOException {
         try (NewFile file = new NewFile(order);
                 BufferedInputStream in = new BufferedInputStream(body)) {
@@ -128,7 +128,7 @@ public final class Backups {
         }
     }
 
-    /** Keeps a received file only if it can be loaded. */
+    /** Verifies an uploaded file and keeps it only if it can be loaded. */
     public StoredBackup accept(StoredBackup received, Job job) throws IOException, InterruptedException {
         StoredBackup verified;
         try {
@@ -140,7 +140,10 @@ public final class Backups {
         return copyToBucket(verified, job);
     }
 
-    /** Records the result in the manifest, unless the file is not at fault for a failure. */
+    /**
+     * Verifies a backup by loading it, and records the result in the manifest. A failure is recorded only if the file
+     * caused it.
+     */
     public StoredBackup verify(StoredBackup stored, Job job) throws IOException, InterruptedException {
         Backup backup = stored.manifest();
         try (PastState state = states.build(timeline.of(stored), job)) {
@@ -180,7 +183,7 @@ public final class Backups {
         return Instant.now().truncatedTo(ChronoUnit.MILLIS);
     }
 
-    /** A file that is deleted unless it is finished. */
+    /** A backup file that is being written. Closing it deletes the file unless it was finished. */
     private final class NewFile implements AutoCloseable {
         private final Order order;
         private final Path path;

@@ -15,9 +15,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The branches of this node. They end with their time, or with the node. Thread-safe. */
+/** The branches of this node. A branch is deleted when it expires or the node stops. Thread-safe. */
 public final class Branches {
-    /** The other scratch engines stay free for restores. */
+    /** Leaves two scratch engines available for restores. */
     private static final int MAX_BRANCHES = PastStates.MAX_ENGINES - 2;
 
     private final PastStates states;
@@ -42,7 +42,7 @@ public final class Branches {
         this.node = node;
     }
 
-    /** Blocks, and returns its id. */
+    /** Creates a branch and returns its id. Blocks until the branch is ready. */
     public String create(RestorePoint point, Duration life, Job job) throws IOException, InterruptedException {
         if (!free.tryAcquire()) {
             throw new IOException(node + " already has " + MAX_BRANCHES + " branches; delete one first");

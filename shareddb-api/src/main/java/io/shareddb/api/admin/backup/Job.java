@@ -17,7 +17,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** One piece of long work. It tells its progress, and stops when it is cancelled or a disk fills up. Thread-safe. */
+/**
+ * The context of a long-running backup task. It reports progress, and stops the task on cancellation or when disk space
+ * runs low. Thread-safe.
+ */
 public final class Job {
     private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -27,7 +30,7 @@ public final class Job {
     private volatile long nextNanos = System.nanoTime();
     private volatile double percent;
 
-    /** The work. */
+    /** The code that a job runs. */
     @FunctionalInterface
     public interface Body<T> {
         T run(Job job) throws IOException, InterruptedException;
@@ -38,12 +41,12 @@ public final class Job {
         this.progress = progress;
     }
 
-    /** As an operation. */
+    /** Returns a task that runs {@code body} as an operation. */
     public static Task task(BackupHost host, Body<?> body) {
         return progress -> run(host, Optional.of(progress), body);
     }
 
-    /** Runs {@code body} on this thread, and turns its failures into problems. */
+    /** Runs {@code body} on the calling thread, and converts its failures to a {@link ProblemException}. */
     public static <T> T run(BackupHost host, Optional<Progress> progress, Body<T> body) throws InterruptedException {
         try {
             Files.createDirectories(host.scratchDirectory());
@@ -70,12 +73,16 @@ public final class Job {
                 : Problem.conflict(detail);
     }
 
-    /** For work that fills the scratch directory. */
+    /** Returns a workspace for work that writes to the scratch directory. */
     Workspace workspace() {
         return new Workspace(host.scratchDirectory(), phase -> report(phase, host.scratchDirectory()));
     }
 
-    /** Tells the phase of work that fills {@code directory}. */
+    /**
+     * Reports the current phase of work that writes to {@code directory}.
+     *
+     * @throws IOException if the job was cancelled or the disk has too little free space
+     */
     void report(String phase, Path directory) throws IOException {
         checkCancelled();
         long free = directory.toFile().getUsableSpace();
@@ -90,12 +97,12 @@ public final class Job {
         }
     }
 
-    /** Of the present phase, 0 to 100. */
+    /** Sets the progress of the current phase, from 0 to 100. */
     void percent(double done) {
         percent = done;
     }
 
-    /** From here on the work cannot be cancelled. */
+    /** Enters a phase in which the job can no longer be cancelled. */
     void commit(String phase) throws IOException {
         progress.ifPresent(told -> {
             told.cancellable(false);

@@ -4,7 +4,7 @@ import io.shareddb.api.admin.query.SqlSession;
 import java.sql.Connection;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A session on a state of the past, which lasts at least as long. */
+/** A session on a point-in-time instance. Its lease keeps the instance running until the session is closed. */
 record PastSqlSession(SqlSession session, Origin origin, PastStateCache.Lease lease, AtomicBoolean closed)
         implements SqlSession {
     @Override

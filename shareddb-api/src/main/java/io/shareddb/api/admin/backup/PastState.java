@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scratch engine that holds a {@link RestorePoint}.
+ * A scratch engine that holds the data of a {@link RestorePoint}.
  *
- * @param tables as they were after the dump was loaded
- * @param note about statements of the dump that were passed over
- * @param release is what closing does; called once
+ * @param tables the table checksums right after the dump was loaded
+ * @param note a warning about statements of the dump that were skipped
+ * @param release the action that closes the instance; called once
  */
 record PastState(ScratchEngine engine, List<TableChecksum> tables, Optional<String> note, Runnable release)
         implements AutoCloseable {

@@ -11,14 +11,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the last read-only state for a while, for the restore after a preview and for the next query. Thread-safe. */
+/**
+ * Keeps the most recent read-only instance running for a while, so that the next query or the restore after a preview
+ * can reuse it. Thread-safe.
+ */
 final class PastStateCache {
     private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final PastStates states;
-    private final Map<String, Entry> entries = new HashMap<>(); // guarded by this
+    private final Map<String, Entry> entries = new HashMap<>(); // Guarded by this.
 
-    /** One use of a state; {@code reader} may select from it. */
+    /** One use of a cached instance. The {@code reader} account has read access to it. */
     record Lease(PastState state, Credentials reader, Runnable release) implements AutoCloseable {
         @Override
         public void close() {
@@ -29,15 +32,15 @@ final class PastStateCache {
     private static final class Entry {
         private final ReentrantLock building = new ReentrantLock();
         private volatile @Nullable Lease built;
-        private int users; // guarded by the cache
-        private long releasedNanos; // guarded by the cache
+        private int users; // Guarded by the cache.
+        private long releasedNanos; // Guarded by the cache.
     }
 
     PastStateCache(PastStates states) {
         this.states = states;
     }
 
-    /** Blocks while the state is built, here or by another thread. */
+    /** Leases the instance for {@code point}. Blocks while this thread or another one builds the instance. */
     Lease lease(RestorePoint point, Job job) throws IOException, InterruptedException {
         Entry entry = enter(point.label());
         try {
@@ -88,7 +91,7 @@ final class PastStateCache {
         dropIdle(KEEP_NANOS);
     }
 
-    /** Ends the states that nobody has used for that long. */
+    /** Closes the instances that have been unused for at least {@code nanos} nanoseconds. */
     void dropIdle(long nanos) {
         List<Entry> idle;
         synchronized (this) {

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Builds states of the past, in a bounded number of scratch engines. Thread-safe; blocks. */
+/** Builds point-in-time instances in a bounded number of scratch engines. Thread-safe; methods block. */
 final class PastStates implements AutoCloseable {
     static final int MAX_ENGINES = 5;
 
@@ -44,7 +44,7 @@ final class PastStates implements AutoCloseable {
         this.host = timeline.host();
     }
 
-    /** A writable state, for the caller alone. */
+    /** Builds a writable instance that the caller owns. Falls back to an older backup if a backup cannot be loaded. */
     PastState build(RestorePoint point, Job job) throws IOException, InterruptedException {
         try {
             return buildOnce(point, job);
@@ -140,7 +140,7 @@ final class PastStates implements AutoCloseable {
         }
     }
 
-    /** Ends all engines, and waits a moment for those that are starting. */
+    /** Stops all scratch engines, and waits up to ten seconds for those that are still starting. */
     @Override
     public void close() {
         closed = true;

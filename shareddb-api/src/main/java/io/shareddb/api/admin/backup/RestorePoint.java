@@ -9,21 +9,22 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state of the past, and the way to it.
+ * A past state of the data, and the means to reconstruct it.
  *
- * @param base is loaded first; empty if the log begins with an empty database
- * @param replay follows it; if both are empty, only the inverse of the log leads to this state
- * @param seq empty for a dump or a backup of another cluster
+ * @param base the backup to load first; empty if the transaction history starts from an empty database
+ * @param replay the transactions to apply after the backup; if both are empty, the state can be reached only by undoing
+ *     later transactions
+ * @param seq the sequence number of the state; empty for an uploaded dump or a backup of another cluster
  */
 public record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> replay, OptionalLong seq, Instant time) {
-    /** For people; equal for equal states. */
+    /** Returns a human-readable label. Equal states have equal labels. */
     public String label() {
         return base.filter(stored -> replay.isEmpty())
                 .map(stored -> "backup " + stored.backup().id())
                 .orElseGet(() -> "transaction " + seq.orElseThrow());
     }
 
-    /** Whether the log has everything that happened since. */
+    /** Returns whether the transaction history contains all transactions since this point. */
     boolean isInLog() {
         return replay.isPresent() || base.isEmpty();
     }
@@ -32,7 +33,7 @@ public record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> repl
         return replay.isPresent() || base.isPresent();
     }
 
-    /** Whether it has all databases. */
+    /** Returns whether this state covers all databases. */
     boolean isWhole() {
         return base.filter(stored -> stored.backup().kind() == Backup.Kind.uploaded)
                 .isEmpty();

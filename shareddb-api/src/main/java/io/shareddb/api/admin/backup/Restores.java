@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Previews and applies restores, on the leader. Thread-safe; blocks. */
+/** Previews and applies restores on the leader. Thread-safe; methods block. */
 public final class Restores {
     private static final Logger log = LoggerFactory.getLogger(Restores.class);
 
-    /** A rough figure for the estimate, from {@code bench/backup.py}. */
+    /** A rough rate for estimating the duration of a restore, measured with {@code bench/backup.py}. */
     private static final double ROWS_PER_SECOND = 25_000;
 
-    /** An operation's result is in every report between nodes. */
+    /** Limits the size of an operation's result, which every status report between nodes includes. */
     private static final int MAX_LISTED = 200;
 
     private static final int PREVIEWS_KEPT = 4;
@@ -40,7 +40,7 @@ public final class Restores {
     private final ReentrantLock restoring = new ReentrantLock();
     private final ReentrantLock inverting = new ReentrantLock();
 
-    private final Deque<Previewed> previews = new ConcurrentLinkedDeque<>(); // newest first
+    private final Deque<Previewed> previews = new ConcurrentLinkedDeque<>(); // Newest first.
 
     public record Previewed(
             String id,
@@ -97,7 +97,10 @@ public final class Restores {
         T with(LogRollback rollback) throws IOException;
     }
 
-    /** Empty if a scratch engine is needed. One at a time, for its memory. */
+    /**
+     * Runs {@code attempt} using only the transaction history. Returns empty if a scratch engine is needed. Only one
+     * attempt runs at a time, to limit memory use.
+     */
     private <T> Optional<T> fromLog(RestorePoint point, List<String> only, Job job, Attempt<T> attempt)
             throws IOException, InterruptedException {
         if (!point.isInLog()) {
@@ -210,13 +213,13 @@ public final class Restores {
 
     private RestoreResult fromScratchEngine(RestorePoint point, List<String> only, Job job)
             throws IOException, InterruptedException {
-        recover(); // the attempt with the log may have dropped triggers
+        recover(); // The attempt with the transaction history may have dropped triggers.
         try (PastStateCache.Lease lease = cache.lease(point, job)) {
             return restore(point, lease, only, job).apply(job::commit);
         }
     }
 
-    /** Brings an interrupted restore to a whole state, if there is one and this node leads. */
+    /** Completes or undoes an interrupted restore, if there is one and this node is the leader. */
     void recover() throws IOException {
         if (host.fence().isUnfinished() && host.leads() && restoring.tryLock()) {
             try {

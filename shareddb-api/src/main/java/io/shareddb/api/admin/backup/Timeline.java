@@ -26,15 +26,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 
-/** Finds the backup and the part of the log that lead to a state. Thread-safe; blocks, and may be interrupted. */
+/**
+ * Finds the backup and the range of the transaction history that reconstruct a past state. Thread-safe; methods block
+ * and may be interrupted.
+ */
 public record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Pattern SEQ = Pattern.compile("\\d{1,18}");
 
-    /** Every transaction from this one on can be restored. */
+    /** The earliest restorable point. Every transaction from this point on can be restored. */
     public record Coverage(String from, String fromSeq) {}
 
-    /** Of a sequence number, a time, or a backup. */
+    /** Resolves a sequence number, a time, or the id or name of a backup. */
     public RestorePoint at(String text) throws InterruptedException {
         if (SEQ.matcher(text).matches()) {
             return atSeq(text);
@@ -86,7 +89,7 @@ public record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor mo
         return atSeq(seq, Instant.MAX);
     }
 
-    /** Another way to the same state, from an older backup or from the beginning. */
+    /** Returns another way to reach the same state, starting from an older backup or from the start of the history. */
     Optional<RestorePoint> withOlderBase(RestorePoint point) throws InterruptedException {
         if (point.replay().isEmpty() || point.base().isEmpty()) {
             return Optional.empty();
@@ -142,7 +145,7 @@ public record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor mo
         return Optional.empty();
     }
 
-    /** The last transaction of an engine that stands at {@code position}. */
+    /** Returns the sequence number of the last transaction that an engine at {@code position} has applied. */
     long seqAt(EnginePosition position) throws InterruptedException {
         Resolution place = read(() -> host.archive().resolve(position));
         if (place.diverged() || place.dropped()) {
@@ -164,7 +167,10 @@ public record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor mo
                 .toList();
     }
 
-    /** The test that a follower passes before it is fed. */
+    /**
+     * Returns whether the transaction history continues without a gap from {@code position}. A follower must pass the
+     * same test before it receives transactions.
+     */
     private boolean continues(String position, long seq) throws InterruptedException {
         LogArchive archive = host.archive();
         return seq + 1 >= archive.firstSeq()
@@ -202,7 +208,10 @@ public record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor mo
                 "shareddb backup list shows how far back the database can be restored."));
     }
 
-    /** On a thread that nobody interrupts: an interrupt would close the log's files under other readers. */
+    /**
+     * Runs {@code question} on a separate thread that is never interrupted, because an interrupt would close the Raft
+     * log's files for other readers.
+     */
     private static <T> T read(Callable<T> question) throws InterruptedException {
         FutureTask<T> answer = new FutureTask<>(question);
         new Thread(answer, "log-lookup").start();

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What each node holds of one object.
+ * The fingerprints of one database object on all compared nodes.
  *
- * @param votes by node
+ * @param votes each node's fingerprint, by node
  */
 record Ballot(Map<String, Fingerprint> votes) {
-    /** Why some node could not read it. */
+    /** Returns the error of a node that could not read the object, if there is one. */
     Optional<String> error() {
         return votes.entrySet().stream()
                 .filter(vote -> !vote.getValue().error().isEmpty())
@@ -25,7 +25,7 @@ record Ballot(Map<String, Fingerprint> votes) {
         return error().isEmpty() && !differs(vote -> vote);
     }
 
-    /** In what the nodes differ. */
+    /** Returns the aspect in which the nodes differ: {@code existence}, {@code definition} or {@code rows}. */
     String aspect() {
         if (differs(Fingerprint::exists)) {
             return "existence";
@@ -48,7 +48,10 @@ record Ballot(Map<String, Fingerprint> votes) {
                 .orElse(0);
     }
 
-    /** Whether all that a consistent read does not cover is on each node as it was in an earlier round. */
+    /**
+     * Returns whether the parts that a consistent read does not cover are unchanged on every node since an earlier
+     * round.
+     */
     boolean confirms(Ballot earlier) {
         Function<Fingerprint, Object> uncovered = vote -> vote.transactional() ? vote.definition() : vote;
         return error().isEmpty()
@@ -58,7 +61,7 @@ record Ballot(Map<String, Fingerprint> votes) {
                 });
     }
 
-    /** The nodes that agree, if they are more than half of {@code electorate}; else none. */
+    /** Returns the nodes that agree if they number more than half of {@code electorate}, or else an empty list. */
     List<String> majority(int electorate) {
         return votes.entrySet().stream()
                 .filter(vote -> Collections.frequency(votes.values(), vote.getValue()) > electorate / 2)

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a check found. {@code openapi/check.yaml} describes the fields.
+ * The result of a self-check. {@code openapi/check.yaml} describes the fields.
  *
  * @param outcome {@code equal}, {@code different}, {@code repaired} or {@code incomplete}
  */
@@ -22,7 +22,7 @@ public record CheckReport(
         List<Skipped> skipped,
         List<String> repaired) {
     /**
-     * An object that is not the same everywhere.
+     * An object that differs between nodes.
      *
      * @param aspect {@code existence}, {@code definition} or {@code rows}
      * @param majority the nodes that agree; empty unless they are more than half of all nodes with data
@@ -37,16 +37,16 @@ public record CheckReport(
             List<Row> rows,
             boolean moreRows) {}
 
-    /** A row that is not the same everywhere. */
+    /** A row that differs between nodes. */
     record Row(Map<String, @Nullable String> key, List<Version> versions) {}
 
-    /** How often a node has a row, and its values in the columns that differ. */
+    /** One node's version of a row: the number of copies, and the values of the columns that differ. */
     record Version(String node, long count, Map<String, @Nullable String> values) {}
 
     /** A node or an object that could not be compared. */
     record Skipped(String kind, String name, String reason) {}
 
-    /** The same findings after an attempt to repair them; {@code sentence} is added to the summary. */
+    /** Returns a copy of this report with the outcome of a repair attempt. Appends {@code sentence} to the summary. */
     CheckReport after(String newOutcome, String sentence, List<String> reseeded, Instant now) {
         return new CheckReport(
                 newOutcome,

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * When checks run by themselves.
+ * The schedule of automatic self-checks.
  *
- * @param interval from the end of one check to the next; empty for never
- * @param ddlDelay from a schema change to the check of what it touched; empty for never
- * @param repair whether these checks repair what they find
+ * @param interval the time from the end of one check to the start of the next; empty to disable periodic checks
+ * @param ddlDelay the time from a schema change to the check of the affected objects; empty to disable these checks
+ * @param repair whether automatic checks repair the differences that they find
  */
 public record CheckSchedule(Optional<Duration> interval, Optional<Duration> ddlDelay, boolean repair) {}

@@ -5,9 +5,9 @@ import io.shareddb.engine.mysql.sql.NameKey;
 import java.util.Set;
 
 /**
- * What a comparison reads.
+ * The objects that a comparison reads.
  *
- * @param keys of tables, of their rows, and of whole kinds of objects
+ * @param keys the keys that select table definitions, table rows, or all objects of one kind
  */
 record CheckScope(Set<String> keys) {
     static final String ALL = "*";

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One node's part in one round of a check. Its steps run on a worker of its own. Thread-safe. */
+/** One node's part in one round of a self-check. The steps run on a dedicated worker thread. Thread-safe. */
 final class CheckSession implements AutoCloseable {
     private static final Duration ABANDONED = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 200;
@@ -32,8 +32,8 @@ final class CheckSession implements AutoCloseable {
     private final ExecutorService worker;
     private volatile long askedNanos = System.nanoTime();
     private volatile @Nullable ReadView view;
-    private int number; // guarded by this
-    private Future<Object> result = new CompletableFuture<>(); // guarded by this
+    private int number; // Guarded by this.
+    private Future<Object> result = new CompletableFuture<>(); // Guarded by this.
 
     CheckSession(String id, CheckedEngine engine, ManagementService service) {
         this.id = id;
@@ -73,7 +73,7 @@ final class CheckSession implements AutoCloseable {
         return opened;
     }
 
-    /** Starts {@code step}, unless it was started under this number before. */
+    /** Starts {@code step} unless this step number was already submitted, and returns the result of the latest step. */
     synchronized Future<Object> submit(int stepNumber, Step step) {
         if (stepNumber > number) {
             number = stepNumber;
@@ -86,7 +86,7 @@ final class CheckSession implements AutoCloseable {
         askedNanos = System.nanoTime();
     }
 
-    /** False if the coordinator is gone, or if the node's role has changed under the read. */
+    /** Returns false if the coordinator has timed out, or if the node's role or leader has changed during the read. */
     boolean valid() {
         return System.nanoTime() - askedNanos < ABANDONED.toNanos()
                 && (view == null
@@ -108,7 +108,10 @@ final class CheckSession implements AutoCloseable {
         Optional.ofNullable(view).ifPresent(ReadView::yieldToWaiters);
     }
 
-    /** Outlasts the session: the node must keep to its donors even if the coordinator dies. */
+    /**
+     * Reseeds this node from one of {@code donors}. The call outlasts the session, because the donor restriction must
+     * hold even if the coordinator fails.
+     */
     void reseed(Set<String> donors) throws InterruptedException, ExecutionException, TimeoutException {
         engine.restrictDonors().accept(donors);
         try {
@@ -130,7 +133,7 @@ final class CheckSession implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.shutdown(); // no interrupt: it may be reading the log
+        worker.shutdown(); // Do not interrupt the worker: it may be reading the Raft log.
         engine.gate().open();
         Optional.ofNullable(view).ifPresent(ReadView::close);
     }

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts scheduled checks on the leader, and watches this node's part in any check. Thread-safe. */
+/** Starts scheduled self-checks on the leader, and monitors this node's session in any running check. Thread-safe. */
 public final class CheckTimer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckTimer.class);
-    private static final int THREADS = 2; // one may be busy with a check
+    private static final int THREADS = 2; // One thread may be busy with a check.
     private static final int WATCH_MILLIS = 250;
     private static final int SCHEDULE_MILLIS = 2000;
 
@@ -31,7 +31,7 @@ public final class CheckTimer implements AutoCloseable {
     private final Clock clock;
     private final ScheduledExecutorService threads;
 
-    /** Starts its threads. */
+    /** Creates the scheduler and starts its threads. */
     public CheckTimer(
             SelfCheck check,
             Supplier<CheckSchedule> schedule,
@@ -72,7 +72,10 @@ public final class CheckTimer implements AutoCloseable {
         }
     }
 
-    /** A repair needs a node that is sound in everything, which only a full check finds. */
+    /**
+     * Runs the check of recent DDL if it is due. A repair needs a node on which all objects are correct, so it starts a
+     * full check, which alone can find such a node.
+     */
     private void checkDefinitions(DefinitionCheck definitions) {
         CheckSchedule now = schedule.get();
         if (definitions.look(now.ddlDelay().filter(delay -> mayStart())) && now.repair()) {
@@ -80,7 +83,7 @@ public final class CheckTimer implements AutoCloseable {
         }
     }
 
-    /** A former leader may still coordinate a repair. */
+    /** Returns whether this node may start a check. A former leader may still be coordinating a repair. */
     private boolean mayStart() {
         return monitor.node(monitor.own().id().value())
                         .filter(node -> node.role().equals("leader"))
@@ -97,8 +100,8 @@ public final class CheckTimer implements AutoCloseable {
     }
 
     /**
-     * Counts from the last check, or else from the oldest event. Events survive restarts and changes of leader.
-     * Operations count too, because a cancelled check leaves no event.
+     * Returns whether {@code interval} has passed since the last check or, if there was none, since the oldest event.
+     * Events survive restarts and leader changes. Operations count too, because a cancelled check leaves no event.
      */
     private boolean hasPassed(Duration interval) {
         List<ClusterEvent> events = monitor.events(Integer.MAX_VALUE, Optional.empty());

@@ -2,16 +2,19 @@ package io.shareddb.api.admin.check;
 
 import org.jspecify.annotations.Nullable;
 
-/** Lets one check run at a time. One in the background gives way to one that was asked for. Thread-safe. */
+/** Allows only one self-check at a time. A requested check preempts a background check. Thread-safe. */
 final class CheckTurn {
-    private boolean taken; // guarded by this
-    private @Nullable Thread background; // guarded by this
+    private boolean taken; // Guarded by this.
+    private @Nullable Thread background; // Guarded by this.
 
     synchronized boolean isTaken() {
         return taken;
     }
 
-    /** Returns false if another check has the turn. Interrupts a check in the background, and waits for its end. */
+    /**
+     * Acquires the lock, or returns false if another check holds it. First interrupts any background check and waits
+     * for it to finish.
+     */
     synchronized boolean take() throws InterruptedException {
         while (background != null) {
             background.interrupt();
@@ -26,7 +29,10 @@ final class CheckTurn {
         taken = false;
     }
 
-    /** The calling thread may be interrupted until {@link #leaveBackground}, so it must not read the log. */
+    /**
+     * Registers the calling thread as a background check. The thread may be interrupted until it calls
+     * {@link #leaveBackground}, so it must not read the Raft log.
+     */
     synchronized void enterBackground() throws InterruptedException {
         if (taken) {
             throw new InterruptedException("another self-check is running");

@@ -7,10 +7,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What the self-check needs of a node that has data.
+ * The components that the self-check needs from a node with data.
  *
- * @param gate of its relay
- * @param restrictDonors takes the member ids of the only nodes that a reseed may copy from; none: any node
+ * @param gate the gate of the node's relay
+ * @param restrictDonors receives the member ids of the nodes that may provide the snapshot for a reseed; an empty set
+ *     allows any node
  */
 public record CheckedEngine(
         MySqlProcess process,

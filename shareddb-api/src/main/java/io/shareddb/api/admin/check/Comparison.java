@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares all engines once. The first round reads everything. Later rounds read again what seemed to differ, because a
- * schema change may have reached one engine before another. One thread; blocks.
+ * Compares all engines once. The first round reads every object in scope. Later rounds reread the objects that seemed
+ * to differ, because a schema change may have reached one engine before another. Not thread-safe; methods block.
  */
 final class Comparison {
     private static final Logger log = LoggerFactory.getLogger(Comparison.class);
@@ -111,7 +111,7 @@ final class Comparison {
                 List.of());
     }
 
-    /** The nodes that belong to the majority in every difference. */
+    /** Returns the nodes that belong to the majority in every difference. */
     List<NodeView> sound() {
         return nodes.stream()
                 .filter(node -> differences.stream()
@@ -119,7 +119,7 @@ final class Comparison {
                 .toList();
     }
 
-    /** The other nodes that were compared. */
+    /** Returns the compared nodes that are outside the majority in at least one difference. */
     List<NodeView> deviating() {
         List<NodeView> sound = sound();
         return nodes.stream().filter(node -> !sound.contains(node)).toList();
@@ -139,7 +139,7 @@ final class Comparison {
         return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }
 
-    /** Begins again when a node fails; without it, if it keeps failing. */
+    /** Runs {@code work} in a new round, and retries if a node fails. A follower that keeps failing is excluded. */
     private void inRound(Work work) throws InterruptedException {
         while (true) {
             try (Round round = rounds.apply(nodes)) {
@@ -155,7 +155,7 @@ final class Comparison {
                     }
                     nodes.removeIf(node -> node.id().equals(e.node()));
                     skipped.add(new Skipped("node", e.node(), String.valueOf(e.getMessage())));
-                    failures.clear(); // the others may have failed while they waited for it
+                    failures.clear(); // Other nodes may have failed only because they waited for this one.
                 }
             }
         }
@@ -205,7 +205,7 @@ final class Comparison {
                 DatabaseObject object = entry.getKey();
                 Ballot ballot = entry.getValue();
                 Ballot earlier = Objects.requireNonNull(suspects.put(object, ballot));
-                rows += ballot.rows() - earlier.rows(); // an earlier read may have failed
+                rows += ballot.rows() - earlier.rows(); // An earlier read may have failed.
                 if (ballot.unanimous()) {
                     suspects.remove(object);
                 } else if (ballot.confirms(earlier) && !changed.contains(object)) {
@@ -242,7 +242,10 @@ final class Comparison {
                 found.more());
     }
 
-    /** Engines of different series write equal definitions in different ways. */
+    /**
+     * Collects each node's fingerprints of {@code objects}. Definitions are ignored if the engines belong to different
+     * series, because those format equal definitions differently.
+     */
     private Map<DatabaseObject, Ballot> vote(Round round, List<DatabaseObject> objects)
             throws NodeException, InterruptedException {
         List<DatabaseObject> withRows =

@@ -7,11 +7,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares what schema changes have touched, soon after them. Each engine executes their text itself, and no proxy sees
- * what routines and events execute. Tells nobody while all is equal. One thread; blocks.
+ * Compares the objects affected by DDL shortly after it ran. This is needed because each engine executes the DDL text
+ * itself, and no proxy sees the statements that routines and scheduled events execute. Publishes no event if the nodes
+ * are equal. Not thread-safe; methods block.
  */
 final class DefinitionCheck {
-    /** How the titles of its events begin. */
+    /** The prefix of the titles of this check's events. */
     static final String TITLE = "The self-check after schema changes";
 
     private static final Logger log = LoggerFactory.getLogger(DefinitionCheck.class);
@@ -30,9 +31,9 @@ final class DefinitionCheck {
     }
 
     /**
-     * Compares if that is due, and returns whether something differs.
+     * Runs a comparison if one is due, and returns whether it found differences.
      *
-     * @param delay for which changes are collected; empty while this node must not start a check
+     * @param delay the time for which schema changes are collected first; empty while this node must not start a check
      */
     boolean look(Optional<Duration> delay) {
         check.unchecked().ifPresent(UncheckedDefinitions::save);
@@ -49,7 +50,7 @@ final class DefinitionCheck {
         try {
             return compare(batch.get());
         } catch (InterruptedException e) {
-            return false; // a full check takes its place, or the node stops
+            return false; // A full check has preempted this one, or the node is stopping.
         } finally {
             waitsSinceNanos = System.nanoTime();
             pauseEndNanos = waitsSinceNanos + (waitsSinceNanos - now) * PAUSE_FACTOR;

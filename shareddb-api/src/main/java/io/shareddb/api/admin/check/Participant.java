@@ -13,21 +13,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the coordinator of a check. A new session replaces the one before. Thread-safe. */
+/** Handles the requests of a self-check's coordinator. A new session replaces the previous one. Thread-safe. */
 public final class Participant implements AutoCloseable {
-    /** The number of the call that ends a session. */
+    /** The step number of the request that closes a session. */
     static final int END = -1;
 
     private final Supplier<Optional<CheckedEngine>> engine;
     private final ManagementService service;
-    private volatile @Nullable CheckSession session; // written under this object's lock
+    private volatile @Nullable CheckSession session; // Written only under this object's lock.
 
     /**
-     * A call, which is repeated until its step is done.
+     * A request from the coordinator, which repeats it until the step has finished.
      *
-     * @param number of the step in its session, from 1
-     * @param step null: only keeps the session alive
-     * @param checkedSeq if positive, the call belongs to no session and says how far schema changes were compared
+     * @param number the step's number within its session, starting at 1
+     * @param step the step to run; null to only keep the session alive
+     * @param checkedSeq if positive, the request belongs to no session and announces the sequence number up to which
+     *     DDL was checked
      */
     public record Call(String session, int number, @Nullable Step step, long checkedSeq) {}
 
@@ -36,7 +37,10 @@ public final class Participant implements AutoCloseable {
         this.service = service;
     }
 
-    /** Blocks for a second at most. Returns the step's result as JSON, or empty while there is none. */
+    /**
+     * Handles a request, blocking for at most one second. Returns the step's result as JSON, or empty if there is no
+     * result yet.
+     */
     public Optional<byte[]> answer(Call call) throws InterruptedException {
         if (call.checkedSeq() > 0) {
             engine.get().ifPresent(own -> own.unchecked().checkedUpTo(call.checkedSeq()));
@@ -76,7 +80,7 @@ public final class Participant implements AutoCloseable {
         return step == null ? Optional.empty() : Optional.of(current.submit(call.number(), step));
     }
 
-    /** Keeps a session out of the way of clients and of a new leader. To be called several times a second. */
+    /** Keeps the current session from blocking clients or a new leader. Call this method several times per second. */
     void watch() {
         closeIfInvalid();
         Optional.ofNullable(session).ifPresent(CheckSession::yieldToWaiters);

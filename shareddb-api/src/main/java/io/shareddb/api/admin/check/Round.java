@@ -29,19 +29,22 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The coordinator's side of one session on several nodes. One thread; blocks. */
+/** The coordinator's side of one self-check session on several nodes. Not thread-safe; methods block. */
 public final class Round implements AutoCloseable {
-    /** Has no address, which no request over the management port can claim. */
+    /**
+     * The caller of the coordinator's requests. Its address is empty, so no request on the admin port can impersonate
+     * it.
+     */
     public static final Caller COORDINATOR = new Caller("cluster", Scope.ADMIN, "", null);
 
     private final String id = UUID.randomUUID().toString();
     private final Map<String, NodeId> members = new TreeMap<>();
-    private final Map<NodeId, String> names = new LinkedHashMap<>(); // in the order of members
+    private final Map<NodeId, String> names = new LinkedHashMap<>(); // Has the same order as members.
     private final NodeRequests requests;
     private final Participant own;
     private int number;
 
-    /** A node did not do its step. */
+    /** Signals that a node failed to run a step. */
     static final class NodeException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -68,7 +71,7 @@ public final class Round implements AutoCloseable {
         this.own = own;
     }
 
-    /** Begins a consistent read at the same sequence number on all nodes, and returns it. */
+    /** Begins a consistent read at the same sequence number on all nodes, and returns that number. */
     long begin(String leader) throws NodeException, InterruptedException {
         TypeReference<Long> type = new TypeReference<>() {};
         long held = Collections.max(askAll(new Step.Hold(), type).values());
@@ -77,7 +80,7 @@ public final class Round implements AutoCloseable {
         return seq;
     }
 
-    /** The results by node. */
+    /** Runs {@code step} on all nodes, and returns the results by node. */
     <T> Map<String, T> askAll(Step step, TypeReference<T> type) throws NodeException, InterruptedException {
         return ask(node -> true, step, type);
     }
@@ -95,7 +98,7 @@ public final class Round implements AutoCloseable {
             for (var answer : send(node -> new Participant.Call(id, number, pending.test(node) ? step : null, 0))
                     .entrySet()) {
                 try {
-                    ForwardedResponse response = answer.getValue().get(); // requests have a time limit
+                    ForwardedResponse response = answer.getValue().get(); // Requests have their own timeout.
                     if (response.status() == 200) {
                         results.put(answer.getKey(), ClusterJson.mapper().readValue(response.body(), type));
                     } else if (response.status() != 204) {
@@ -110,7 +113,7 @@ public final class Round implements AutoCloseable {
         return results;
     }
 
-    /** This node comes last, because it blocks. */
+    /** Sends one request to each node. The local node is called last, because that call blocks. */
     private Map<String, Future<ForwardedResponse>> send(Function<String, Participant.Call> calls)
             throws InterruptedException {
         Map<String, Future<ForwardedResponse>> answers = new LinkedHashMap<>();
@@ -125,7 +128,7 @@ public final class Round implements AutoCloseable {
         return answers;
     }
 
-    /** Tells the other nodes that schema changes up to {@code seq} were compared. Does not wait. */
+    /** Notifies the other nodes that DDL up to {@code seq} was checked. Does not wait for responses. */
     static void announceChecked(List<NodeView> nodes, NodeRequests requests, long seq) {
         List<NodeId> targets =
                 nodes.stream().map(node -> new NodeId(node.memberId())).toList();
@@ -146,7 +149,10 @@ public final class Round implements AutoCloseable {
         }
     }
 
-    /** Does not wait: a node that misses this ends its session by itself. */
+    /**
+     * Closes the session on all nodes without waiting. A node that misses the request closes its session after a
+     * timeout.
+     */
     @Override
     public void close() {
         try {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rows in which a table differs, by dividing the buckets that differ until they are single keys. Stateless.
+ * Finds the rows of a table that differ between nodes, by subdividing the differing hash buckets down to single keys.
+ * Stateless.
  */
 final class RowSearch {
     private static final int MAX_ROWS = 20;
@@ -27,10 +28,14 @@ final class RowSearch {
 
     private RowSearch() {}
 
-    /** Some rows that differ, and whether there are others. */
+    /** A sample of the differing rows, and whether more rows differ. */
     record Found(List<CheckReport.Row> rows, boolean more) {}
 
-    /** @param tableRows the most that any node has */
+    /**
+     * Searches {@code table} for differing rows.
+     *
+     * @param tableRows the highest row count of the table on any node
+     */
     static Found in(Round round, DatabaseObject table, long tableRows)
             throws Round.NodeException, InterruptedException {
         Buckets part = Buckets.ALL;
@@ -63,7 +68,7 @@ final class RowSearch {
                 .orElse(0);
     }
 
-    /** The keys whose values are not the same in all maps. */
+    /** Returns the keys whose values are not the same in all maps. */
     private static <K> List<K> differing(Collection<? extends Map<K, ?>> maps) {
         return maps.stream()
                 .flatMap(map -> map.keySet().stream())

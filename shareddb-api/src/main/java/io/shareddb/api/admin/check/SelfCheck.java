@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** Coordinates checks and repairs, and keeps the last report. Thread-safe. */
 public final class SelfCheck {
-    /** The kind of its operations and events. */
+    /** The kind of self-check operations and events. */
     public static final String KIND = ClusterEvent.CHECK;
 
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
@@ -50,10 +50,10 @@ public final class SelfCheck {
     private final CheckTurn turn = new CheckTurn();
 
     /**
-     * Nothing runs yet.
+     * Creates the service without starting a check.
      *
-     * @param engine empty on a witness, and until the node has joined
-     * @param store keeps the report
+     * @param engine supplies the node's engine; empty on a witness, and until the node has joined
+     * @param store the store for the last report
      */
     public SelfCheck(
             ManagementService service,
@@ -91,7 +91,10 @@ public final class SelfCheck {
         return (repair ? checks.warn("Nodes that differ from the majority will be reseeded.") : checks).build();
     }
 
-    /** Returns the result of the operation. Everybody may read that, so it has no names of tables and no values. */
+    /**
+     * Runs a full check and returns the operation's result. Any user may read that result, so it contains no table
+     * names or values.
+     */
     public Map<String, String> run(boolean repair, Progress progress) throws Exception {
         if (!turn.take()) {
             throw new ProblemException(Problem.conflict("A self-check is already running."));
@@ -117,7 +120,7 @@ public final class SelfCheck {
         }
     }
 
-    /** Is interrupted when somebody starts a check. */
+    /** Runs a background comparison, which is interrupted when a full check starts. */
     CheckReport compareInBackground(CheckScope scope) throws InterruptedException {
         turn.enterBackground();
         try {
@@ -131,7 +134,10 @@ public final class SelfCheck {
         return engine.get().map(CheckedEngine::unchecked);
     }
 
-    /** A node that misses this compares again when it leads. */
+    /**
+     * Marks DDL up to {@code seq} as checked on all nodes. A node that misses the notification repeats the check when
+     * it becomes the leader.
+     */
     void markChecked(long seq) {
         unchecked().ifPresent(own -> own.checkedUpTo(seq));
         Round.announceChecked(Comparison.withData(monitor.view()), nodes, seq);
@@ -187,7 +193,10 @@ public final class SelfCheck {
                 clock.instant());
     }
 
-    /** This node learns with a delay how the others are. */
+    /**
+     * Waits until the named nodes are serving or the timeout expires, because the status of other nodes arrives with a
+     * delay.
+     */
     private ClusterView awaitHealthy(List<String> names) throws InterruptedException {
         long began = System.nanoTime();
         while (true) {
@@ -219,7 +228,7 @@ public final class SelfCheck {
         monitor.happened(KIND, level, null, what, report.summary());
     }
 
-    /** Of the last check that this node coordinated. */
+    /** Returns the report of the last check that this node coordinated. */
     public Optional<CheckReport> lastReport() {
         try {
             Optional<String> json = store.read(KIND);

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** What the coordinator of a check asks of a node. */
+/** A step that the coordinator of a self-check runs on a node. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
 @JsonSubTypes({
     @JsonSubTypes.Type(Step.Connect.class),
@@ -29,10 +29,10 @@ import java.util.concurrent.TimeoutException;
     @JsonSubTypes.Type(Step.Repair.class)
 })
 sealed interface Step {
-    /** Runs on the node's worker; the result travels as JSON. */
+    /** Runs this step on the node's worker thread. The result is sent to the coordinator as JSON. */
     Object run(CheckSession session) throws Exception;
 
-    /** Returns the engine's series. */
+    /** Connects to the engine and returns its series. */
     record Connect() implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
@@ -40,7 +40,7 @@ sealed interface Step {
         }
     }
 
-    /** Stops the relay. Returns a sequence number that the engine has not passed. */
+    /** Pauses the relay, and returns a sequence number that the engine has not passed. */
     record Hold() implements Step {
         @Override
         public Object run(CheckSession session) {
@@ -49,7 +49,7 @@ sealed interface Step {
         }
     }
 
-    /** Returns the sequence number of the read. */
+    /** Begins the consistent read on the leader and returns its sequence number. */
     record BeginOnLeader(long minSeq) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException, InterruptedException {
@@ -59,7 +59,7 @@ sealed interface Step {
         }
     }
 
-    /** Lets the relay go on once the read has begun. */
+    /** Begins the consistent read on a follower and then resumes the relay. */
     record BeginOnFollower(long seq) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException, InterruptedException {
@@ -70,7 +70,7 @@ sealed interface Step {
         }
     }
 
-    /** Returns all that the engine holds. */
+    /** Lists all objects in the engine. */
     record ListObjects() implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
@@ -78,7 +78,7 @@ sealed interface Step {
         }
     }
 
-    /** Returns one for each object, in order. */
+    /** Returns one fingerprint for each object, in the same order. */
     record Fingerprints(List<DatabaseObject> objects, List<DatabaseObject> withRows) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
@@ -90,7 +90,7 @@ sealed interface Step {
         }
     }
 
-    /** See {@link LaterChanges}. */
+    /** Finds the objects that changed after {@code seq}. See {@link LaterChanges}. */
     record FindChanged(List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, long seq) implements Step {
         @Override
         public Object run(CheckSession session) throws InterruptedException {
@@ -99,7 +99,7 @@ sealed interface Step {
         }
     }
 
-    /** See {@link ReadView#checksums}. */
+    /** Computes the checksums of a table's buckets. See {@link ReadView#checksums}. */
     record Checksums(DatabaseObject table, Buckets part, int bits) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
@@ -107,7 +107,7 @@ sealed interface Step {
         }
     }
 
-    /** See {@link ReadView#samples}. */
+    /** Reads sample rows from a table's buckets. See {@link ReadView#samples}. */
     record Samples(DatabaseObject table, Buckets part) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What schema changes have touched since it was last compared. Every node keeps this list, because any may lead next.
- * Thread-safe; only the constructor and {@link #save} block.
+ * Tracks the objects that DDL has affected since they were last compared. Every node keeps this list, because any node
+ * may become the next leader. Thread-safe; only the constructor and {@link #save} block.
  */
 public final class UncheckedDefinitions {
     private static final Logger log = LoggerFactory.getLogger(UncheckedDefinitions.class);
@@ -24,21 +24,21 @@ public final class UncheckedDefinitions {
     private static final int MAX_KEYS = 10_000;
 
     private final StateStore store;
-    private final Map<String, Long> changes = new HashMap<>(); // guarded by this, as are all below
+    private final Map<String, Long> changes = new HashMap<>(); // Guarded by this, like all fields below.
     private long checkedSeq;
     private boolean dirty;
 
     /**
-     * What outlives the process.
+     * The persistent state.
      *
      * @param changes the last sequence number for each key of a {@link CheckScope}
      */
     record Saved(long checkedSeq, Map<String, Long> changes) {}
 
-    /** What is to be compared for all changes up to {@code seq}. */
+    /** The scope of a comparison that covers all DDL up to {@code seq}. */
     record Batch(long seq, CheckScope scope) {}
 
-    /** Goes on with what {@code store} has. */
+    /** Loads the saved state from {@code store}. */
     public UncheckedDefinitions(StateStore store) {
         this.store = store;
         try {
@@ -53,7 +53,7 @@ public final class UncheckedDefinitions {
         }
     }
 
-    /** The log has committed it, or reads it again after a restart. */
+    /** Records a DDL statement that the Raft log has committed, or that is read again after a restart. */
     public synchronized void add(LoggedDefinition definition) {
         if (definition.seq() <= checkedSeq) {
             return;
@@ -78,7 +78,7 @@ public final class UncheckedDefinitions {
         };
     }
 
-    /** Empty if everything was compared. */
+    /** Returns the pending work, or empty if everything was compared. */
     synchronized Optional<Batch> batch() {
         return changes.values().stream()
                 .max(Long::compare)
@@ -90,7 +90,7 @@ public final class UncheckedDefinitions {
         dirty |= changes.values().removeIf(changed -> changed <= seq);
     }
 
-    /** Writes the list if it has changed. One thread. */
+    /** Saves the list if it has changed. Only one thread may call this method. */
     void save() {
         Saved now;
         synchronized (this) {

@@ -23,12 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of the cluster from their beginning to the moment at which one can see them. Thread-safe; blocks. */
+/** Performs leadership and membership changes, and waits until their effect is visible. Thread-safe; methods block. */
 public final class ClusterChanges {
     private static final Duration ANSWERS = Duration.ofSeconds(40);
     private static final Duration TAKES_OVER = Duration.ofSeconds(30);
 
-    /** The node that is asked may learn late who leads. */
+    /** The node that handles the request may learn about a new leader with a delay. */
     private static final Duration SETTLES = Duration.ofSeconds(2);
 
     private static final long LOOK_MILLIS = 20;
@@ -43,15 +43,15 @@ public final class ClusterChanges {
     }
 
     /**
-     * Another node leads and takes writes.
+     * Transfers the leadership, and waits until the new leader accepts writes.
      *
-     * @param to null: whichever is best prepared
-     * @param force cut off what clients are at if they are at work without a break
+     * @param to the new leader; null to choose the most up-to-date node
+     * @param force whether to abort the work of clients that never pause
      */
     public Map<String, String> switchover(@Nullable NodeView to, boolean force, Progress progress) throws Exception {
         progress.cancellable(false);
         String elected = "";
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) { // elections may interfere
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) { // A concurrent election may choose another node.
             progress.phase("Waiting for open transactions, then electing a new leader");
             TransferResult result =
                     await(service.transfer(new TransferRequest(to == null ? null : to.memberId(), force)));
@@ -69,7 +69,7 @@ public final class ClusterChanges {
                 "another node was elected in all " + ATTEMPTS + " attempts, most recently " + elected));
     }
 
-    /** False if yet another node was elected meanwhile. */
+    /** Waits until the elected node accepts writes. Returns false if a different node was elected in the meantime. */
     private boolean leads(String elected, Progress progress) throws InterruptedException {
         progress.phase(monitor.node(elected).map(NodeView::id).orElse(elected) + " is taking over");
         long began = System.nanoTime();
@@ -98,7 +98,7 @@ public final class ClusterChanges {
                 elected + " was elected, but still does not accept writes after " + TAKES_OVER.toSeconds() + " s"));
     }
 
-    /** {@code node} leaves leadership to others, and does not lead any more. */
+    /** Drains {@code node}, and waits until it has given up any leadership and no longer seeks it. */
     public Map<String, String> drain(NodeView node, Progress progress) throws Exception {
         progress.cancellable(false);
         progress.phase("Switching over to another node");
@@ -117,7 +117,7 @@ public final class ClusterChanges {
         return Map.of("node", node.id());
     }
 
-    /** {@code node} may lead again. */
+    /** Cancels the drain of {@code node}, so that it may become the leader again. */
     public void resume(NodeView node) throws Exception {
         await(service.drain(new DrainRequest(node.memberId(), false)));
         until(SETTLES, () -> !is(node, NodeState.DRAINING));
@@ -129,11 +129,15 @@ public final class ClusterChanges {
                 .isPresent();
     }
 
-    /** {@code node}, which is this one, has a copy of another node's data and follows. */
+    /**
+     * Reseeds this node from another node's snapshot, and waits until it is serving again.
+     *
+     * @param node this node
+     */
     public Map<String, String> reseed(NodeView node, String reason, Progress progress) throws Exception {
         progress.cancellable(false);
         await(service.reseed(reason));
-        while (true) { // the node tries again by itself until it has a copy
+        while (true) { // The node retries on its own until it has a snapshot.
             NodeStatus now = service.status();
             if (now.state() == NodeState.FOLLOWING || now.state() == NodeState.LEADING) {
                 return Map.of("node", node.id());
@@ -146,7 +150,11 @@ public final class ClusterChanges {
         }
     }
 
-    /** Who is at {@code address}; ends the request if that is no node. */
+    /**
+     * Returns the report of the node at {@code address}.
+     *
+     * @throws ProblemException if the address is invalid or no node is reachable there
+     */
     public PeerReport find(String address) throws Exception {
         try {
             return await(service.report(address));
@@ -163,10 +171,10 @@ public final class ClusterChanges {
         }
     }
 
-    /** {@code added}, at {@code address}, is a member and has the data. */
+    /** Invites the node at {@code address} to join, and waits until it is a member and has the data. */
     public Map<String, String> add(String address, Member added, Progress progress) throws Exception {
         progress.phase("Waiting for the node to join");
-        while (true) { // until somebody cancels it: the node tries by itself
+        while (true) { // The node retries on its own, so wait until the operation is cancelled.
             Optional<NodeView> known = monitor.node(added.id().value());
             if (known.isEmpty()) {
                 await(service.announce(address));
@@ -187,7 +195,7 @@ public final class ClusterChanges {
         }
     }
 
-    /** {@code node} is no member any more. */
+    /** Removes {@code node} from the cluster, and waits until the change is committed. */
     public Map<String, String> remove(NodeView node, boolean force, Progress progress) throws Exception {
         progress.cancellable(false);
         progress.phase("Committing the membership change");

@@ -6,25 +6,30 @@ import io.shareddb.cluster.peer.OperationService;
 import io.shareddb.cluster.peer.PeerReport;
 import java.util.concurrent.CompletionStage;
 
-/** What the management API tells of; operations are those of the whole cluster. Thread-safe, does not block. */
+/**
+ * The management API's access to the node and the cluster. Operations apply to the whole cluster. Thread-safe; methods
+ * do not block.
+ */
 public interface ManagementService extends ClusterState, OperationService {
     /**
-     * Has this node's data replaced by a copy of another node's.
+     * Replaces this node's data with a snapshot from another node.
      *
-     * @param reason for people
-     * @return completes when it has begun; fails with {@link io.shareddb.cluster.peer.OperationException}
+     * @param reason a human-readable reason for the reseed
+     * @return a stage that completes when the reseed has begun, or fails with
+     *     {@link io.shareddb.cluster.peer.OperationException}
      */
     CompletionStage<Void> reseed(String reason);
 
     /**
-     * Asks a node that may be no member who it is.
+     * Requests the report of a node, which need not be a member.
      *
-     * @param address {@code host} or {@code host:port} of its cluster API
-     * @return fails with {@link io.shareddb.cluster.peer.PeerException} if nobody who knows the secret answers
-     * @throws IllegalArgumentException if that is no address
+     * @param address {@code host} or {@code host:port} of the node's cluster port
+     * @return a stage that fails with {@link io.shareddb.cluster.peer.PeerException} if no node with the same cluster
+     *     secret responds
+     * @throws IllegalArgumentException if the address is invalid
      */
     CompletionStage<PeerReport> report(String address);
 
-    /** Tells a node at {@code address} where this one is, so that it asks to be taken in. */
+    /** Sends this node's address to the node at {@code address}, so that the other node requests to join. */
     CompletionStage<Member> announce(String address);
 }

@@ -9,10 +9,11 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * What takes too long to be told once a second. Read from JSON of other nodes as well.
+ * The details of a node that are too expensive to report every second. They are also parsed from the JSON responses of
+ * other nodes.
  *
- * @param stages where the time of a commit goes, in order; those that this node measured
- * @param variables important ones of its engine; none while that does not answer
+ * @param stages the commit stages that this node measured, in order
+ * @param variables important variables of the node's engine; empty while the engine does not respond
  */
 public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
     private static final Map<String, String> NAMES = names();
@@ -23,24 +24,24 @@ public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
     }
 
     /**
-     * A part of the way of a commit.
+     * The latency of one stage of a commit.
      *
-     * @param name for people
-     * @param p50 milliseconds that half of the commits took at most
-     * @param p99 the same for 99 of 100
+     * @param name a human-readable name
+     * @param p50 the median, in milliseconds
+     * @param p99 the 99th percentile, in milliseconds
      */
     public record Stage(String name, double p50, double p99) {}
 
-    /** Tells it; may block for some seconds. */
+    /** Supplies the details of a node. May block for a few seconds. */
     @FunctionalInterface
     public interface Source {
         NodeDetails details();
     }
 
     /**
-     * Of a node.
+     * Creates the details from a node's measurements.
      *
-     * @param timings of {@link TimingsSource}, in microseconds
+     * @param timings the histograms of a {@link TimingsSource}, in microseconds
      */
     public static NodeDetails of(Map<String, Histogram> timings, Map<String, String> variables) {
         List<Stage> stages = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What changes of the cluster would do, by how it is now. Stateless. */
+/** Previews leadership and membership changes, based on the current state of the cluster. Stateless. */
 public final class Previews {
     private static final String NO_LEADER = "The cluster has no leader.";
 
@@ -18,7 +18,7 @@ public final class Previews {
     /**
      * Previews a transfer of leadership.
      *
-     * @param to null: whichever node is best prepared
+     * @param to the new leader; null to choose the most up-to-date node
      */
     public static Preview switchover(ClusterView now, @Nullable NodeView to) {
         Preview.Builder checks = new Preview.Builder();
@@ -65,7 +65,7 @@ public final class Previews {
     /**
      * Previews the addition of a node.
      *
-     * @param found what answers at the address
+     * @param found the report of the node to add
      */
     public static Preview add(ClusterView now, PeerReport found) {
         Preview.Builder checks = new Preview.Builder();

@@ -3,9 +3,9 @@ package io.shareddb.api.admin.cluster;
 import org.HdrHistogram.Histogram;
 
 /**
- * One stage in {@code GET /v1/timings}; microseconds since the node started.
+ * One commit stage in {@code GET /v1/timings}. Durations are in microseconds and cover the time since the node started.
  *
- * @param count how many were timed
+ * @param count the number of measurements
  */
 public record StageView(long count, long p50, long p90, long p99, long max) {
     public static StageView of(Histogram histogram) {

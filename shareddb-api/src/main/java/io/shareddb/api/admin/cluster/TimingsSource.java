@@ -3,13 +3,13 @@ package io.shareddb.api.admin.cluster;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** How long the stages of a commit take. Thread-safe. */
+/** Supplies the latencies of the stages of a commit. Thread-safe. */
 @FunctionalInterface
 public interface TimingsSource {
     /**
-     * Copies of the histograms since start, in microseconds, in the order of the stages.
+     * Returns copies of the histograms recorded since the node started, in microseconds and in the order of the stages.
      *
-     * @return by name, of {@code a-z}, {@code 0-9} and {@code _}; always the same names
+     * @return the histograms by name; the names never change and consist of {@code a-z}, {@code 0-9} and {@code _}
      */
     Map<String, Histogram> timings();
 }

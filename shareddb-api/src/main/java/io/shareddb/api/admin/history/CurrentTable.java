@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What matters of a table's present definition when its rows are reverted.
+ * The parts of a table's current definition that matter for undoing changes to its rows.
  *
- * @param columns names in order
- * @param types the type of each column, in the form of {@link ColumnTypeName} for numbers and times
- * @param generated names of the columns that the engine computes
+ * @param columns the column names, in order
+ * @param types the type of each column, in the form of {@link ColumnTypeName} for numeric and temporal types
+ * @param generated the names of the generated columns
  * @param tableType the type in {@code information_schema.tables}, or empty if the table no longer exists
- * @param cascades foreign keys that change other rows along with this table's
- * @param charsets the name of the character set of each collation that the table had then
+ * @param cascades the foreign keys that propagate changes of this table's rows to other rows
+ * @param charsets the character set of each collation that the table used when the transaction ran
  */
 record CurrentTable(
         List<String> columns,
@@ -49,11 +49,14 @@ record CurrentTable(
                     + " WHERE table_schema=? AND table_name=? AND constraint_name=?"
                     + " AND referenced_column_name IS NOT NULL";
 
-    /** A foreign key whose {@code columns} refer to the {@code referenced} ones of this table. */
+    /** A foreign key whose {@code columns} refer to the {@code referenced} columns of this table. */
     record Cascade(
             String database, String table, List<String> columns, List<String> referenced, boolean nullsOnUpdate) {}
 
-    /** The account of {@code catalog} must see everything: engines hide triggers from others. */
+    /**
+     * Reads a table's current definition. The account of {@code catalog} must be able to see all objects, because
+     * engines hide triggers from less privileged accounts.
+     */
     static CurrentTable read(Connection catalog, TableMapEvent then) throws SQLException {
         String[] name = {then.database(), then.table()};
         List<Cascade> cascades = new ArrayList<>();
@@ -92,7 +95,7 @@ record CurrentTable(
                 then.columns().stream().map(RowColumn::collation).distinct().toList()) {
             String question = "SELECT character_set_name FROM information_schema.%s WHERE id=" + id;
             List<List<String>> found = rows(catalog, question.replace("%s", "collations"));
-            if (found.isEmpty()) { // MariaDB lists its newer collations only here
+            if (found.isEmpty()) { // MariaDB lists its newer collations only in this table.
                 found = rows(catalog, question.replace("%s", "collation_character_set_applicability"));
             }
             charsets.put(id, found.get(0).get(0));

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What becomes of rows that somebody has changed since the transaction that is to be reverted. */
+/** The policy for rows that were changed again after the transaction that is being undone. */
 public enum OnConflict {
-    /** Nothing at all is reverted. */
+    /** Refuses the entire undo. */
     REFUSE,
-    /** They stay as they are; the others are reverted. */
+    /** Keeps the conflicting rows and undoes the changes to all other rows. */
     KEEP,
-    /** They are reverted as well: the newer change is lost. */
+    /** Undoes the changes to the conflicting rows too, which discards the later changes. */
     OVERWRITE;
 
     public static Optional<OnConflict> of(String text) {

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one transaction back: its changes the other way round, the last one first, as a new transaction. Rows that
- * somebody has changed since are conflicts. One thread.
+ * Undoes one transaction by applying the inverse of its changes, in reverse order, as a new transaction. Rows that a
+ * later transaction changed are conflicts. Not thread-safe.
  */
 public final class Reversal {
     private static final int MOST_ROWS = 100_000;
@@ -49,14 +49,14 @@ public final class Reversal {
     private final List<Conflict> conflicts = new ArrayList<>();
     private List<ExactChange> changes = List.of();
     private List<LoggedRow> logged = List.of();
-    private long irreversibleRows; // written to tables without transactions
+    private long irreversibleRows; // Counts the rows written to non-transactional tables.
 
     /**
-     * Changes nothing yet.
+     * Prepares an undo without changing any data.
      *
-     * @param session of the caller, which may send {@code BINLOG} statements
-     * @param catalog of an account that sees all definitions
-     * @param format the description of the transaction's binlog
+     * @param session the caller's session, which may send {@code BINLOG} statements
+     * @param catalog a connection whose account can see all table definitions
+     * @param format the format description of the transaction's binlog
      */
     public Reversal(
             SqlSession session,
@@ -72,12 +72,12 @@ public final class Reversal {
     }
 
     /**
-     * A row that is not as the transaction left it.
+     * A row that no longer has the state in which the transaction left it.
      *
-     * @param key of its primary key
-     * @param column that differs; null if the row is gone, or is there again
-     * @param old what the transaction left
-     * @param current what is there now
+     * @param key the row's primary key
+     * @param column the column that differs; null if the row was deleted or inserted again
+     * @param old the value that the transaction left
+     * @param current the current value
      */
     record Conflict(
             String table,
@@ -87,15 +87,15 @@ public final class Reversal {
             @Nullable String current) {}
 
     /**
-     * What happens, or happened.
+     * The result of an undo or of its preview.
      *
-     * @param seq the history has it up to there; null for a preview
-     * @param allowed whether it would be done
-     * @param checks the same in words
-     * @param rows that change
-     * @param tables and what happens to their rows
-     * @param conflicts the first hundred
-     * @param notes what may not be restored; also among the checks
+     * @param seq the sequence number up to which the transaction history contains the undo; null for a preview
+     * @param allowed whether the undo can be executed
+     * @param checks human-readable findings
+     * @param rows the number of rows that the undo changes
+     * @param tables the affected tables and their row counts
+     * @param conflicts the first 100 conflicts
+     * @param notes warnings about data that may not be restored; also included in the checks
      */
     public record Result(
             @Nullable String seq,
@@ -106,10 +106,14 @@ public final class Reversal {
             List<Conflict> conflicts,
             List<String> notes) {}
 
-    /** @param level {@code ok}, {@code warn} or {@code error} */
+    /**
+     * One finding about an undo.
+     *
+     * @param level {@code ok}, {@code warn} or {@code error}
+     */
     record Check(String level, String text) {}
 
-    /** Finds the conflicts, and executes no write. */
+    /** Finds the conflicts without writing any data. */
     public Result preview() throws SQLException {
         try {
             plan();
@@ -119,7 +123,11 @@ public final class Reversal {
         }
     }
 
-    /** Does it, or throws 409 with the conflicts. */
+    /**
+     * Executes the undo.
+     *
+     * @throws ProblemException with status 409 if conflicts or other obstacles prevent the undo
+     */
     public Result execute() throws SQLException {
         boolean done = false;
         try {
@@ -197,7 +205,7 @@ public final class Reversal {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Reads the transaction, and compares its rows with the present ones. */
+    /** Decodes the transaction and compares its rows with the current rows. */
     private void plan() throws SQLException {
         changes = ExactChange.allOf(transaction, MOST_ROWS, MOST_BYTES);
         TransactionOverview whole = TransactionDecoder.overview(transaction, 2L * MOST_BYTES);
@@ -228,7 +236,7 @@ public final class Reversal {
         for (int i = changes.size() - 1; i >= 0; i--) {
             ExactChange change = changes.get(i);
             RevertedTable table = table(change.table());
-            if (!table.current().isSequence()) { // a sequence keeps its position, like an AUTO_INCREMENT counter
+            if (!table.current().isSequence()) { // A sequence keeps its position, like an AUTO_INCREMENT counter.
                 count(change, table.plan(change.change(), changedTables));
             }
         }
@@ -250,14 +258,14 @@ public final class Reversal {
                 run("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
             }
             int position = i;
-            boolean unchanged = planned && conflicts.isEmpty(); // after a conflict, the plan no longer holds
+            boolean unchanged = planned && conflicts.isEmpty(); // After a conflict, the plan is no longer valid.
             List<Conflict> found =
                     table.revert(change, () -> logged.get(position), onConflict == OnConflict.OVERWRITE, unchanged);
             irreversibleRows += count(change, found) && !table.current().transactional() ? 1 : 0;
         }
     }
 
-    /** Notes the outcome of one change, and tells whether its row is written. */
+    /** Records the outcome of one change, and returns whether its row is written. */
     private boolean count(ExactChange change, List<Conflict> found) throws SQLException {
         List<@Nullable Object> before = change.change().before();
         if (before != null && change.foreignKeyChecks()) {
@@ -279,9 +287,12 @@ public final class Reversal {
                 + " rows of non-transactional tables were already undone and remain undone";
     }
 
-    /** Reads the definitions of the tables. Returns the rows as they are logged if there are triggers, else none. */
+    /**
+     * Reads the table definitions. Returns the rows in their binlog form if any table has triggers, or else an empty
+     * list.
+     */
     private List<LoggedRow> prepare() throws SQLException {
-        catalog.setAutoCommit(false); // so that the leader answers
+        catalog.setAutoCommit(false); // Inside a transaction, the queries run on the leader.
         boolean triggers = false;
         for (ExactChange change : changes) {
             triggers |= table(change.table()).current().hasTriggers();
@@ -300,7 +311,11 @@ public final class Reversal {
         return rows;
     }
 
-    /** Whether {@code table}, with its database, is one of those that decide who may do what, and record who did. */
+    /**
+     * Returns whether {@code table} belongs to a database that holds permissions or audit records.
+     *
+     * @param table the table's name, qualified with its database
+     */
     public static boolean isOfSystem(String table) {
         return SYSTEM.stream().anyMatch(database -> table.startsWith(database + "."));
     }

@@ -40,10 +40,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table with rows that are reverted. One thread, within a transaction of the caller's.
+ * Undoes row changes in one table, within the caller's transaction. Not thread-safe.
  *
- * <p>Triggers must not run: what they did is among the changes that are reverted. So a table that has any is written
- * with {@code BINLOG} statements. Others get plain SQL, which needs no further privilege.
+ * <p>Triggers must not fire, because their effects are already among the changes to undo. A table with triggers is
+ * therefore written with {@code BINLOG} statements. Other tables are written with plain SQL, which needs no additional
+ * privilege.
  */
 final class RevertedTable {
     private static final int SHOWN_LENGTH = 1000;
@@ -57,11 +58,12 @@ final class RevertedTable {
     private final TableMapEvent table;
     private final String sqlName;
     private final List<Integer> written;
-    private final List<Integer> visible; // the written and the generated columns
+    private final List<Integer> visible; // Contains the writable and the generated columns.
 
     private final CurrentTable current;
     private final Function<String, ProblemException> refused;
-    private final Map<List<@Nullable Object>, Integer> planned = new HashMap<>(); // rows that the plan adds or removes
+    // Counts the rows that the plan adds or removes.
+    private final Map<List<@Nullable Object>, Integer> planned = new HashMap<>();
 
     private RevertedTable(
             Connection connection,
@@ -92,9 +94,9 @@ final class RevertedTable {
     }
 
     /**
-     * Compares the table with what it was.
+     * Opens a table after verifying that its current definition allows an undo.
      *
-     * @param refused makes the error for a table whose rows cannot be reverted
+     * @param refused creates the exception for a table whose changes cannot be undone
      */
     static RevertedTable open(
             Connection connection,
@@ -132,7 +134,10 @@ final class RevertedTable {
         return new RevertedTable(connection, table, current, refused);
     }
 
-    /** Engines round numbers and times without an error, and a table without transactions would keep the result. */
+    /**
+     * Rejects columns whose precision has changed. Engines round numbers and times without an error, and a
+     * non-transactional table would keep the rounded value.
+     */
     private static void requireSamePrecision(
             TableMapEvent table, CurrentTable current, Function<String, ProblemException> refused) {
         for (RowColumn column : table.columns()) {
@@ -153,10 +158,11 @@ final class RevertedTable {
     }
 
     /**
-     * Finds the conflicts of one change without writing, and locks its row. The caller passes the changes in the order
-     * in which they would be reverted.
+     * Finds the conflicts of one change without writing, and locks its row. The caller must pass the changes in the
+     * order in which they would be undone.
      *
-     * @param changedTables the tables of the transaction, whose rows may be gone when this change is reverted
+     * @param changedTables the tables that the transaction changed, whose rows may be gone by the time this change is
+     *     undone
      */
     List<Conflict> plan(Change change, Set<String> changedTables) throws SQLException {
         List<@Nullable Object> before = change.before();
@@ -191,7 +197,7 @@ final class RevertedTable {
 
     private void requireWritable(List<@Nullable Object> row) {
         if (!current.transactional() && !current.generated().isEmpty()) {
-            // Only a written row shows its generated values, and this table could not roll back a wrong one.
+            // Generated values are visible only after the write, and this table could not roll back a wrong row.
             throw refused.apply(table.name() + " is non-transactional and has generated columns");
         }
         for (int column : written) {
@@ -206,7 +212,9 @@ final class RevertedTable {
         return table.columns().get(column).type() == ColumnType.ENUM && ExactChange.ENUM_ERROR.equals(row.get(column));
     }
 
-    /** Tells whether the value is an empty {@code ENUM} label, which as a string also equals the error value. */
+    /**
+     * Returns whether the value is an empty {@code ENUM} label. As a string, such a label also equals the error value.
+     */
     private boolean isEmptyLabel(int column, List<@Nullable Object> row) {
         return "".equals(row.get(column))
                 && current.types()
@@ -221,7 +229,10 @@ final class RevertedTable {
         return values;
     }
 
-    /** A key that differs only in letter case may belong to a row that the plan deletes. */
+    /**
+     * Returns whether a row with exactly this key exists. A key that differs only in letter case may belong to a row
+     * that the plan deletes.
+     */
     private boolean hasExactKey(List<@Nullable Object> row) throws SQLException {
         List<String> key = table.key().stream()
                 .map(column -> table.columns().get(column).name())
@@ -232,12 +243,12 @@ final class RevertedTable {
     }
 
     /**
-     * Reverts one change.
+     * Undoes one change.
      *
-     * @param logged the same change; asked for if the table has triggers
-     * @param force also if the row has changed since
-     * @param unchanged whether neither {@link #plan} nor an earlier step found a conflict
-     * @return how the row differs from what it was after the change; empty if it does not
+     * @param logged supplies the same change in its binlog form; called only if the table has triggers
+     * @param force whether to write the row even if a later transaction changed it
+     * @param unchanged true if neither {@link #plan} nor an earlier step found a conflict
+     * @return the differences between the current row and its state after the change; empty if there are none
      */
     List<Conflict> revert(ExactChange exact, Supplier<LoggedRow> logged, boolean force, boolean unchanged)
             throws SQLException {
@@ -260,7 +271,7 @@ final class RevertedTable {
         if (after != null && present.isPresent()) {
             conflicts.addAll(dependents(after, before, Set.of()));
         }
-        // Without a key, a row that is gone cannot be told from one that has changed.
+        // Without a key, a deleted row cannot be distinguished from a changed one.
         boolean beyondReach = present.isEmpty()
                 && after != null
                 && (before == null || table.key().isEmpty());
@@ -296,7 +307,10 @@ final class RevertedTable {
         return new Conflict(table.name(), key(row), null, null, what);
     }
 
-    /** Makes {@code to} of the row {@code from}; null stands for no row. */
+    /**
+     * Changes the row {@code from} into {@code to}. A null {@code from} inserts the row, and a null {@code to} deletes
+     * it.
+     */
     private void write(@Nullable List<@Nullable Object> from, @Nullable List<@Nullable Object> to) throws SQLException {
         List<@Nullable Object> values = new ArrayList<>();
         String sql = "DELETE FROM " + sqlName;
@@ -313,7 +327,10 @@ final class RevertedTable {
         update(sql, values);
     }
 
-    /** An error ends the whole reversal, since the engine may have rolled back. */
+    /**
+     * Undoes a change with a {@code BINLOG} statement. An error aborts the entire undo, because the engine may have
+     * rolled back the transaction.
+     */
     private void replay(LoggedRow row, boolean present, boolean foreignKeyChecks) throws SQLException {
         RowImage from = row.after() == null ? row.before() : row.after();
         try (Statement statement = connection.createStatement()) {
@@ -322,8 +339,8 @@ final class RevertedTable {
     }
 
     /**
-     * Reads the row back, because engines round fractions of seconds without a warning. Generated columns count too,
-     * because the binlog does not say whether they were generated at the time.
+     * Reads the row back and verifies it, because engines round fractional seconds without a warning. Generated columns
+     * are verified too, because the binlog does not record whether they were generated at the time.
      */
     private void verify(@Nullable List<@Nullable Object> expected) throws SQLException {
         if (expected == null) {
@@ -389,7 +406,10 @@ final class RevertedTable {
         return name(table.columns().get(column).name());
     }
 
-    /** Finds {@code row} by its key, else by all columns. Adds its parameters to {@code values}. */
+    /**
+     * Returns a {@code WHERE} clause that selects {@code row} by its key, or by all columns if the table has no key.
+     * Adds the clause's parameters to {@code values}.
+     */
     private String where(List<@Nullable Object> row, List<@Nullable Object> values) {
         List<String> conditions = new ArrayList<>();
         for (int column : table.key().isEmpty() ? written : table.key()) {
@@ -402,7 +422,7 @@ final class RevertedTable {
         return " WHERE " + String.join(" AND ", conditions) + " LIMIT 1";
     }
 
-    /** Compares exactly, where a collation would take 'a' for 'A'. */
+    /** Returns a condition that compares a column exactly, even if its collation treats 'a' and 'A' as equal. */
     private String identical(int column, List<@Nullable Object> row) {
         String name = columnName(column);
         if (isEnumError(column, row)) {
@@ -421,13 +441,18 @@ final class RevertedTable {
         };
     }
 
-    /** Returns the placeholder of a value. The bytes of a text keep the character set that their column had. */
+    /**
+     * Returns the SQL placeholder for a value. Text keeps the character set that its column had when the transaction
+     * ran.
+     */
     private String place(@Nullable Object value) {
         return value instanceof ExactChange.Text text ? "_" + current.charsets().get(text.collation()) + " ?" : "?";
     }
 
     /**
-     * Locks the row, and says how it differs; empty if it is not there. {@code skip} counts equal rows without a key.
+     * Locks the current row and returns its differences from {@code row}, or empty if the row does not exist.
+     *
+     * @param skip the number of identical rows to skip in a table without a key
      */
     private Optional<List<Conflict>> compare(List<@Nullable Object> row, int skip) throws SQLException {
         return compare(row, written, skip);
@@ -496,7 +521,7 @@ final class RevertedTable {
             } else if (value instanceof BigDecimal number) {
                 statement.setBigDecimal(i + 1, number);
             } else if (value instanceof Number number) {
-                statement.setDouble(i + 1, number.doubleValue()); // engines compare a FLOAT as the DOUBLE that it is
+                statement.setDouble(i + 1, number.doubleValue()); // Engines widen a FLOAT to DOUBLE for comparisons.
             } else if (value instanceof ExactChange.Text text) {
                 statement.setBytes(i + 1, text.bytes().toByteArray());
             } else if (value instanceof Bytes bytes) {

@@ -1,4 +1,4 @@
-/** Reverts the row changes of a committed transaction. */
+/** Undoes the row changes of a committed transaction. */
 @NullMarked
 package io.shareddb.api.admin.history;
 

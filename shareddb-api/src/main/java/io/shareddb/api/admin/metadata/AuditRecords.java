@@ -13,7 +13,7 @@ public interface AuditRecords {
     record Entry(long number, String hash, String text) {}
 
     /** The number and hash of the last entry. {@code seal} authenticates both, and may be empty. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record Head(long number, String hash, byte[] seal) {
         /** The head of an empty log. */
         public static final Head NONE = new Head(0, START_HASH, new byte[0]);

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** The idempotency keys in a {@link MetadataStore}, each with an encrypted value. */
 public interface IdempotencyRecords {
-    /** Returns false, and changes nothing, if the key exists. */
+    /** Stores a key with its value. Returns false, and changes nothing, if the key already exists. */
     boolean putIfAbsent(String id, byte[] sealed, long expiresMillis);
 
     /** Returns the latest committed value. Requires a leader. */

@@ -2,11 +2,11 @@ package io.shareddb.api.admin.metadata;
 
 import java.util.Map;
 
-/** The browser sessions in a {@link MetadataStore} that were ended before their cookies expire. */
+/** The browser sessions in a {@link MetadataStore} that were logged out before their cookies expired. */
 public interface LogoutRecords {
     /** Adds a session and deletes those that expired before {@code nowMillis}, in the background. */
     void add(String sessionId, long expiresMillis, long nowMillis);
 
-    /** Returns the expiry times by session ID from this node's copy, without waiting for replication. */
+    /** Returns the expiry times by session ID. Reads this node's data without waiting for replication. */
     Map<String, Long> readLocally();
 }

@@ -25,11 +25,11 @@ public interface SecretRecords {
      *
      * @param readMillis 0 if this version was never read
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record Version(String name, int version, byte[] sealed, String changedBy, long changedMillis, long readMillis) {}
 
     /** The content of a new version. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record Content(byte[] sealed, String changedBy, long changedMillis) {}
 
     /** Returns all secrets, ordered by name. */

@@ -32,6 +32,6 @@ public interface TokenRecords {
     /** Records the time of the last use in the background. */
     void recordUse(String hash, long usedMillis);
 
-    /** Returns false if the token did not exist. */
+    /** Deletes a token. Returns false if the token did not exist. */
     boolean delete(String id);
 }

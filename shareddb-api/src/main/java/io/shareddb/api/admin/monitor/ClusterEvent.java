@@ -5,17 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happened in the cluster.
+ * An entry in the cluster's event log, such as a failover.
  *
- * @param id unique in the cluster; begins with the milliseconds since 1970 at which it happened
- * @param at ISO 8601, UTC
- * @param kind {@code leader}, {@code node}, {@code disk}, {@code settings} …
+ * @param id unique in the cluster; starts with the time of the event in milliseconds since the Unix epoch
+ * @param at the time of the event, in ISO 8601 and UTC
+ * @param kind the category, such as {@code leader}, {@code node}, {@code disk} or {@code settings}
  * @param level {@code info}, {@code warn} or {@code error}
- * @param node that it is about; null for the whole cluster
- * @param seq transaction that it is about; null for none
- * @param text what happened, in one sentence
- * @param detail why, and what came of it; may be empty
- * @param votes for a change of leader: what each node knew
+ * @param node the affected node; null if the event concerns the whole cluster
+ * @param seq the affected transaction; null if there is none
+ * @param text a one-sentence summary
+ * @param detail the cause and the outcome; may be empty
+ * @param votes the state of each node at a leader change; null for other events
  */
 public record ClusterEvent(
         String id,
@@ -28,18 +28,19 @@ public record ClusterEvent(
         String detail,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Vote> votes) {
     /**
-     * The kind of the self-check's events. Level {@code error} means that data differ, {@code info} that they do not.
+     * The kind of self-check events. Level {@code error} means that the nodes' data differs, and {@code info} means
+     * that it matches.
      */
     public static final String CHECK = "check";
 
     /**
-     * What a node knew when the leader changed.
+     * The state of one node at a leader change.
      *
-     * @param seq the last transaction that it knew to be committed; null if it did not answer
+     * @param seq the last transaction that the node knew to be committed; null if the node did not respond
      */
     public record Vote(String node, @Nullable String seq, String note) {}
 
-    /** When it happened, by its id; 0 for an id of another form. */
+    /** Returns the timestamp in an event ID, in milliseconds since the Unix epoch, or 0 if the ID is malformed. */
     static long millisOf(String id) {
         int end = id.indexOf('-');
         try {
@@ -49,7 +50,7 @@ public record ClusterEvent(
         }
     }
 
-    /** Tells whether this is the result of a self-check that reached a conclusion. */
+    /** Returns whether this event is the result of a conclusive self-check. */
     boolean isCheckVerdict() {
         return kind.equals(CHECK) && !level.equals("warn");
     }

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the cluster from one node: once a second it asks the others what only they know, notices what changed, and
- * tells those who listen. A node that does not answer holds nobody up: what it said last stays. Thread-safe.
+ * Monitors the cluster from one node. Once a second, the monitor polls each peer for its report, detects changes and
+ * notifies subscribers. An unresponsive peer does not delay the poll; its last report stays in use. Thread-safe.
  */
 public final class ClusterMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterMonitor.class);
@@ -68,13 +68,13 @@ public final class ClusterMonitor implements AutoCloseable {
     private final Set<NodeId> asked = ConcurrentHashMap.newKeySet();
     private volatile @Nullable NodeFigures own;
     private volatile Map<String, Double> rates = Map.of();
-    private long readsBefore; // the monitor's thread's, as everything below
+    private long readsBefore; // This field and those below are confined to the monitor thread.
     private Histogram commitsBefore = new Histogram(2);
     private long seqBefore = -1;
     private long lookedNanos;
-    private double seconds = 1; // between the last two looks
+    private double seconds = 1; // The time between the last two polls.
 
-    /** What another node said last. */
+    /** The latest report received from a peer. */
     private record Peer(NodeReport report, double roundTripMillis, String lastEvent, long nanos) {
         List<Operation> operations() {
             boolean silent = isSilent();
@@ -90,14 +90,14 @@ public final class ClusterMonitor implements AutoCloseable {
         }
     }
 
-    /** What the stream says each second. */
+    /** The status message that subscribers receive every second. */
     record Status(String now, ClusterView cluster, Map<String, Double> rates) {}
 
     /**
-     * Prepares; nothing is looked at before {@link #start}.
+     * Creates a monitor. Polling begins with {@link #start}.
      *
-     * @param eventFile where events survive this process; none: nowhere
-     * @param version of Shared DB
+     * @param eventFile the file that preserves events across restarts; empty to keep them in memory only
+     * @param version the version of Shared DB
      */
     public ClusterMonitor(
             ClusterState state,
@@ -133,12 +133,12 @@ public final class ClusterMonitor implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
     }
 
-    /** The listener for this node's role. Register one. It does not block. */
+    /** Returns a non-blocking listener for changes of this node's role. Register only one such listener. */
     public Consumer<RoleView> roleListener() {
         return leadership.andThen(new ReseedWatch(own().name(), clock, this::happenedHere));
     }
 
-    /** Changes threads, because events are written to a file. */
+    /** Records an event of this node on the monitor thread, because recording writes to a file. */
     private void happenedHere(String level, String text, String detail) {
         try {
             thread.execute(() -> happened("node", level, name(nodes.own()), text, detail));
@@ -168,7 +168,7 @@ public final class ClusterMonitor implements AutoCloseable {
                 publish(status(now));
             }
         } catch (RuntimeException e) {
-            if (!thread.isShutdown()) { // A poll can fail while the node closes its parts.
+            if (!thread.isShutdown()) { // A poll can fail during shutdown.
                 log.warn("cannot poll the cluster state", e);
             }
         }
@@ -196,7 +196,7 @@ public final class ClusterMonitor implements AutoCloseable {
         return figures;
     }
 
-    /** What came since; all of it if the counting began anew. */
+    /** Returns the values recorded since {@code before}, or all values if the histogram was reset. */
     private static Histogram since(Histogram before, Histogram now) {
         Histogram difference = now.copy();
         if (before.getTotalCount() <= now.getTotalCount()) {
@@ -217,7 +217,7 @@ public final class ClusterMonitor implements AutoCloseable {
                         .filter(node -> node.state().equals("STARTING"))
                         .isPresent()
                 ? -1
-                : seq; // what a starting node learns is no rate
+                : seq; // A starting node catches up on old commits, which are not new writes.
         double reads = 0;
         for (NodeView node : now.nodes()) {
             reads += node.readsPerSecond() == null ? 0 : node.readsPerSecond();
@@ -239,14 +239,14 @@ public final class ClusterMonitor implements AutoCloseable {
         return all;
     }
 
-    /** Asks the others now, beside the usual times. */
+    /** Polls all peers immediately, in addition to the regular schedule. */
     public void ask() {
         nodes.others().forEach(this::ask);
     }
 
     private void ask(NodeId node) {
         if (!asked.add(node)) {
-            return; // it has not answered yet
+            return; // The previous request is still pending.
         }
         Peer before = peers.get(node);
         Caller cluster = new Caller("cluster", Scope.READ, "", null);
@@ -286,7 +286,7 @@ public final class ClusterMonitor implements AutoCloseable {
         }
     }
 
-    /** What this node tells the others. */
+    /** Returns this node's report for a peer, with the events that follow the event ID {@code afterEvent}. */
     public NodeReport report(String afterEvent) {
         Instant since = clock.instant().minus(ENDED_LATELY);
         return new NodeReport(
@@ -301,14 +301,14 @@ public final class ClusterMonitor implements AutoCloseable {
                         .toList());
     }
 
-    /** The cluster now. Does not block. */
+    /** Returns the current view of the cluster. Does not block. */
     public ClusterView view() {
         Map<NodeId, Heard> heard = new HashMap<>();
         peers.forEach((node, peer) -> heard.put(node, new Heard(peer.report().figures(), peer.roundTripMillis())));
         return ClusterView.of(state, own, heard, leaderSince(), version, dataDiffer());
     }
 
-    /** What the last self-check said that came to a conclusion. */
+    /** Returns whether the last conclusive self-check found differences. */
     private boolean dataDiffer() {
         return events.newest(1, ClusterEvent::isCheckVerdict).stream()
                 .anyMatch(event -> event.level().equals("error"));
@@ -326,13 +326,13 @@ public final class ClusterMonitor implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Whether a node that answers does not have {@code changed} yet. */
+    /** Returns whether any reachable peer has yet to receive {@code changed}. */
     public boolean awaitsSettings(ChangedSettings changed) {
         return state.peers().stream()
                 .anyMatch(peer -> peer.reachable() && !has(peer.member().id(), changed));
     }
 
-    /** Nodes that do not have {@code changed} yet. */
+    /** Returns the names of the peers that have not received {@code changed} yet. */
     public List<String> without(ChangedSettings changed) {
         return nodes.others().stream()
                 .filter(node -> !has(node, changed))
@@ -346,22 +346,22 @@ public final class ClusterMonitor implements AutoCloseable {
         return theirs != null && !changed.newerThan(theirs);
     }
 
-    /** What the API calls a node. */
+    /** Returns the name under which the API shows {@code node}. */
     public String name(NodeId node) {
         return NodeNames.of(state).of(node);
     }
 
-    /** This node. */
+    /** Returns this node's member record. */
     public Member own() {
         return state.member();
     }
 
-    /** A node by id or member id. */
+    /** Finds a node by its API ID, member ID or name. */
     public Optional<NodeView> node(String wanted) {
         return view().node(wanted);
     }
 
-    /** Operations of all nodes, as far as they are known here, newest first. */
+    /** Returns the operations of this node and those that its peers have reported, newest first. */
     public List<Operation> operations() {
         List<Operation> all = new ArrayList<>(operations.all());
         peers.values().forEach(peer -> all.addAll(peer.operations()));
@@ -369,7 +369,7 @@ public final class ClusterMonitor implements AutoCloseable {
         return all;
     }
 
-    /** Whether another node runs an operation of {@code kind}, and still answers. */
+    /** Returns whether a responsive peer is running an operation of {@code kind}. */
     public boolean runsElsewhere(String kind) {
         return peers.values().stream()
                 .filter(peer -> !peer.isSilent())
@@ -377,13 +377,13 @@ public final class ClusterMonitor implements AutoCloseable {
                 .anyMatch(operation -> operation.running() && operation.kind().equals(kind));
     }
 
-    /** Tells of something that this node has done. */
+    /** Records an event that originates on this node. The parameters are described at {@link ClusterEvent}. */
     public void happened(String kind, String level, @Nullable String node, String text, String detail) {
         events.add(new ClusterEvent(
                 events.nextId(), clock.instant().toString(), kind, level, node, null, text, detail, null));
     }
 
-    /** The last events, newest first. */
+    /** Returns up to {@code limit} events, newest first, optionally filtered by {@code kind}. */
     public List<ClusterEvent> events(int limit, Optional<String> kind) {
         return events.newest(limit, event -> kind.isEmpty() || kind.get().equals(event.kind()));
     }

@@ -7,21 +7,21 @@ import io.shareddb.log.Members;
 import java.util.List;
 import java.util.Optional;
 
-/** What a node knows of its cluster. Thread-safe, does not block. */
+/** One node's knowledge of its cluster. Thread-safe and non-blocking. */
 public interface ClusterState {
     String clusterName();
 
-    /** Empty before the cluster was formed. */
+    /** Returns the cluster ID, or empty before the cluster is formed. */
     Optional<String> clusterId();
 
-    /** This node. */
+    /** Returns this node's member record. */
     Member member();
 
     NodeStatus status();
 
-    /** Who belongs to the log; empty before it runs. */
+    /** Returns the membership of the Raft log, or empty before the log has started. */
     Optional<Members> log();
 
-    /** All other members; empty before the cluster was formed. */
+    /** Returns the status of all other members. The list is empty before the cluster is formed. */
     List<PeerStatus> peers();
 }

@@ -13,21 +13,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/cluster}: the cluster as the node sees it that is asked.
+ * The response to {@code GET /v1/cluster}: the cluster as seen by the responding node.
  *
- * @param name of the cluster
- * @param id of the cluster; null before it was formed
- * @param version of Shared DB on the node that is asked
- * @param epoch the present one; 0 while there is none
- * @param leader the node that leads; null when none is known
- * @param leaderSince when it took over; null when that is not known
- * @param answeredBy the node that is asked
- * @param committedSeq the last committed transaction that it knows of
- * @param quorum how many nodes may fail
- * @param health for people
- * @param oldest the oldest transaction that can still be read from the log; null if that is not known
- * @param nodes in order of name
- * @param waitingWrites statements that wait for a leader
+ * @param name the cluster name
+ * @param id the cluster ID; null before the cluster is formed
+ * @param version the version of Shared DB on the responding node
+ * @param epoch the current epoch; 0 if there is none
+ * @param leader the current leader; null if none is known
+ * @param leaderSince the time at which the leader took over; null if unknown
+ * @param answeredBy the responding node
+ * @param committedSeq the last committed transaction known to the responding node
+ * @param quorum the voter counts, including how many voters may fail
+ * @param health a human-readable summary
+ * @param oldest the oldest transaction that can still be read from the log; null if unknown
+ * @param nodes all nodes, ordered by name
+ * @param waitingWrites the number of statements that are waiting for a leader
  */
 public record ClusterView(
         String name,
@@ -44,16 +44,16 @@ public record ClusterView(
         List<NodeView> nodes,
         int waitingWrites) {
     /**
-     * What writes need.
+     * The voter counts that determine whether writes can commit.
      *
-     * @param voters nodes whose disks count
-     * @param needed how many of them must be there
-     * @param alive how many are
-     * @param canLose how many of these may fail before writes stop
+     * @param voters the total number of voters
+     * @param needed the number of voters that form a quorum
+     * @param alive the number of voters that are reachable and neither failed nor stopped
+     * @param canLose the number of live voters that may fail without stopping writes
      */
     public record Quorum(int voters, int needed, int alive, int canLose) {}
 
-    /** A transaction. */
+    /** The oldest transaction in the log. */
     public record Oldest(String seq) {}
 
     static ClusterView of(
@@ -113,7 +113,7 @@ public record ClusterView(
         return new Quorum(voters.size(), needed, alive, Math.max(0, alive - needed));
     }
 
-    /** The node with this id or member id. */
+    /** Finds a node by its API ID, member ID or name. */
     Optional<NodeView> node(String wanted) {
         return nodes.stream()
                 .filter(node -> node.id().equals(wanted)

@@ -18,28 +18,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices what happens by comparing the cluster with how it was. Each node tells of itself; the leader tells of changes
- * of leader, of members, and of nodes that do not answer. Reseeds are left to {@link ReseedWatch}. One thread.
+ * Detects events by comparing each view of the cluster with the previous one. Every node reports its own state changes.
+ * The leader also reports leader changes, membership changes and unreachable nodes. {@link ReseedWatch} reports
+ * reseeds. Not thread-safe.
  */
 final class EventDetector {
-    /** What lasts no longer belongs to a change of leader. */
+    /** States that last no longer than this are a normal part of a leader change and are not reported. */
     private static final Duration PASSING = Duration.ofSeconds(3);
 
-    /** So long the others may take to say what they knew. */
+    /** The maximum time to wait for the peers' notes on a leader change. */
     private static final Duration NOTES = Duration.ofSeconds(3);
 
     private static final String NO_ANSWER = "is unreachable";
 
     private final EventLog log;
     private final Clock clock;
-    private final Map<String, Phase> phases = new HashMap<>(); // by node
-    private Set<String> absent = new HashSet<>(); // as the leader told
-    private @Nullable Set<String> members; // as the leader saw them; null while another one leads
+    private final Map<String, Phase> phases = new HashMap<>(); // Keyed by node ID.
+    private Set<String> absent = new HashSet<>(); // The nodes that the leader has reported as unreachable.
+    private @Nullable Set<String> members; // The members at the last poll; null while another node leads.
     private @Nullable String disk;
     private long toldEpoch = -1;
     private boolean started;
 
-    /** What a node does, since when, and whether that was told. */
+    /** A node's state, its start time, and whether an event has reported it. */
     private record Phase(String state, String reason, Instant since, boolean told) {}
 
     EventDetector(EventLog log, Clock clock) {
@@ -47,7 +48,7 @@ final class EventDetector {
         this.clock = clock;
     }
 
-    /** Those of which the last that was told is that they do not answer. */
+    /** Returns the nodes whose latest event reports them as unreachable. */
     private Set<String> toldAbsent() {
         Set<String> seen = new HashSet<>();
         Set<String> gone = new HashSet<>();
@@ -76,11 +77,11 @@ final class EventDetector {
     }
 
     /**
-     * Looks once.
+     * Compares {@code now} with the previous view and records the resulting events.
      *
-     * @param change of leader that this node saw last
-     * @param notes of the other nodes on changes of leader, by node
-     * @param operations of all nodes
+     * @param change the last leader change that this node saw
+     * @param notes the peers' notes on leader changes, by node
+     * @param operations the operations of all nodes
      */
     void look(
             ClusterView now,
@@ -120,7 +121,7 @@ final class EventDetector {
         }
     }
 
-    /** Whether that is worth to be told. */
+    /** Records an event for the node's state if the state is noteworthy. Returns whether an event was recorded. */
     private boolean began(NodeView node) {
         switch (node.state()) {
             case "DRAINING" -> tell("node", "info", node.id(), node.id() + " is drained", node.reason());
@@ -184,7 +185,7 @@ final class EventDetector {
         }
     }
 
-    /** Told when the others have said what they knew, or do not for some time. */
+    /** Records a leader change once all reachable peers have sent their notes, or after a timeout. */
     private void leader(
             NodeView own,
             LeadershipWatch.Change change,
@@ -250,7 +251,7 @@ final class EventDetector {
         tell("leader", level, own.id(), own.id() + " became the leader" + why, detail, opened, votes);
     }
 
-    /** Whether {@code operation} is to make {@code leader} lead, or {@code former} lead no more. */
+    /** Returns whether {@code operation} moves the leadership to {@code leader} or away from {@code former}. */
     private static boolean causes(Operation operation, String leader, @Nullable String former) {
         return switch (operation.kind()) {
             case "switchover" -> operation.node() == null || operation.node().equals(leader);
@@ -260,7 +261,7 @@ final class EventDetector {
         };
     }
 
-    /** What has become of the former leader since; empty if it is well. */
+    /** Describes the former leader's problem since the change. Returns an empty string if that node is healthy. */
     private static String trouble(NodeView former, Instant changed) {
         if (former.state().equals(NodeView.UNREACHABLE)) {
             return former.reason().equals(NodeView.WAS_STOPPED) ? NodeView.WAS_STOPPED : NO_ANSWER;

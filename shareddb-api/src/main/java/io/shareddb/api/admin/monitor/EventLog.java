@@ -22,14 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last events of the cluster in the order in which this node heard of them, also in a file of one JSON object per
- * line, so that they survive its process. Thread-safe. A file that cannot be written costs the history alone.
+ * Holds the most recent cluster events, in the order in which this node received them. The events are also written to a
+ * file, one JSON object per line, so that they survive a restart. If the file cannot be written, the events are only
+ * kept in memory. Thread-safe.
  */
 final class EventLog {
     private static final Logger log = LoggerFactory.getLogger(EventLog.class);
     private static final int MAX_EVENTS = 1000;
 
-    /** Clocks of nodes differ: what may be new for a client that comes from another node is told again. */
+    /**
+     * Allows for clock skew between nodes. A client that switches nodes receives the events in this window again,
+     * because it may have missed them.
+     */
     private static final long OTHER_ORDER_MILLIS = 10_000;
 
     private final Optional<Path> file;
@@ -39,14 +43,14 @@ final class EventLog {
     private final Set<String> ids = new HashSet<>(); // guarded by this
     private final List<Consumer<ClusterEvent>> listeners = new ArrayList<>(); // guarded by this
     private long lastMillis; // guarded by this
-    private int lines; // guarded by this: in the file
+    private int lines; // guarded by this
     private boolean writable = true; // guarded by this
 
     /**
-     * Reads what the file has.
+     * Creates a log and loads the events from its file.
      *
-     * @param file none: in memory alone
-     * @param author ends the ids of this node's events
+     * @param file empty to keep events in memory only
+     * @param author the suffix of the event IDs that this node generates
      */
     EventLog(Optional<Path> file, Clock clock, String author) {
         this.file = file;
@@ -69,7 +73,7 @@ final class EventLog {
     private static Optional<ClusterEvent> parse(String line) {
         try {
             return Optional.of(ClusterJson.mapper().readValue(line, ClusterEvent.class));
-        } catch (JsonProcessingException e) { // the end of a line was lost with the power
+        } catch (JsonProcessingException e) { // A power failure can truncate the last line.
             return Optional.empty();
         }
     }
@@ -80,7 +84,7 @@ final class EventLog {
         }
         events.add(event);
         if (events.size() > MAX_EVENTS) {
-            // Health depends on the last verdict, however old it is.
+            // Health depends on the last conclusive self-check, however old it is.
             boolean lastVerdict =
                     events.get(0).isCheckVerdict() && events.stream().skip(1).noneMatch(ClusterEvent::isCheckVerdict);
             ids.remove(events.remove(lastVerdict ? 1 : 0).id());
@@ -88,13 +92,13 @@ final class EventLog {
         return true;
     }
 
-    /** An id for an event of now. */
+    /** Returns a new event ID based on the current time. */
     synchronized String nextId() {
         lastMillis = Math.max(clock.millis(), lastMillis + 1);
         return lastMillis + "-" + author;
     }
 
-    /** Takes what happened here or what another node tells; what is known already, or too old, changes nothing. */
+    /** Adds a local event or one received from a peer. Ignores duplicates and events that are too old to retain. */
     synchronized void add(ClusterEvent event) {
         boolean tooOld = events.size() == MAX_EVENTS
                 && ClusterEvent.millisOf(event.id())
@@ -134,19 +138,23 @@ final class EventLog {
         }
     }
 
-    /** {@code listener} gets each new event, in order, while the log is locked; it must not block. */
+    /**
+     * Registers a listener for new events. The listener is called in order, under the log's lock, and must not block.
+     */
     synchronized void addListener(Consumer<ClusterEvent> listener) {
         listeners.add(listener);
     }
 
-    /** Has {@code reader} see what came after the event {@code id}, and nothing new meanwhile. */
+    /**
+     * Passes the events after the event {@code id} to {@code reader}. No event is added until {@code reader} returns.
+     */
     synchronized void read(String id, Consumer<List<ClusterEvent>> reader) {
         reader.accept(after(id));
     }
 
     /**
-     * What this node has heard of after the event {@code id}, oldest first. If it does not know that one, what happened
-     * since about that time; everything for an empty id.
+     * Returns the events that this node received after the event {@code id}, oldest first. If the ID is unknown,
+     * returns the events since shortly before its timestamp. An empty ID selects all events.
      */
     synchronized List<ClusterEvent> after(String id) {
         for (int i = events.size() - 1; i >= 0 && ids.contains(id); i--) {
@@ -160,7 +168,7 @@ final class EventLog {
                 .toList();
     }
 
-    /** The last ones that happened, newest first. */
+    /** Returns the latest {@code limit} events that match {@code wanted}, newest first. */
     synchronized List<ClusterEvent> newest(int limit, Predicate<ClusterEvent> wanted) {
         return events.stream()
                 .filter(wanted)

@@ -9,11 +9,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the cluster is, in words that one can send to a colleague.
+ * A human-readable summary of the cluster's health.
  *
- * @param level {@code ok}, {@code warn} (somebody should look) or {@code error} (clients are affected)
- * @param sentence for example {@code 3 of 3 nodes healthy; node2 is 120 transactions behind}
- * @param advice what follows from it
+ * @param level {@code ok}, {@code warn} (needs attention) or {@code error} (clients are affected)
+ * @param sentence the summary, for example {@code 3 of 3 nodes healthy; node2 is 120 transactions behind}
+ * @param advice the consequence or the recommended action
  */
 public record Health(String level, String sentence, String advice) {
     private static final long NOTABLE_TRANSACTIONS = 100;

@@ -1,10 +1,10 @@
 package io.shareddb.api.admin.monitor;
 
 /**
- * What one node knew when a leader came.
+ * One node's observations at a leader change.
  *
- * @param epoch of that leader
+ * @param epoch the epoch of the new leader
  * @param seq the last transaction that the node knew to be committed
- * @param text what it saw, for people
+ * @param text a human-readable description of the change as the node saw it
  */
 public record LeadershipNote(long epoch, long seq, String text) {}

@@ -10,24 +10,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what this node saw of the last change of leader, from what its role says. Thread-safe. */
+/** Tracks this node's role updates and remembers the last leader change. Thread-safe. */
 final class LeadershipWatch implements Consumer<RoleView> {
     private final ClusterState state;
     private final Clock clock;
-    private @Nullable NodeId leader; // guarded by this, as everything below
+    private @Nullable NodeId leader; // This field and those below are guarded by this.
     private @Nullable NodeId former;
     private @Nullable String formerState;
     private @Nullable Instant lostAt;
     private @Nullable Change last;
 
     /**
-     * A leader has come.
+     * A leader change.
      *
-     * @param former who led before; null if this node knows of nobody
-     * @param formerState how that node was when it was lost, for people; empty if it was well
-     * @param at when this node heard of the new one
-     * @param opened when it took writes, if it is this node; null before
-     * @param note for the others
+     * @param former the previous leader; null if this node knows of none
+     * @param formerState a description of the previous leader's state when it lost the leadership; empty if it was
+     *     healthy
+     * @param at the time at which this node learned of the new leader
+     * @param opened the time at which this node began to accept writes as the new leader; null until then, or if
+     *     another node leads
+     * @param note this node's observations, for its peers
      */
     record Change(
             NodeId leader,

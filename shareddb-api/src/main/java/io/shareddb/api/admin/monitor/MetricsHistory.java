@@ -10,12 +10,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of the last day in memory: the last hour in steps of 5 s, everything in steps of a minute. Thread-safe.
+ * Keeps the metrics of the last day in memory. The resolution is 5 seconds for the last hour and one minute for the
+ * whole day. Thread-safe.
  */
 public final class MetricsHistory {
     private final List<Tier> tiers = List.of(new Tier(5, 720), new Tier(60, 1440));
 
-    /** {@code GET /v1/metrics} without its markers; what is not known is null. */
+    /** The response to {@code GET /v1/metrics}, without its markers. Unknown values are null. */
     public record Series(List<Long> times, Map<String, List<@Nullable Double>> series) {}
 
     synchronized void add(long second, Map<String, Double> figures) {
@@ -23,9 +24,10 @@ public final class MetricsHistory {
     }
 
     /**
-     * The last {@code seconds}.
+     * Returns the data points of the last {@code seconds} seconds.
      *
-     * @param other what another node has, for times of which this one knows nothing; by time
+     * @param now the current time in seconds since the Unix epoch
+     * @param other another node's data points by time, which fill the gaps in this node's history
      */
     public synchronized Series last(long now, long seconds, Map<Long, Map<String, Double>> other) {
         Tier tier = tier(seconds);
@@ -43,7 +45,10 @@ public final class MetricsHistory {
         return new Series(new ArrayList<>(wanted.keySet()), series);
     }
 
-    /** The first second of which this node knows something in that range; {@link Long#MAX_VALUE} for none. */
+    /**
+     * Returns the time of the oldest data point at the resolution for a range of {@code seconds}, in seconds since the
+     * Unix epoch. Returns {@link Long#MAX_VALUE} if there is no data point.
+     */
     public synchronized long since(long seconds) {
         Map<Long, Map<String, Double>> points = tier(seconds).points();
         return points.isEmpty() ? Long.MAX_VALUE : points.keySet().iterator().next();
@@ -53,7 +58,7 @@ public final class MetricsHistory {
         return seconds <= 3600 ? tiers.get(0) : tiers.get(1);
     }
 
-    /** Averages over steps of the same length. */
+    /** Averages samples over intervals of a fixed length. */
     private static final class Tier {
         private final int step;
         private final int most;

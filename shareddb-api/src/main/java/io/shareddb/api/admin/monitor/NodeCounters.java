@@ -2,23 +2,23 @@ package io.shareddb.api.admin.monitor;
 
 import org.HdrHistogram.Histogram;
 
-/** What this node counts since its start. Thread-safe, does not block. */
+/** The counters and gauges of this node. Counters accumulate from startup. Thread-safe and non-blocking. */
 public interface NodeCounters {
-    /** Clients that are connected. */
+    /** Returns the number of connected clients. */
     int clients();
 
-    /** Statements that it has answered without a commit. */
+    /** Returns the number of statements that completed without a commit. */
     long reads();
 
-    /** Statements that wait for a leader now. */
+    /** Returns the number of statements that are currently waiting for a leader. */
     int waiting();
 
-    /** How long commits waited for a majority, in microseconds; a copy. */
+    /** Returns a copy of the histogram of the time that commits waited for a quorum, in microseconds. */
     Histogram commits();
 
-    /** What its engine's files take; 0 if that is not known. */
+    /** Returns the size of the engine's files, or 0 if unknown. */
     long dataBytes();
 
-    /** The oldest transaction that can still be read from the log; 0 if that is not known. */
+    /** Returns the oldest transaction that can still be read from the log, or 0 if unknown. */
     long oldestSeq();
 }

@@ -3,17 +3,17 @@ package io.shareddb.api.admin.monitor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What only a node itself knows of its last second.
+ * A node's local statistics for the last second.
  *
- * @param startedAt its operator; ISO 8601, UTC
- * @param version of Shared DB
- * @param clients that are connected to it
- * @param waiting their statements that wait for a leader
- * @param readsPerSecond statements that it answered without a commit
- * @param commitP50Millis how long half of the commits waited for a majority at most; null if it took none
- * @param commitP99Millis the same for 99 of 100
- * @param dataBytes what its engine's files take; 0 if that is not known
- * @param oldestSeq the oldest transaction that can still be read from its log; 0 if that is not known
+ * @param startedAt the start time of the operator, in ISO 8601 and UTC
+ * @param version the version of Shared DB
+ * @param clients the number of connected clients
+ * @param waiting the number of statements that are waiting for a leader
+ * @param readsPerSecond the rate of statements that completed without a commit
+ * @param commitP50Millis the median time that commits waited for a quorum; null if there were no commits
+ * @param commitP99Millis the 99th percentile of that time; null if there were no commits
+ * @param dataBytes the size of the engine's files; 0 if unknown
+ * @param oldestSeq the oldest transaction that can still be read from the node's log; 0 if unknown
  */
 public record NodeFigures(
         String startedAt,

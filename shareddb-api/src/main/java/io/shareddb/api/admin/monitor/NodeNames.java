@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What nodes are called in the API: by their name, or by their member id while several members have the same name, as
- * when one has lost its disk and comes back. Immutable.
+ * Maps nodes to their IDs in the API. The ID is normally the node's name. The member ID is used while several members
+ * share a name, for example when a node rejoins after losing its disk. Immutable.
  */
 public record NodeNames(List<Member> members) {
     public NodeNames {
         members = List.copyOf(members);
     }
 
-    /** Of all that {@code state} knows. */
+    /** Returns the names of all members in {@code state}. */
     public static NodeNames of(ClusterState state) {
         List<Member> all = new ArrayList<>();
         all.add(state.member());
@@ -23,7 +23,7 @@ public record NodeNames(List<Member> members) {
         return new NodeNames(all);
     }
 
-    /** Its member id if it is no member. */
+    /** Returns the API ID of a node, or its member ID if the node is not a member. */
     public String of(NodeId id) {
         return members.stream()
                 .filter(member -> member.id().equals(id))

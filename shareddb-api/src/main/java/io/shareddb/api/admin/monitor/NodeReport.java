@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells the others once a second.
+ * The report that a node's peers poll once a second.
  *
- * @param figures of its last second; null right after its start
- * @param leadership what it knows of the last change of leader; null if it saw none
- * @param settings what was changed while nodes ran, as far as it knows
- * @param events those that it has heard of since the caller asked last, oldest first
- * @param operations its own that run or have ended lately
+ * @param figures the statistics for the last second; null right after startup
+ * @param leadership the node's note on the last leader change; null if it has seen none
+ * @param settings the runtime changes to settings that the node knows of
+ * @param events the events that the node has received since the caller's last poll, oldest first
+ * @param operations the node's own running and recently finished operations
  */
 public record NodeReport(
         @Nullable NodeFigures figures,

@@ -14,33 +14,34 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node in {@code GET /v1/cluster}. What is not known is null. Sequence numbers are strings.
+ * One node in the response to {@code GET /v1/cluster}. Unknown values are null. Sequence numbers are strings.
  *
- * @param id what the API calls it, see {@link NodeNames}
- * @param memberId another one whenever it has lost its data
+ * @param id the node's ID in the API; see {@link NodeNames}
+ * @param memberId the member ID, which changes whenever the node loses its data
  * @param role {@code leader}, {@code follower}, {@code witness} or {@code none}
- * @param state of {@link NodeState}, or {@code UNREACHABLE}: then the figures are the last known ones
- * @param reason for people; empty when there is nothing to say
+ * @param state a {@link NodeState}, or {@code UNREACHABLE}, in which case the other values are the last known ones
+ * @param reason a human-readable explanation of the state; may be empty
  * @param kind {@code full}, {@code replica} or {@code witness}
- * @param votes whether its disk counts and it may lead; null when that is not known
- * @param address host under which the others reach it
- * @param mysql where clients connect, {@code host:port}
- * @param ui where the management API and the pages are, {@code host:port}
- * @param console the same as URL
- * @param committedSeq the last transaction that it knows to be committed
- * @param receivedSeq the same: its log has everything up to there
- * @param appliedSeq the last transaction that its engine holds
- * @param lagTransactions how many committed ones its engine lacks, as far as the cluster knows
- * @param lagSeconds how long the oldest transaction that its engine lacks has been waiting
- * @param operatorPid its process
- * @param disk where its data lies
- * @param copyPercent how much of the copy that its engine gets is loaded, 0 to 100
- * @param ageSeconds how old these figures are
- * @param clients that are connected to it
- * @param readsPerSecond statements that it answers without a commit
- * @param roundTripMillis how long it takes to answer the node that is asked; 0 for that one itself
- * @param startedAt its operator; ISO 8601, UTC
- * @param version of Shared DB
+ * @param votes whether the node is a voter
+ * @param address the host at which peers reach the node
+ * @param mysql the client endpoint, as {@code host:port}
+ * @param ui the endpoint of the API and the web UI, as {@code host:port}
+ * @param console the URL of the web UI
+ * @param committedSeq the last transaction that the node knows to be committed
+ * @param receivedSeq equal to {@code committedSeq}; the node's log is complete up to this transaction
+ * @param appliedSeq the last transaction that the engine has applied
+ * @param lagTransactions the number of transactions known to be committed in the cluster that the engine has not
+ *     applied
+ * @param lagSeconds how long the oldest unapplied transaction has been waiting
+ * @param operatorPid the process ID of the operator
+ * @param disk the disk of the data directory
+ * @param copyPercent the progress of loading a snapshot into the engine, from 0 to 100
+ * @param ageSeconds the age of these values
+ * @param clients the number of connected clients
+ * @param readsPerSecond the rate of statements that complete without a commit
+ * @param roundTripMillis the round-trip time from the responding node; 0 for the responding node itself
+ * @param startedAt the start time of the operator, in ISO 8601 and UTC
+ * @param version the version of Shared DB
  */
 public record NodeView(
         String id,
@@ -70,20 +71,20 @@ public record NodeView(
         @Nullable Double roundTripMillis,
         @Nullable String startedAt,
         @Nullable String version) {
-    /** The state of a node that does not answer. */
+    /** The state of a node that does not respond. */
     public static final String UNREACHABLE = "UNREACHABLE";
 
-    /** The reason of a node that does not answer, and said that last. */
+    /** The reason shown for an unreachable node whose last status was a graceful shutdown. */
     static final String WAS_STOPPED = "was stopped";
 
     /**
-     * The disk of its data directory.
+     * The disk of a node's data directory.
      *
-     * @param level of {@link io.shareddb.cluster.peer.DiskLevel}
-     * @param freeBytes what is left for the node
-     * @param totalBytes its size
-     * @param logBytes what the replicated log takes of it
-     * @param dataBytes what the engine's files take; null if that is not known
+     * @param level the name of a {@link io.shareddb.cluster.peer.DiskLevel}
+     * @param freeBytes the space available to the node
+     * @param totalBytes the size of the disk
+     * @param logBytes the size of the Raft log
+     * @param dataBytes the size of the engine's files; null if unknown
      */
     public record Disk(
             String level,
@@ -103,23 +104,23 @@ public record NodeView(
         }
     }
 
-    /** Tells whether the node leads or follows, and has a disk that takes writes. */
+    /** Returns whether the node is leading or following, and its disk accepts writes. */
     public boolean healthy() {
         return serves() && (disk == null || DiskLevel.valueOf(disk.level()).takesWrites());
     }
 
-    /** Tells whether the node leads or follows, whatever the state of its disk. */
+    /** Returns whether the node is leading or following, regardless of the state of its disk. */
     public boolean serves() {
         return state.equals(NodeState.LEADING.name()) || state.equals(NodeState.FOLLOWING.name());
     }
 
-    /** Tells whether a node is in a graceful shutdown, or has completed one. */
+    /** Returns whether a node is in a graceful shutdown, or has completed one. */
     static boolean isStopping(String state, String reason) {
         return state.equals(NodeState.STOPPED.name())
                 || (state.equals(NodeState.DRAINING.name()) && reason.startsWith(NodeStatus.STOPPING));
     }
 
-    /** How a node is to be shown, beside its member and its status. */
+    /** Builds node views from the cluster-wide data that they share. */
     record Context(NodeNames names, Optional<Members> members, long committedSeq) {
         NodeView own(Member member, NodeStatus status, @Nullable NodeFigures figures) {
             return view(
@@ -196,15 +197,15 @@ public record NodeView(
     }
 
     /**
-     * What a node said of itself last.
+     * The statistics that a node last reported.
      *
-     * @param figures null if it said nothing yet
-     * @param roundTripMillis how long it took to answer
+     * @param figures null if the node has not reported yet
+     * @param roundTripMillis the time that the node took to respond
      */
     record Heard(@Nullable NodeFigures figures, @Nullable Double roundTripMillis) {
         static final Heard NOTHING = new Heard(null, null);
 
-        /** It does not answer any more, so it serves nobody that is known of. */
+        /** Returns the statistics to show for an unreachable node, with all client activity reset to zero. */
         Heard lost() {
             NodeFigures known = figures;
             return known == null

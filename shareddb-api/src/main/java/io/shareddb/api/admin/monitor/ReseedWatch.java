@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when a reseed of this node begins and ends. It hears of every change of the role, because a small database is
- * copied between two of the monitor's looks. The role's thread only.
+ * Reports the start and the end of a reseed of this node. This class listens to every role update, because a small
+ * database can be reseeded between two polls of the monitor. Confined to the role thread.
  */
 final class ReseedWatch implements Consumer<RoleView> {
     private final String node;
@@ -19,7 +19,7 @@ final class ReseedWatch implements Consumer<RoleView> {
     private @Nullable Instant began;
     private String reason = "";
 
-    /** Gets the events, with the fields of {@link ClusterEvent}. Must not block. */
+    /** Receives the events. The parameters are described at {@link ClusterEvent}. Must not block. */
     interface Listener {
         void happened(String level, String text, String detail);
     }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One message to the subscribers of a {@link ClusterMonitor}.
  *
- * @param data JSON
- * @param id resumes a subscription after this message; null if the message is never replayed
+ * @param data the payload as JSON
+ * @param id the ID with which a subscription resumes after this message; null if the message is never replayed
  * @param replaced whether the next message of the same name supersedes this one
  */
 public record StreamMessage(

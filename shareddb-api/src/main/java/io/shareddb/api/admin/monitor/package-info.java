@@ -1,6 +1,6 @@
 /**
- * What can be seen of the cluster at any of its nodes. Each node keeps a {@link
- * io.shareddb.api.admin.monitor.ClusterMonitor}, which asks the others once a second what only they know.
+ * Cluster status, events and metrics, available on every node. Each node runs a
+ * {@link io.shareddb.api.admin.monitor.ClusterMonitor}, which polls its peers once a second.
  */
 @NullMarked
 package io.shareddb.api.admin.monitor;

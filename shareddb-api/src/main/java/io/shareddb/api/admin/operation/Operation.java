@@ -7,24 +7,24 @@ import io.shareddb.api.admin.Problem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something long that was asked for, at one instant.
+ * The state of a long-running operation at one point in time.
  *
  * @param id unique in the cluster
- * @param kind what it is, for programs: {@code switchover}, {@code reseed} …
- * @param title the same for people
- * @param node the node that it is about; null for the whole cluster
- * @param by who asked for it
- * @param key the {@code Idempotency-Key} with which it was asked for; null for none
- * @param requestHash identifies the request that had the key; null without a key
- * @param startedAt ISO 8601, UTC
- * @param endedAt the same; null while it runs
+ * @param kind the machine-readable type, such as {@code switchover} or {@code reseed}
+ * @param title a human-readable description
+ * @param node the affected node; null if the operation concerns the whole cluster
+ * @param by the caller that requested the operation
+ * @param key the {@code Idempotency-Key} of the request; null if it had none
+ * @param requestHash identifies the request that carried the key; null without a key
+ * @param startedAt the start time, in ISO 8601 and UTC
+ * @param endedAt the end time, in ISO 8601 and UTC; null while the operation is running
  * @param state {@code running}, {@code done}, {@code failed} or {@code cancelled}
- * @param phase what it is at, for people
- * @param percent how much is done, 0 to 100; null where that is not known
- * @param secondsLeft an estimate; null where there is none
- * @param cancellable whether it can be cancelled now
- * @param result what came of it, once it is done
- * @param problem why it failed
+ * @param phase a human-readable description of the current step
+ * @param percent the progress from 0 to 100; null if unknown
+ * @param secondsLeft the estimated remaining time; null if unknown
+ * @param cancellable whether the operation can currently be cancelled
+ * @param result the result of a successful operation
+ * @param problem the cause of a failure
  */
 public record Operation(
         String id,
@@ -48,7 +48,7 @@ public record Operation(
     public static final String FAILED = "failed";
     public static final String CANCELLED = "cancelled";
 
-    /** The same at another phase. */
+    /** Returns a copy with the given phase and no estimate of the remaining time. */
     public Operation at(String otherPhase) {
         return new Operation(
                 id,

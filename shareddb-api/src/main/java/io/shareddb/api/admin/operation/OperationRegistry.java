@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operations of this node: those that run, and the last ones that ended. Thread-safe. */
+/** Runs this node's operations and retains the most recently finished ones. Thread-safe. */
 public final class OperationRegistry implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OperationRegistry.class);
     private static final int MAX_RUNNING = 16;
@@ -41,7 +41,11 @@ public final class OperationRegistry implements AutoCloseable {
     private final List<Consumer<Operation>> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, Run> runs = new LinkedHashMap<>(); // guarded by this, oldest first
 
-    /** @param node for the names of its threads */
+    /**
+     * Creates an empty registry.
+     *
+     * @param node the node name, used in thread names
+     */
     public OperationRegistry(String node, Clock clock) {
         this.clock = clock;
         this.threads = new ThreadPoolExecutor(0, MAX_RUNNING, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
@@ -52,14 +56,14 @@ public final class OperationRegistry implements AutoCloseable {
     }
 
     /**
-     * What is asked for.
+     * A request to start an operation.
      *
-     * @param kind for programs
-     * @param title for people
-     * @param node that it is about; null for the whole cluster
-     * @param by who asks
-     * @param key of the request; the same key from the same caller gets the operation that it has started already
-     * @param requestHash identifies the request that had the key; null without a key
+     * @param kind the machine-readable type
+     * @param title a human-readable description
+     * @param node the affected node; null if the operation concerns the whole cluster
+     * @param by the requesting caller
+     * @param key the idempotency key; a caller that repeats a request with the same key gets the existing operation
+     * @param requestHash identifies the request that carried the key; null without a key
      */
     public record Order(
             String kind,
@@ -69,15 +73,15 @@ public final class OperationRegistry implements AutoCloseable {
             Optional<String> key,
             @Nullable String requestHash) {}
 
-    /** {@code listener} gets each change of each operation; it must not block. */
+    /** Registers a listener for every change of every operation. The listener must not block. */
     public void addListener(Consumer<Operation> listener) {
         listeners.add(listener);
     }
 
     /**
-     * Starts {@code task}.
+     * Starts {@code task} on its own thread, or returns the existing operation if an idempotent request is repeated.
      *
-     * @throws ProblemException if too many run already
+     * @throws ProblemException if too many operations are already running
      */
     public Operation start(Order order, Task task) {
         Run run;
@@ -112,7 +116,7 @@ public final class OperationRegistry implements AutoCloseable {
         }
     }
 
-    /** Newest first. */
+    /** Returns all retained operations, newest first. */
     public synchronized List<Operation> all() {
         List<Operation> all = new ArrayList<>();
         runs.values().forEach(run -> all.add(run.now()));
@@ -125,10 +129,10 @@ public final class OperationRegistry implements AutoCloseable {
     }
 
     /**
-     * Ends an operation before it is done; one that has ended stays as it is.
+     * Cancels a running operation. A finished operation is left unchanged.
      *
-     * @return empty if there is none with this id
-     * @throws ProblemException if it cannot be cancelled now
+     * @return the operation, or empty if the ID is unknown
+     * @throws ProblemException if the operation cannot be cancelled in its current phase
      */
     public Optional<Operation> cancel(String id) {
         Run run;
@@ -152,7 +156,7 @@ public final class OperationRegistry implements AutoCloseable {
         private final Order order;
         private final Task task;
         private final Instant started;
-        private java.util.concurrent.@Nullable Future<?> thread; // guarded by the registry until it was started
+        private java.util.concurrent.@Nullable Future<?> thread; // guarded by the registry until the task has started
         private Operation now; // guarded by this
 
         Run(String id, Order order, Task task, Instant started) {
@@ -193,7 +197,7 @@ public final class OperationRegistry implements AutoCloseable {
                 end(Operation.CANCELLED, null, null);
             } catch (ProblemException e) {
                 end(Operation.FAILED, null, e.problem());
-            } catch (Exception | Error e) { // the future would swallow an Error
+            } catch (Exception | Error e) { // The future would swallow an Error.
                 end(Operation.FAILED, null, problem(e));
             }
         }
@@ -293,7 +297,10 @@ public final class OperationRegistry implements AutoCloseable {
             running(known.phase(), known.percent(), known.secondsLeft(), can);
         }
 
-        /** Under the lock, so that a task which has ruled cancelling out is either interrupted already or never. */
+        /**
+         * Cancels the task. The interrupt is sent under the lock, so a task that has disabled cancellation is either
+         * already interrupted or never will be.
+         */
         void cancel() {
             java.util.concurrent.Future<?> running;
             synchronized (OperationRegistry.this) {

@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.operation;
 
-/** Where an operation tells how far it is. Thread-safe, does not block. */
+/** Receives the progress of an operation. Thread-safe and non-blocking. */
 public interface Progress {
-    /** Tells nobody. */
+    /** Discards all progress updates. */
     Progress NONE = new Progress() {
         @Override
         public void phase(String text) {}
@@ -14,12 +14,12 @@ public interface Progress {
         public void cancellable(boolean now) {}
     };
 
-    /** What it is at from now on, for people. */
+    /** Sets the human-readable description of the current step. */
     void phase(String text);
 
-    /** How much is done, 0 to 100; the time that is left is estimated from it. */
+    /** Sets the progress, from 0 to 100. The remaining time is estimated from this value. */
     void percent(double done);
 
-    /** Whether it can be cancelled from now on; it can until this says otherwise. */
+    /** Sets whether the operation can be cancelled. An operation is initially cancellable. */
     void cancellable(boolean now);
 }

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Task {
     /**
-     * Does it, on a thread of its own, which is interrupted when somebody cancels it.
+     * Performs the work on a dedicated thread, which is interrupted if the operation is cancelled.
      *
-     * @return the result, as JSON; null for none
-     * @throws io.shareddb.api.admin.ProblemException saying why it failed
+     * @return the result, which is serialized as JSON; null if there is none
+     * @throws io.shareddb.api.admin.ProblemException to report the cause of a failure
      */
     @Nullable
     Object run(Progress progress) throws Exception;

@@ -1,6 +1,6 @@
 /**
- * Long work that somebody asked for: it is answered with an {@link io.shareddb.api.admin.operation.Operation} at once,
- * whose progress any node tells.
+ * Long-running operations. A request immediately returns an {@link io.shareddb.api.admin.operation.Operation}, whose
+ * progress can be queried on any node.
  */
 @NullMarked
 package io.shareddb.api.admin.operation;

@@ -3,10 +3,10 @@ package io.shareddb.api.admin.query;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 
 /**
- * A column of a result.
+ * A column of a result set.
  *
- * @param name as it was selected
- * @param type as the engine writes it, for example {@code bigint unsigned}; {@link ColumnForm} depends on it
+ * @param name the column label in the query
+ * @param type the engine's type name, for example {@code bigint unsigned}; determines the {@link ColumnForm}
  */
 record Column(String name, String type) {
     @JsonIgnore

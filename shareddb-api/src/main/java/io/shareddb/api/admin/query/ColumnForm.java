@@ -2,24 +2,24 @@ package io.shareddb.api.admin.query;
 
 import java.util.Locale;
 
-/** How values of a column are written in JSON. */
+/** The JSON representation of a column's values. */
 public enum ColumnForm {
-    /** A number up to 2^53 on either side, beyond that a string. */
+    /** A number if its magnitude is at most 2^53, and otherwise a string. */
     INTEGER,
     /** A string, so that no digit is lost. */
     DECIMAL,
     /** A number. */
     FLOAT,
-    /** Its bits as an unsigned {@link #INTEGER}. */
+    /** The bits as an unsigned {@link #INTEGER}. */
     BIT,
-    /** Base64. */
+    /** A Base64 string. */
     BINARY,
     /** JSON text, as a string. */
     JSON,
-    /** A string; dates and times as the engine writes them. */
+    /** A string. Dates and times use the engine's format. */
     TEXT;
 
-    /** Of a type as the engine writes it, for example {@code int(10) unsigned}. */
+    /** Returns the representation for an engine type such as {@code int(10) unsigned}. */
     public static ColumnForm of(String type) {
         String name = type.toLowerCase(Locale.ROOT);
         int end = 0;
@@ -52,7 +52,7 @@ public enum ColumnForm {
         };
     }
 
-    /** Values of equal columns compare and sort as their text says, so that one can go on behind a row. */
+    /** Returns whether the text of a value determines how it compares and sorts, as keyset pagination requires. */
     boolean isOrdered() {
         return this == INTEGER || this == DECIMAL || this == TEXT;
     }

@@ -4,7 +4,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Counts what passes. One thread. */
+/** Counts the bytes written to a stream. Not thread-safe. */
 final class CountingStream extends FilterOutputStream {
     private long count;
 

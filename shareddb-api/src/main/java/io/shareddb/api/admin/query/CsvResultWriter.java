@@ -11,22 +11,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Comma-separated values with a line of names. NULL is nothing at all, empty text is {@code ""}.
+ * Writes a result as CSV with a header line. NULL is an empty field, and an empty string is {@code ""}.
  *
- * <p>Spreadsheets execute text that begins like a formula, which somebody else may have written into the database. An
- * apostrophe in front of it makes them show it, unless the values are to stay as they are.
+ * <p>Spreadsheets execute text that starts like a formula, and another user may have stored such text in the database.
+ * Unless the caller asks for unchanged values, the writer prefixes such text with an apostrophe, so that it is only
+ * displayed.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc4180">RFC 4180</a>
  */
 public final class CsvResultWriter implements ResultWriter {
     private static final String BEGINS_FORMULA = "=+-@\t\r";
-    private static final int PIECE_BYTES = 3 * 1024; // a multiple of three has no padding in base64
+    private static final int PIECE_BYTES = 3 * 1024; // A multiple of three needs no Base64 padding.
 
     private final OutputStream out;
     private final boolean formulas;
     private List<Column> columns = List.of();
 
-    /** @param formulas text that begins like a formula stays as it is */
+    /**
+     * Creates a writer.
+     *
+     * @param formulas whether text that starts like a formula is written without the protective apostrophe
+     */
     public CsvResultWriter(OutputStream out, boolean formulas) {
         this.out = new BufferedOutputStream(out);
         this.formulas = formulas;
@@ -50,7 +55,7 @@ public final class CsvResultWriter implements ResultWriter {
         return true;
     }
 
-    /** Makes no copy of text or bytes, which may take megabytes. */
+    /** Writes one field without copying the whole value, which may be megabytes long. */
     private void cell(int index, ColumnForm form, byte @Nullable [] value) throws IOException {
         if (index > 0) {
             out.write(',');
@@ -90,7 +95,7 @@ public final class CsvResultWriter implements ResultWriter {
         for (int i = 0; i < value.length; i++) {
             if (value[i] == '"') {
                 out.write(value, from, i + 1 - from);
-                from = i; // so that it is written twice
+                from = i; // The next write repeats the quote, which escapes it.
             }
         }
         out.write(value, from, value.length - from);

@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All databases that an account sees, with their tables. Three queries, however many there are.
+ * All databases that are visible to an account, with their tables. Reading the list takes three queries, regardless of
+ * its size.
  *
- * @param items by name
+ * @param items the databases, ordered by name
  */
 public record DatabaseList(List<Database> items) {
     private static final String SYSTEM = "('information_schema','performance_schema','mysql','sys','shareddb')";
@@ -19,7 +20,7 @@ public record DatabaseList(List<Database> items) {
     /**
      * One database.
      *
-     * @param bytes of all tables and indexes, as the engine estimates them
+     * @param bytes the engine's estimate of the size of all tables and indexes
      */
     record Database(String name, long bytes, List<Table> tables) {}
 
@@ -27,9 +28,9 @@ public record DatabaseList(List<Database> items) {
      * One table.
      *
      * @param kind {@code table}, {@code view} or {@code sequence}
-     * @param rows as the engine estimates them
-     * @param bytes with indexes, as the engine estimates them
-     * @param columns their names, in order
+     * @param rows the engine's estimate of the row count
+     * @param bytes the engine's estimate of the size, including indexes
+     * @param columns the column names, in order
      */
     record Table(String name, String kind, long rows, long bytes, List<String> columns) {}
 
@@ -46,7 +47,7 @@ public record DatabaseList(List<Database> items) {
                 connection,
                 row -> {
                     List<Table> tables = databases.get(row.getString(1));
-                    return tables == null // made at this moment
+                    return tables == null // The database was created after the first query.
                             || tables.add(table(row, columns.getOrDefault(row.getString(1), Map.of())));
                 },
                 "SELECT TABLE_SCHEMA, TABLE_NAME, TABLE_TYPE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH"

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One JSON document, or one JSON text a line:
+ * Writes a result as one JSON document, or as newline-delimited JSON:
  *
  * <pre>
  * {"columns": […], "rows": [[1, "Ada"], …], "truncated": false, …}
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {"truncated": false, …}
  * </pre>
  *
- * <p>Without the last line, the rows are not all.
+ * <p>If the last line is missing, the result is incomplete.
  */
 public final class JsonResultWriter implements ResultWriter {
     private final JsonGenerator out;
@@ -28,10 +28,10 @@ public final class JsonResultWriter implements ResultWriter {
     private List<Column> columns = List.of();
 
     /**
-     * A writer.
+     * Creates a writer.
      *
-     * @param lines one a line
-     * @param maxBytes when there is no room any more
+     * @param lines whether to write newline-delimited JSON
+     * @param maxBytes the output size at which the writer accepts no more rows
      */
     public JsonResultWriter(OutputStream out, boolean lines, long maxBytes) throws IOException {
         this.bytes = new CountingStream(out);

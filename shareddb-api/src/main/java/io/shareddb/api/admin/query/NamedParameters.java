@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * A statement with a {@code ?} for each value. Immutable.
+ * A statement with a {@code ?} placeholder for each value. Immutable.
  *
- * @param sql for the driver
- * @param names of the values, for people
- * @param values in order
+ * @param sql the SQL for the JDBC driver
+ * @param names the name of each value, for error messages
+ * @param values the values in placeholder order
  */
 record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
     /**
-     * Puts a {@code ?} where {@code sql} has a {@code :name}; one for each element where the value is an array, as
-     * {@code IN (:ids)} needs it. Text in quotes and comments stays as it is.
+     * Replaces each {@code :name} in {@code sql} with a {@code ?} placeholder. An array value gets one placeholder per
+     * element, as {@code IN (:ids)} requires. Quoted text and comments are left unchanged.
      *
-     * @param parameters an object by name, or an array for a statement that has its {@code ?} already
+     * @param parameters an object with the values by name, or an array if the statement already uses {@code ?}
+     *     placeholders
      */
     static NamedParameters of(String sql, JsonNode parameters) {
         List<String> names = new ArrayList<>();
@@ -85,7 +86,7 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
         return Character.isLetterOrDigit(c) || c == '_';
     }
 
-    /** Gives a statement of {@link #sql} its values. */
+    /** Binds the values to a statement that was prepared from {@link #sql}. */
     void bind(PreparedStatement statement) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
             Values.bind(statement, i + 1, names.get(i), ColumnForm.TEXT, values.get(i));

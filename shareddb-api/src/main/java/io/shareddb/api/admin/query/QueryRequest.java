@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * What {@code POST /v1/query} is asked.
+ * The body of {@code POST /v1/query}.
  *
- * @param limit rows at most; 0 for all
- * @param atSeq the transaction whose state is read; empty for the present
+ * @param limit the maximum number of rows; 0 for no limit
+ * @param atSeq the transaction as of which the data is read; empty for the current data
  */
 public record QueryRequest(NamedParameters statement, SqlConnections.Options options, int limit, String atSeq) {
     private static final Set<String> FIELDS =
@@ -23,9 +23,9 @@ public record QueryRequest(NamedParameters statement, SqlConnections.Options opt
     private static final int MAX_TIMEOUT_SECONDS = 3600;
 
     /**
-     * Reads the body.
+     * Parses and validates a request body.
      *
-     * @param usualLimit if the request names none
+     * @param usualLimit the row limit if the request specifies none
      */
     public static QueryRequest of(Caller caller, InputStream json, int usualLimit) {
         JsonNode body = Values.read(json);

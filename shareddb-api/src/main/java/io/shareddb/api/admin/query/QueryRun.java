@@ -13,11 +13,11 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Executes one statement and writes what it gives. One thread, one use. */
+/** Executes one statement and writes its result. Single-use and not thread-safe. */
 public final class QueryRun {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** How long the engine waits for a client that does not take its rows. */
+    /** How long the engine waits for a client that has stopped reading rows. */
     private static final int SLOW_READER_SECONDS = 600;
 
     private final SqlSession session;
@@ -29,21 +29,21 @@ public final class QueryRun {
         this.request = request;
     }
 
-    /** A statement that was executed. */
+    /** An executed statement whose result has not been read yet. */
     public interface Executed {
-        /** Writes what it gave. */
+        /** Writes the result to {@code writer}. */
         void writeTo(ResultWriter writer) throws SQLException, IOException;
     }
 
     /**
-     * Executes; what fails later is a row that cannot be read.
+     * Executes the statement. Errors in reading rows are reported later, when the result is written.
      *
-     * @throws SQLException as the database says
+     * @throws SQLException if the database returns an error
      */
     public Executed execute() throws SQLException {
         try (Statement settings = session.connection().createStatement()) {
             settings.execute("SET SESSION net_write_timeout = " + SLOW_READER_SECONDS
-                    // One row more tells that there are more, another one that the statement has a LIMIT of its own.
+                    // One extra row reveals truncation. A second one reveals that the statement has its own LIMIT.
                     + (request.options().write() || request.limit() == 0
                             ? ""
                             : ", sql_select_limit = " + (request.limit() + 2L)));
@@ -94,9 +94,9 @@ public final class QueryRun {
                 }
             }
             if (truncated && !request.options().write() && rows.next()) {
-                session.cancel(); // the rest would be read, and there may be much of it
+                session.cancel(); // Otherwise all remaining rows would be read, and there may be many.
             }
-        } catch (IOException | RuntimeException e) { // the client is gone
+        } catch (IOException | RuntimeException e) { // The client has disconnected.
             session.abandon();
             throw e;
         } catch (SQLException e) {
@@ -104,14 +104,16 @@ public final class QueryRun {
                 throw e;
             }
         }
-        if (session.isExpired() && !request.options().write()) { // MySQL ends some statements without an error
+        if (session.isExpired() && !request.options().write()) { // MySQL kills some statements without an error.
             throw new SQLTimeoutException("the statement was killed at its time limit");
         }
         truncated |= hasMoreRows(statement);
         writer.end(summary(truncated, null, null));
     }
 
-    /** Of a procedure, whose first result was written; to the end, so that its errors are heard. */
+    /**
+     * Returns whether a procedure has more result sets after the first. Consumes all results so that errors surface.
+     */
     private static boolean hasMoreRows(Statement statement) throws SQLException {
         boolean more = false;
         while (true) {
@@ -126,7 +128,7 @@ public final class QueryRun {
     private static int writeHead(ResultSetMetaData about, ResultWriter writer) throws SQLException, IOException {
         List<Column> columns = new ArrayList<>();
         for (int i = 1; i <= about.getColumnCount(); i++) {
-            String name = Objects.requireNonNullElse(about.getColumnLabel(i), ""); // as of SELECT ''
+            String name = Objects.requireNonNullElse(about.getColumnLabel(i), ""); // The label is null for SELECT ''.
             columns.add(new Column(name, about.getColumnTypeName(i).toLowerCase(Locale.ROOT)));
         }
         writer.begin(columns);

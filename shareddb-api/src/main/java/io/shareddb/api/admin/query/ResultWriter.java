@@ -4,24 +4,24 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a statement gave in some format. One thread. */
+/** Writes the result of a statement in one output format. Not thread-safe. */
 public interface ResultWriter {
-    /** Begins; no columns if the statement gave no rows. */
+    /** Starts the result. {@code columns} is empty if the statement returned no result set. */
     void begin(List<Column> columns) throws IOException;
 
-    /** One row, each value as the engine sent it. Returns false if there is no room for another one. */
+    /** Writes one row, with each value as the engine sent it. Returns false if the writer cannot accept another row. */
     boolean row(List<byte @Nullable []> values) throws IOException;
 
-    /** Ends well. What failed is never ended. */
+    /** Completes a successful result. This method is never called after a failure. */
     void end(Summary summary) throws IOException;
 
     /**
-     * What is known afterwards.
+     * The information that follows the rows.
      *
-     * @param truncated there were more rows
-     * @param changedRows null if the statement gave rows
-     * @param insertId what the engine gave to an {@code AUTO_INCREMENT} column; null for nothing
-     * @param millis from the request until the last row
+     * @param truncated whether rows were omitted
+     * @param changedRows the number of affected rows; null if the statement returned a result set
+     * @param insertId the generated {@code AUTO_INCREMENT} value; null if there is none
+     * @param millis the time from the request to the last row
      */
     record Summary(
             boolean truncated,

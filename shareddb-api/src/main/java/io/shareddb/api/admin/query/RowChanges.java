@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of single rows, each a transaction of its own. One thread. */
+/** Inserts, updates and deletes single rows, each in its own transaction. Not thread-safe. */
 public final class RowChanges {
     private static final String FOR_UPDATE = " FOR UPDATE";
 
-    /** No request holds a value so long, so that the rest need not be read to see that it differs. */
+    /** No request can contain a value of this length, so a prefix of this length is enough to detect a difference. */
     private static final int COMPARED_LENGTH = 1 << 20;
 
     private final SqlSession session;
@@ -28,8 +28,10 @@ public final class RowChanges {
     private final boolean dryRun;
 
     /**
-     * @param dryRun checks columns, key and expected values, and executes no change: triggers and tables without
-     *     transactions would keep some of it
+     * Creates an editor for the rows of {@code table}.
+     *
+     * @param dryRun whether to only validate the columns, the key and the expected values. A dry run executes no
+     *     change, because triggers and non-transactional tables could retain its effects after a rollback.
      */
     public RowChanges(SqlSession session, TableStructure table, boolean dryRun) {
         this.dryRun = dryRun;
@@ -38,16 +40,16 @@ public final class RowChanges {
     }
 
     /**
-     * What was inserted.
+     * The result of an insert.
      *
-     * @param id the value that the engine gave to the {@code AUTO_INCREMENT} column; null if there was none to give
+     * @param id the generated {@code AUTO_INCREMENT} value; null if there is none
      */
     public record Inserted(String seq, @Nullable String id) implements Result {}
 
-    /** What was changed. */
+    /** The result of an update or a delete. */
     record Changed(String seq) implements Result {}
 
-    /** A dry run that found no obstacle. {@code effect} is a sentence. */
+    /** The result of a successful dry run. {@code effect} describes the change in one sentence. */
     public record DryRun(String effect) implements Result {}
 
     /** A change that was not applied, because the row has the {@code current} values instead of the expected ones. */
@@ -100,10 +102,10 @@ public final class RowChanges {
     }
 
     /**
-     * Changes a row.
+     * Updates a row.
      *
-     * @param expected values that it must still have; an empty object for none
-     * @return a conflict with the present values if it has others
+     * @param expected the values that the row must still have; an empty object to skip the check
+     * @return a {@link Conflict} with the current values if they differ from the expected ones
      */
     public Result update(RowKey key, JsonNode values, JsonNode expected) throws SQLException, IOException {
         List<TableStructure.Field> columns = columns(values);
@@ -121,7 +123,7 @@ public final class RowChanges {
         });
     }
 
-    /** Removes a row. */
+    /** Deletes a row. */
     public Result delete(RowKey key) throws SQLException, IOException {
         return change("deleted", key, ClusterJson.mapper().createObjectNode(), connection -> {
             try (PreparedStatement statement =
@@ -136,7 +138,7 @@ public final class RowChanges {
         void execute(Connection connection) throws SQLException;
     }
 
-    /** The row stays locked between the look and the change. */
+    /** Checks the expected values and applies the change. The row stays locked between the two steps. */
     private Result change(String effect, RowKey key, JsonNode expected, Change change)
             throws SQLException, IOException {
         Connection connection = session.connection();
@@ -197,7 +199,7 @@ public final class RowChanges {
         return column.holdsLongValues() ? "LEFT(" + name + ", " + COMPARED_LENGTH + ")" : name;
     }
 
-    /** Numbers may come as strings, and the other way round. */
+    /** Compares two values. A number and its string form are equal. */
     private static boolean isSame(JsonNode current, JsonNode expected) {
         if (current.isNull() || expected.isNull() || current.isObject() || expected.isObject()) {
             return current.equals(expected);

@@ -7,10 +7,10 @@ import java.sql.SQLException;
 import java.util.Locale;
 
 /**
- * {@code column:operator:value}: which rows to show. Immutable.
+ * A row filter of the form {@code column:operator:value}. Immutable.
  *
- * @param column exists
- * @param operator known
+ * @param column an existing column of the table
+ * @param operator the comparison to apply
  */
 public record RowFilter(TableStructure.Field column, Operator operator, String value) {
     enum Operator {
@@ -31,15 +31,19 @@ public record RowFilter(TableStructure.Field column, Operator operator, String v
             this.sql = sql;
         }
 
-        /** As addresses write it. */
+        /** Returns the operator's name in a URL. */
         String text() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Ends the request if {@code filter} names no column of {@code table}, or no operator. */
+    /**
+     * Parses a filter.
+     *
+     * @throws ProblemException if {@code filter} does not name a column of {@code table} and an operator
+     */
     public static RowFilter of(TableStructure table, String filter) {
-        for (TableStructure.Field column : table.columns()) { // names may have colons
+        for (TableStructure.Field column : table.columns()) { // Column names may contain colons.
             for (Operator operator : Operator.values()) {
                 String start = column.name() + ":" + operator.text();
                 if (filter.startsWith(start + ":") || filter.equals(start)) {
@@ -59,7 +63,7 @@ public record RowFilter(TableStructure.Field column, Operator operator, String v
         return String.format(Locale.ROOT, operator.sql, compares ? RowKey.asShown(column) : Sql.name(column.name()));
     }
 
-    /** Fills the condition's place, if it has one; returns the next one. */
+    /** Binds the condition's placeholder, if it has one, and returns the next parameter index. */
     int bind(PreparedStatement statement, int index) throws SQLException {
         switch (operator) {
             case NULL, NOTNULL -> {

@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One row of a table by the values of its key. Immutable.
+ * Identifies one row of a table by its key values. Immutable.
  *
- * @param columns of the key
- * @param values their text, of binary ones base64
+ * @param columns the key columns
+ * @param values the values as text, with binary values in Base64
  */
 public record RowKey(List<TableStructure.Field> columns, List<String> values) {
     /** The characters that several byte sequences can map to. In {@code sjis}, the backslash is one of them. */
@@ -31,9 +31,9 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
     private static final Pattern TIME = Pattern.compile("-?\\d{1,3}" + MINUTES);
 
     /**
-     * From an address: the values, encoded each by itself, with commas between them.
+     * Parses a key from a URL, in which the values are encoded individually and separated by commas.
      *
-     * @throws ProblemException if the table has no key, or another number of columns in it
+     * @throws ProblemException if the table has no key, or the number of values does not match the key
      */
     public static RowKey of(TableStructure table, String encoded, UnaryOperator<String> decoder) {
         String readOnly = table.readOnly();
@@ -51,12 +51,12 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         return new RowKey(columns, parts.stream().map(decoder).toList());
     }
 
-    /** A condition with a place for each value. */
+    /** Returns a SQL condition with one placeholder per value. */
     String condition() {
         return columns.stream().map(column -> asShown(column) + " = ?").collect(Collectors.joining(" AND "));
     }
 
-    /** Refuses a key that the API also shows for a row with other bytes, because it would address the wrong row. */
+    /** Rejects a key whose text also represents a row with different bytes, because it could address the wrong row. */
     void requireExact(Connection connection, TableStructure table) throws SQLException {
         List<String> conditions = new ArrayList<>();
         List<String> exact = new ArrayList<>();
@@ -85,13 +85,16 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         }
     }
 
-    /** Returns a column for comparisons. A {@code FLOAT} is shown with six digits, and no other number equals it. */
+    /**
+     * Returns the SQL expression for comparing a column with its displayed value. A {@code FLOAT} is displayed with six
+     * digits, so it is rounded the same way for the comparison.
+     */
     static String asShown(TableStructure.Field column) {
         String name = Sql.name(column.name());
         return column.type().startsWith("float") ? "CAST(CAST(" + name + " AS CHAR) AS DOUBLE)" : name;
     }
 
-    /** Fills the condition's places from {@code index} on; returns the one behind them. */
+    /** Binds the condition's placeholders starting at {@code index}, and returns the next parameter index. */
     int bind(PreparedStatement statement, int index) throws SQLException {
         for (int i = 0; i < columns.size(); i++) {
             bind(statement, index + i, columns.get(i), values.get(i));
@@ -100,8 +103,8 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
     }
 
     /**
-     * Gives a comparison the value that {@code text} stands for. Numbers must be some: engines would take other text
-     * for 0.
+     * Binds {@code text} as a value of the column's type. Numbers are validated, because engines treat non-numeric text
+     * as 0.
      */
     static void bind(PreparedStatement statement, int index, TableStructure.Field column, String text)
             throws SQLException {
@@ -113,7 +116,7 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         }
     }
 
-    /** Engines compare a malformed date or time as zero, and only warn of it. */
+    /** Validates a date or time. Engines compare a malformed one as zero and only issue a warning. */
     private static String checked(TableStructure.Field column, String text) {
         boolean date = column.type().startsWith("date") || column.type().startsWith("timestamp");
         if (date
@@ -125,7 +128,10 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         return text;
     }
 
-    /** A decimal literal would not do, because engines cut it to 65 digits and then compare another number. */
+    /**
+     * Parses a floating-point value. A decimal literal is unsuitable, because engines truncate it to 65 digits and then
+     * compare a different number.
+     */
     private static double approximate(TableStructure.Field column, String text) {
         double number = number(column, text).doubleValue();
         if (Double.isInfinite(number)) {
@@ -141,7 +147,7 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // Reported below.
         }
         throw new ProblemException(
                 Problem.badRequest(column.name() + ": " + text + " (expected: a number, as " + column.type() + ")"));

@@ -22,25 +22,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which order rows come: by one column, then by the key, so that each row has its place, and one can go on behind
- * any of them however far down it is. Immutable.
+ * The sort order of a table's rows: by one column, then by the key. Each row therefore has a unique position, and
+ * keyset pagination can resume after any row. Immutable.
  *
- * @param columns the column that was asked for, and those of the key
+ * @param columns the requested sort column, followed by the key columns
  */
 public record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolean descending) {
     private static final long DAY_SECONDS = 86_400;
 
-    /** Engines compare such values otherwise than they sort them, or look at their beginning alone. */
+    /** Engines compare these types differently from how they sort them, or sort them by a prefix only. */
     private static final Set<String> UNSUITABLE = Set.of(
             "enum", "set", "tinytext", "text", "mediumtext", "longtext", "tinyblob", "blob", "mediumblob", "longblob");
 
-    /** The API's sessions sort by 16 KB of a value, which is enough for 999 characters in any collation. */
+    /** The API's sessions sort by the first 16 KB of a value, which is enough for 999 characters in any collation. */
     private static final Pattern LONG_STRING = Pattern.compile("var(?:char|binary)\\(\\d{4}");
 
     /**
-     * From an address.
+     * Parses the sort parameter of a URL.
      *
-     * @param sort name of a column, behind a minus if the last row is to come first; empty for the key
+     * @param sort a column name, with a leading minus for descending order; empty to sort by the key
      */
     public static RowOrder of(TableStructure table, String sort) {
         boolean named =
@@ -55,7 +55,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
         return new RowOrder(table, columns, descending);
     }
 
-    /** Empty if rows may come as they like. */
+    /** Returns the {@code ORDER BY} clause, or an empty string if the order is unspecified. */
     String clause() {
         return columns.isEmpty()
                 ? ""
@@ -65,7 +65,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
                                 .collect(Collectors.joining(", "));
     }
 
-    /** Whether a place can be told by its values. */
+    /** Returns whether the values of the sort columns identify a row's position. */
     private boolean hasPlaces() {
         return !table.key().isEmpty()
                 && columns.stream()
@@ -74,7 +74,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
                                 && !LONG_STRING.matcher(column.type()).lookingAt());
     }
 
-    /** Returns the expressions that a query selects behind the table's columns, for {@link #place}. */
+    /** Returns the expressions that a query must select after the table's columns for {@link #place}. */
     List<String> extraValues() {
         return columns.stream()
                 .filter(column -> isTimestamp(column) || column.mayLoseCharacters())
@@ -87,13 +87,19 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
         return column.type().startsWith("timestamp");
     }
 
-    /** A local time is ambiguous when summer time ends, so a {@code TIMESTAMP} is compared as seconds since 1970. */
+    /**
+     * Returns the SQL expression by which a column is compared. A {@code TIMESTAMP} is compared as seconds since the
+     * Unix epoch, because local time is ambiguous when daylight saving time ends.
+     */
     private static String compared(TableStructure.Field column) {
         String name = Sql.name(column.name());
         return isTimestamp(column) ? "IF(" + name + " IS NULL, NULL, IFNULL(UNIX_TIMESTAMP(" + name + "), 0))" : name;
     }
 
-    /** Returns the place of a row with its {@link #extraValues}, for {@link #after}; empty if it has none. */
+    /**
+     * Returns the cursor to pass to {@link #after}, or empty if the row has none. The row must include its
+     * {@link #extraValues}.
+     */
     Optional<String> place(List<byte @Nullable []> row) {
         if (!hasPlaces()) {
             return Optional.empty();
@@ -102,7 +108,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
         int extra = table.columns().size();
         for (TableStructure.Field column : columns) {
             if (column.mayLoseCharacters() && row.get(extra++) == null) {
-                return Optional.empty(); // the text would denote another place
+                return Optional.empty(); // The text would denote a different position.
             }
             byte[] value =
                     row.get(isTimestamp(column) ? extra++ : table.columns().indexOf(column));
@@ -120,11 +126,11 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
     }
 
     /**
-     * Rows behind a place.
+     * Selects the rows after a cursor.
      *
-     * @param sql a condition
-     * @param columns of its places, in order
-     * @param values for them
+     * @param sql the SQL condition
+     * @param columns the column of each placeholder, in order
+     * @param values the value of each placeholder
      */
     public record Condition(String sql, List<TableStructure.Field> columns, List<String> values) {
         int bind(PreparedStatement statement, int index) throws SQLException {
@@ -135,7 +141,11 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
         }
     }
 
-    /** The rows behind {@code place}; ends the request if it is none of this order. */
+    /**
+     * Returns the condition that selects the rows after the cursor {@code place}.
+     *
+     * @throws ProblemException if the cursor is not valid for this sort order
+     */
     public Condition after(String place) {
         List<@Nullable String> values = new ArrayList<>();
         try {
@@ -173,7 +183,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
                         : " AND " + name + " >= FROM_UNIXTIME(" + bound + ")";
     }
 
-    /** {@code a > ? OR (a = ? AND (b > ? OR …))}, with NULL in front of everything else. */
+    /** Builds the condition {@code a > ? OR (a = ? AND (b > ? OR …))}. NULL sorts before all other values. */
     private final class Builder {
         private final List<@Nullable String> values;
         private final List<TableStructure.Field> places = new ArrayList<>();
@@ -198,7 +208,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
             if (last) {
                 return "(" + name + direction + nulls + ")";
             }
-            if (nulls.isEmpty()) { // engines read the index from there on only if it stands alone
+            if (nulls.isEmpty()) { // Engines use an index range scan only if the bound is a separate term.
                 add(column, value);
                 return "(" + name + (descending ? " <= ?" : " >= ?") + " AND (" + name + direction + " OR "
                         + from(at + 1) + "))";

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some rows of a table, as a request asks for them.
+ * A request for one page of a table's rows.
  *
- * @param filter which ones; empty for all
- * @param after behind which row; empty for the first
- * @param offset how many more to pass over
- * @param maxValueBytes of longer values only the beginning is read; 0 for whole values
+ * @param filter selects the rows; empty for all rows
+ * @param after the position after which the page starts; empty for the first page
+ * @param offset the number of additional rows to skip
+ * @param maxValueBytes the size above which only a prefix of a value is read; 0 to read complete values
  */
 public record RowPage(
         TableStructure table,
@@ -32,13 +32,13 @@ public record RowPage(
         int limit,
         int maxValueBytes) {
 
-    /** Rows of long values end a page earlier. */
+    /** A page ends early once it exceeds this size. */
     private static final int MAX_BYTES = 8 << 20;
 
-    /** Characters or bytes that are shown of a value that is too long. */
+    /** The number of characters or bytes that are shown of a truncated value. */
     private static final int BEGINNING = 256;
 
-    /** Tables of about so many rows are counted; of larger ones the engine's estimate is told. */
+    /** Tables with up to about this many rows are counted exactly. Larger tables report the engine's estimate. */
     private static final int COUNTED_ROWS = 10_000;
 
     private String sql(String what) {
@@ -80,7 +80,7 @@ public record RowPage(
         return maxValueBytes > 0 && column.holdsLongValues() && !table.key().contains(column.name());
     }
 
-    /** A column that may be cut is followed by its length. */
+    /** Returns the select expression for a column. A column that may be truncated is followed by its length. */
     private String selected(TableStructure.Field column) {
         String name = Sql.name(column.name());
         return mayCut(column)
@@ -93,7 +93,7 @@ public record RowPage(
                 : name;
     }
 
-    /** Writes the rows, whether there are more, and the place of the last one. */
+    /** Writes the rows, whether more rows follow, and the cursor of the last row. */
     private void rows(SqlSession session, JsonGenerator out, CountingStream bytes) throws SQLException, IOException {
         String sql = sql(Stream.concat(table.columns().stream().map(this::selected), order.extraValues().stream())
                         .collect(Collectors.joining(", ")))
@@ -141,7 +141,7 @@ public record RowPage(
         return row;
     }
 
-    /** Not with a filter, for which every row may have to be read, and not of views. */
+    /** Writes the total row count. The count is null for a view, and with a filter, which could require a full scan. */
     private void count(SqlSession session, JsonGenerator out) throws SQLException, IOException {
         boolean counts = table.kind().equals("table") && filter.isEmpty();
         boolean exact = counts && table.rows() <= COUNTED_ROWS;

@@ -7,9 +7,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Small helpers for statements of our own. Stateless. */
+/** Helpers for the SQL statements that the API generates. Stateless. */
 final class Sql {
-    /** Makes a value of each row. */
+    /** Converts the current row of a result. */
     @FunctionalInterface
     interface RowMapper<T> {
         T map(ResultSet row) throws SQLException;
@@ -17,12 +17,12 @@ final class Sql {
 
     private Sql() {}
 
-    /** A name in backticks, whatever it is. */
+    /** Quotes an arbitrary identifier with backticks. */
     static String name(String name) {
         return "`" + name.replace("`", "``") + "`";
     }
 
-    /** Reads all rows. */
+    /** Executes a query and returns all mapped rows. */
     static <T> List<T> rows(Connection connection, RowMapper<T> mapper, String sql, String... parameters)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {

@@ -8,36 +8,38 @@ import java.time.Duration;
 @FunctionalInterface
 public interface SqlConnections {
     /**
-     * A session with what the caller may do: the rights of its account, else those of its scope. Blocks.
+     * Opens a session with the privileges of the caller's account, or of its scope if it has no account. Blocks.
      *
-     * @throws SQLException if the database refuses it
-     * @throws io.shareddb.api.admin.ProblemException if there are too many already
+     * @throws SQLException if the database refuses the connection
+     * @throws io.shareddb.api.admin.ProblemException if too many sessions are open
      */
     SqlSession open(Caller caller, Options options) throws SQLException;
 
-    /** The same for a session that may send {@code BINLOG} statements. It must never execute a caller's own SQL. */
+    /**
+     * Opens a session that may also send {@code BINLOG} statements. The session must never execute a caller's own SQL.
+     */
     default SqlSession openForReplay(Caller caller, Options options) throws SQLException {
         return open(caller, options);
     }
 
     /**
-     * How a session is to be.
+     * The options of a session.
      *
-     * @param database the default one; empty for none
-     * @param write it may change something; if not, nothing that is executed in it can
-     * @param consistency what reads see at least, as {@code shareddb_consistency} takes it; empty for the node's
-     *     default
-     * @param limit for each statement; the session is of no use after it
+     * @param database the default database; empty for none
+     * @param write whether the session may modify data; if false, no statement in it can
+     * @param consistency the consistency level of reads, as a value of {@code shareddb_consistency}; empty for the
+     *     node's default
+     * @param limit the timeout for each statement; the session is unusable after a timeout
      */
     record Options(String database, boolean write, String consistency, Duration limit) {
         private static final Duration USUAL_LIMIT = Duration.ofSeconds(30);
 
-        /** Reads what this node has acknowledged to anybody. */
+        /** Returns the options for a read-only session that sees every write that this node has acknowledged. */
         public static Options reading() {
             return new Options("", false, "node", USUAL_LIMIT);
         }
 
-        /** Reads and writes. */
+        /** Returns the options for a read-write session. */
         public static Options writing() {
             return new Options("", true, "node", USUAL_LIMIT);
         }

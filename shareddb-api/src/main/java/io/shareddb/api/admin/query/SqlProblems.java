@@ -5,30 +5,35 @@ import io.shareddb.api.admin.ProblemException;
 import java.sql.SQLException;
 import java.util.Set;
 
-/** Errors of the database as problems. Their code is what MySQL's own client shows. Stateless. */
+/**
+ * Converts database errors to API problems. The problem code is the error as the MySQL client displays it. Stateless.
+ */
 public final class SqlProblems {
     private static final int READ_ONLY_TRANSACTION = 1792;
     private static final int SYNTAX = 1064;
     private static final String MANUAL = "; check the manual";
 
-    /** Database, table, column, routine, privilege of another kind, somebody else's session. */
+    /**
+     * The errors for denied access to a database, table, column, routine or another user's session, or for another
+     * missing privilege.
+     */
     private static final Set<Integer> DENIED = Set.of(1044, 1095, 1142, 1143, 1227, 1370, 1410, 1419);
 
     private static final Set<Integer> LOGIN = Set.of(1045, 1698, 1862, 3118, 4151);
 
     private SqlProblems() {}
 
-    /** With the status that fits the error. */
+    /** Converts {@code error} to a problem with a matching HTTP status. */
     public static ProblemException of(SQLException error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ProblemException refusal) { // of the session, which the driver has wrapped
+            if (cause instanceof ProblemException refusal) { // The driver has wrapped the session's exception.
                 return refusal;
             }
         }
         return new ProblemException(problem(error));
     }
 
-    /** Ends the request with a syntax error if {@code sql} was refused as a write, but is no statement at all. */
+    /** Throws a syntax error if {@code sql} was rejected as a write but does not start with a statement keyword. */
     static void checkFirstWord(String sql, SQLException error) {
         if (error.getErrorCode() == READ_ONLY_TRANSACTION) {
             StatementKeywords.unknownFirstWord(sql).ifPresent(word -> {

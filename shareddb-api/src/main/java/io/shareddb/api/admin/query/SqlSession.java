@@ -3,36 +3,36 @@ package io.shareddb.api.admin.query;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** A session on the database. One thread, but for {@link #cancel}. */
+/** A database session. Not thread-safe, except for {@link #cancel}. */
 public interface SqlSession extends AutoCloseable {
     /**
-     * Its connection. Rows come as they are read, so the next statement has to wait until a result is closed. Values
-     * are in the text form of the engine: {@code getBytes} gives them unchanged.
+     * Returns the session's connection. Rows are streamed, so a result must be closed before the next statement runs.
+     * Values use the engine's text format, and {@code getBytes} returns them unchanged.
      */
     Connection connection();
 
-    /** Who executed the last statement, and how far the history was. */
+    /** Returns the node that executed the last statement, and its position in the transaction history. */
     Origin origin() throws SQLException;
 
-    /** Ends the statement that is being executed. Any thread; does not block for long. */
+    /** Cancels the running statement. May be called from any thread, and blocks only briefly. */
     void cancel();
 
-    /** Whether its time was up, so that its statement was ended. */
+    /** Returns whether the session's statement was killed because it timed out. */
     boolean isExpired();
 
-    /** Hangs up, so that rows which nobody wants are not read. */
+    /** Drops the connection without reading the remaining rows. */
     void abandon();
 
     @Override
     void close();
 
     /**
-     * Where a result comes from.
+     * The source of a result.
      *
-     * @param node its name
-     * @param role {@code leader} or {@code follower}; {@code branch} for a state of the past
-     * @param seq the result holds at least all transactions up to this one; after a write, this one is the write's own
-     *     or a later one
+     * @param node the node's name
+     * @param role {@code leader} or {@code follower}; {@code branch} for a point-in-time query
+     * @param seq the result reflects at least all transactions up to this one; after a write, this is the write's
+     *     transaction or a later one
      */
     record Origin(String node, String role, String seq) {}
 }

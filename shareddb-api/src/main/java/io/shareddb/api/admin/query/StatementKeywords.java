@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tells a typing error from a write. A read-only session refuses both before an engine sees them. This class only
- * chooses the message; it never lets a statement through. Stateless.
+ * Distinguishes a mistyped statement from a write. A read-only session rejects both before they reach an engine. This
+ * class only selects the error message; it never allows a statement. Stateless.
  */
 final class StatementKeywords {
-    /** What statements of MariaDB and MySQL begin with. */
+    /** The keywords that can start a MariaDB or MySQL statement. */
     private static final Set<String> FIRST = Set.of("""
             ALTER ANALYZE BACKUP BEGIN BINLOG CACHE CALL CASE CHANGE CHECK CHECKSUM CLONE COMMIT CREATE DEALLOCATE
             DECLARE DELETE DESC DESCRIBE DO DROP EXECUTE EXPLAIN FLUSH FOR GET GRANT HANDLER HELP IF IMPORT INSERT
@@ -20,12 +20,12 @@ final class StatementKeywords {
 
     private StatementKeywords() {}
 
-    /** The first word of {@code sql}, behind comments, if no statement begins with it. */
+    /** Returns the first word of {@code sql}, ignoring comments, if that word cannot start a statement. */
     static Optional<String> unknownFirstWord(String sql) {
         SqlTokens tokens = new SqlTokens(sql, true);
         while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
             if (tokens.opensExecutableComment()) {
-                return Optional.empty(); // engines execute such comments
+                return Optional.empty(); // Engines execute such comments.
             }
             if (tokens.kind() == SqlTokens.Kind.COMMENT || tokens.isQuoted()) {
                 continue;

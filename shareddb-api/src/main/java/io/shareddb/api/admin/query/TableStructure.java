@@ -18,15 +18,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a table is made of, as the catalogue has it. Immutable.
+ * The structure of a table, as read from {@code information_schema}. Immutable.
  *
  * @param kind {@code table}, {@code view} or {@code sequence}
- * @param engine null for views
- * @param charset the default one; null for views
- * @param created null where the engine does not know
- * @param rows as the engine estimates them
- * @param key columns that tell rows apart: the primary key, else a unique one without NULL; empty for none
- * @param readOnly why single rows cannot be changed; null if they can
+ * @param engine the storage engine; null for views
+ * @param charset the default character set; null for views
+ * @param created the creation time; null if unknown
+ * @param rows the engine's estimate of the row count
+ * @param key the columns that identify a row: the primary key, or else a unique key on NOT NULL columns; empty if there
+ *     is neither
+ * @param readOnly the reason why individual rows cannot be edited; null if they can
  */
 public record TableStructure(
         String database,
@@ -41,7 +42,9 @@ public record TableStructure(
         List<Field> columns,
         List<Index> indexes,
         List<ForeignKey> foreignKeys) {
-    /** The catalogue compares names without regard to case, which tables can differ by. */
+    /**
+     * Adds binary comparisons, because {@code information_schema} ignores case and table names can differ only in case.
+     */
     private static final String OF_TABLE = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?"
             + " AND CAST(TABLE_SCHEMA AS BINARY) = ? AND CAST(TABLE_NAME AS BINARY) = ?";
 
@@ -51,9 +54,9 @@ public record TableStructure(
     /**
      * A column.
      *
-     * @param type for example {@code int(10) unsigned}
-     * @param standard its default, as text or as an expression; null for none, or for NULL
-     * @param extra for example {@code auto_increment}; null for nothing
+     * @param type the column type, for example {@code int(10) unsigned}
+     * @param standard the default value, as text or as an expression; null if there is none or it is NULL
+     * @param extra additional attributes such as {@code auto_increment}; null if there are none
      * @param charset the character set; null if the column has none
      */
     record Field(
@@ -74,7 +77,7 @@ public record TableStructure(
             return ColumnForm.of(type);
         }
 
-        /** Tells whether different values can have the same Unicode text, such as {@code ?} for unmapped bytes. */
+        /** Returns whether different values can have the same Unicode text, such as {@code ?} for unmapped bytes. */
         boolean mayLoseCharacters() {
             return charset != null && !charset.matches("utf8.*|latin1|binary");
         }
@@ -85,22 +88,22 @@ public record TableStructure(
                     + ") AS BINARY) <=> CAST(" + Sql.name(name) + " AS BINARY)";
         }
 
-        /** Whether it is of the types for long values. */
+        /** Returns whether the column has a TEXT, BLOB or JSON type. */
         boolean holdsLongValues() {
             return Stream.of("text", "blob", "json").anyMatch(type.split("[( ]", 2)[0]::endsWith);
         }
     }
 
-    /** An index; parts that are expressions are in parentheses. */
+    /** An index. Key parts that are expressions appear in parentheses. */
     record Index(String name, List<String> columns, boolean unique) {}
 
     /**
      * A foreign key.
      *
-     * @param references for example {@code shop.customers (id)}
+     * @param references the referenced table and columns, for example {@code shop.customers (id)}
      */
     record ForeignKey(String name, List<String> columns, String references, String onDelete, String onUpdate) {
-        /** With a further column, of {@code next}. */
+        /** Returns this key extended by the column of {@code next}. */
         private ForeignKey and(ForeignKey next) {
             List<String> all = new ArrayList<>(columns);
             all.addAll(next.columns());
@@ -115,9 +118,9 @@ public record TableStructure(
     }
 
     /**
-     * Looks a table up.
+     * Reads the structure of a table, without its foreign keys.
      *
-     * @throws ProblemException if there is none of this very name that the account sees
+     * @throws ProblemException if no table with exactly this name is visible to the account
      */
     public static TableStructure read(Connection connection, String database, String name) throws SQLException {
         boolean mariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
@@ -183,7 +186,7 @@ public record TableStructure(
                 row.getString(7));
     }
 
-    /** MariaDB gives defaults as SQL: {@code 'new'}, {@code NULL}. */
+    /** Unquotes a default value, which MariaDB reports as a SQL literal such as {@code 'new'} or {@code NULL}. */
     private static @Nullable String unquoted(String sql) {
         if (sql.equals("NULL")) {
             return null;
@@ -225,12 +228,12 @@ public record TableStructure(
                 .toList();
         return indexes.stream()
                 .filter(index -> index.unique() && certain.containsAll(index.columns()))
-                .findFirst() // the primary one stands in front
+                .findFirst() // The primary key is listed first.
                 .map(Index::columns)
                 .orElse(List.of());
     }
 
-    /** The same with its foreign keys, which only people want to see. */
+    /** Returns a copy that includes the foreign keys, which are only needed for display. */
     public TableStructure withForeignKeys(Connection connection) throws SQLException {
         Map<String, ForeignKey> keys = new LinkedHashMap<>();
         Sql.rows(
@@ -272,12 +275,16 @@ public record TableStructure(
                 List.copyOf(keys.values()));
     }
 
-    /** In SQL. */
+    /** Returns the quoted, qualified table name. */
     String sqlName() {
         return Sql.name(database) + "." + Sql.name(name);
     }
 
-    /** The column of this very name; ends the request if there is none. */
+    /**
+     * Returns the column with exactly this name.
+     *
+     * @throws ProblemException if there is no such column
+     */
     Field column(String column) {
         return columns.stream()
                 .filter(one -> one.name().equals(column))

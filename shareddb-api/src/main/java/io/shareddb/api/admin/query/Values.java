@@ -24,16 +24,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values between the engine's text form and JSON, without loss in either direction. What has no other form is
- * <code>{"base64": "…"}</code>: text that is no valid UTF-8 comes so, and any value may be given so. Stateless.
+ * Converts values losslessly between the engine's text format and JSON. Text that is not valid UTF-8 is written as
+ * <code>{"base64": "…"}</code>, and clients may send any value in that form. Stateless.
  */
 public final class Values {
     static final String BASE64 = "base64";
 
-    private static final Pattern ZEROFILL = Pattern.compile("^0+(?=\\d)"); // which JSON forbids
+    private static final Pattern ZEROFILL = Pattern.compile("^0+(?=\\d)"); // JSON forbids leading zeros.
     private static final int PIECE_CHARACTERS = 4096;
     private static final BigInteger LARGEST_NUMBER = BigInteger.TWO.pow(53);
-    private static final int LARGEST_EXPONENT = 400; // of what a column can hold; text of others would take the heap
+    // No column holds more, and formatting a larger number could exhaust the heap.
+    private static final int LARGEST_EXPONENT = 400;
 
     private static final JsonMapper EXACT = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -43,7 +44,11 @@ public final class Values {
 
     private Values() {}
 
-    /** Reads a request's body without rounding its numbers; ends the request if it is no JSON object. */
+    /**
+     * Parses a request body without rounding its numbers.
+     *
+     * @throws ProblemException if the body is not a JSON object
+     */
     public static JsonNode read(InputStream body) {
         try {
             JsonNode json = EXACT.readTree(body);
@@ -57,7 +62,7 @@ public final class Values {
         throw new ProblemException(Problem.badRequest("the request body is not a JSON object"));
     }
 
-    /** A value as {@link #write} writes it. */
+    /** Returns the JSON that {@link #write} produces for a value. */
     static JsonNode json(ColumnForm form, byte @Nullable [] value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = EXACT.createGenerator(bytes)) {
@@ -66,7 +71,7 @@ public final class Values {
         return EXACT.readTree(bytes.toByteArray());
     }
 
-    /** Writes a value as the engine sent it. Makes no copy of text or bytes, which may take megabytes. */
+    /** Writes a value from the engine as JSON. Does not copy text or bytes, which may be megabytes long. */
     static void write(JsonGenerator out, ColumnForm form, byte @Nullable [] value) throws IOException {
         if (value == null) {
             out.writeNull();
@@ -104,13 +109,13 @@ public final class Values {
         }
     }
 
-    /** Null if it is no valid UTF-8. */
+    /** Decodes a value as UTF-8. Returns null if the value is malformed. */
     static @Nullable String text(byte[] value) {
         return isUtf8(value) ? new String(value, StandardCharsets.UTF_8) : null;
     }
 
     private static boolean isUtf8(byte[] value) {
-        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder(); // reports what is malformed
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder(); // A new decoder reports malformed input.
         ByteBuffer bytes = ByteBuffer.wrap(value);
         CharBuffer piece = CharBuffer.allocate(Math.min(value.length, PIECE_CHARACTERS));
         CoderResult result;
@@ -121,11 +126,11 @@ public final class Values {
     }
 
     /**
-     * Gives a statement a value.
+     * Binds a JSON value to a statement parameter.
      *
-     * @param name of the column or parameter, for people
-     * @param form of the column; {@link ColumnForm#TEXT} for parameters
-     * @throws ProblemException if the value cannot be one
+     * @param name the name of the column or parameter, for error messages
+     * @param form the format of the column; {@link ColumnForm#TEXT} for query parameters
+     * @throws ProblemException if the value is not valid for the format
      */
     static void bind(PreparedStatement statement, int index, String name, ColumnForm form, JsonNode value)
             throws SQLException {
@@ -134,14 +139,14 @@ public final class Values {
         } else if (value.isBoolean()) {
             statement.setInt(index, value.booleanValue() ? 1 : 0);
         } else if (value.isNumber() && form == ColumnForm.FLOAT) {
-            statement.setDouble(index, value.doubleValue()); // as a decimal number it might have too many digits
+            statement.setDouble(index, value.doubleValue()); // A decimal literal might have too many digits.
         } else if (value.isNumber()) {
             statement.setBigDecimal(index, number(name, value.decimalValue()));
         } else if (value.isTextual()) {
             bindText(statement, index, name, form, value.textValue());
         } else if (value.isObject() && value.size() == 1 && value.path(BASE64).isTextual()) {
             statement.setBytes(index, bytes(name, value.path(BASE64).textValue()));
-        } else if (form == ColumnForm.JSON || form == ColumnForm.TEXT) { // MariaDB keeps JSON in columns of text
+        } else if (form == ColumnForm.JSON || form == ColumnForm.TEXT) { // MariaDB stores JSON in text columns.
             statement.setString(index, value.toString());
         } else {
             throw new ProblemException(Problem.badRequest(name + ": " + value.getNodeType()

@@ -4,15 +4,15 @@ import io.shareddb.api.admin.Caller;
 import java.util.Map;
 
 /**
- * A request of the management API on its way from one node to another, which has checked who sends it.
+ * An API request that one node forwards to another. The forwarding node has already authenticated the caller.
  *
- * @param method of the original request
- * @param path of the original request, encoded
- * @param query its parameters, decoded
- * @param caller who sent it
- * @param body its body; empty for none
+ * @param method the HTTP method of the original request
+ * @param path the URL-encoded path of the original request
+ * @param query the decoded query parameters
+ * @param caller the authenticated caller
+ * @param body the request body; empty if there is none
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares or keeps it
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared or retained.
 public record ForwardedRequest(String method, String path, Map<String, String> query, Caller caller, byte[] body) {
     /** The query parameter that carries the {@code Range} header. */
     public static final String RANGE = "Range";
@@ -21,7 +21,7 @@ public record ForwardedRequest(String method, String path, Map<String, String> q
         query = Map.copyOf(query);
     }
 
-    /** A question of this node itself, with {@code caller}'s rights. */
+    /** Creates a GET request that originates on this node and runs with the permissions of {@code caller}. */
     public static ForwardedRequest get(String path, Map<String, String> query, Caller caller) {
         return new ForwardedRequest("GET", path, query, caller, new byte[0]);
     }

@@ -6,20 +6,20 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * What another node answered.
+ * A peer's response to a forwarded request.
  *
  * @param status the HTTP status
- * @param mediaType of {@code body}
- * @param body at most some megabytes
- * @param headers beside {@code Content-Type}
+ * @param mediaType the media type of {@code body}
+ * @param body the response body, at most a few megabytes
+ * @param headers the headers other than {@code Content-Type}
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares or keeps it
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared or retained.
 public record ForwardedResponse(int status, String mediaType, byte[] body, Map<String, String> headers) {
     public ForwardedResponse {
         headers = Map.copyOf(headers);
     }
 
-    /** The body as JSON. */
+    /** Parses the body as JSON. */
     public JsonNode json() throws IOException {
         return ClusterJson.mapper().readTree(body);
     }

@@ -5,24 +5,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Passes requests on to other nodes, over the cluster's own port. Thread-safe, does not block. */
+/** Forwards requests to other nodes over the cluster port. Thread-safe and non-blocking. */
 public interface NodeRequests {
-    /** This node. */
+    /** Returns the ID of this node. */
     NodeId own();
 
-    /** The node that leads; empty while none is known. */
+    /** Returns the current leader, or empty if none is known. */
     Optional<NodeId> leader();
 
-    /** The member with this id or name. */
+    /** Finds a member by its ID or name. */
     Optional<NodeId> named(String node);
 
-    /** All members but this one. */
+    /** Returns all members except this node. */
     List<NodeId> others();
 
     /**
-     * Has {@code node} answer.
+     * Sends {@code request} to {@code node}.
      *
-     * @return fails with {@link io.shareddb.cluster.peer.PeerException} if it does not do so within some seconds
+     * @return the response; fails with {@link io.shareddb.cluster.peer.PeerException} if the node does not respond
+     *     within a few seconds
      */
     CompletionStage<ForwardedResponse> send(NodeId node, ForwardedRequest request);
 }

@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Secrets with their last versions, encrypted for nodes of the cluster before they reach the database. Thread-safe;
- * blocks.
+ * Stores application secrets with their most recent versions. Values are encrypted before they reach the database, so
+ * that only the cluster's nodes can read them. Thread-safe; methods block.
  */
 public final class SecretStore {
     static final int KEPT_VERSIONS = 10;
@@ -27,9 +27,9 @@ public final class SecretStore {
     private final Clock clock;
 
     /**
-     * A secret without its value.
+     * The metadata of a secret, without its value.
      *
-     * @param readAt to a minute; null: not yet
+     * @param readAt the time of the last read, accurate to a minute; null if the secret was never read
      */
     public record About(
             String name,
@@ -39,7 +39,7 @@ public final class SecretStore {
             @Nullable String readAt,
             @Nullable String readBy) {}
 
-    /** One version. */
+    /** One decrypted version of a secret. */
     public record Value(String name, int version, String value, String changedAt, String changedBy) {
         @Override
         public String toString() {
@@ -76,7 +76,7 @@ public final class SecretStore {
     /**
      * Decrypts one version of a secret, and records the read.
      *
-     * @param version 0 for the newest
+     * @param version the version number, or 0 for the latest
      */
     public Optional<Value> find(String name, int version, String reader) {
         Optional<Version> found = records.find(name, version);
@@ -103,7 +103,7 @@ public final class SecretStore {
                 row.changedBy()));
     }
 
-    /** A new version; returns its number, from 1. */
+    /** Stores a new version of a secret and returns its number. Versions start at 1. */
     public int put(String name, String value, String by) {
         byte[] plain = value.getBytes(StandardCharsets.UTF_8);
         return records.add(
@@ -112,14 +112,14 @@ public final class SecretStore {
                 version -> new Content(sealer.seal(plain, about(name, version)), by, clock.millis()));
     }
 
-    /** With all versions; false if there was none. */
+    /** Deletes all versions of a secret. Returns false if the secret did not exist. */
     public boolean delete(String name) {
         return records.delete(name);
     }
 
     /**
-     * Encrypts again what only the previous secret of the cluster opens, so that nodes can forget that one. For the
-     * leader, now and then.
+     * Re-encrypts the versions that still use the previous cluster secret, so that it can be retired. The leader calls
+     * this method periodically.
      */
     public void renew() {
         List<Version> old = records.allVersions().stream()

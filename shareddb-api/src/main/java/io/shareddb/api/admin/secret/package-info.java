@@ -1,4 +1,4 @@
-/** Secrets that applications of the cluster share. */
+/** Application secrets, which the cluster stores in encrypted form. */
 @NullMarked
 package io.shareddb.api.admin.secret;
 

@@ -3,11 +3,11 @@ package io.shareddb.api.admin.settings;
 import java.util.Map;
 
 /**
- * The settings that were changed while nodes ran. All nodes keep the newest that any of them has.
+ * The settings that were changed at runtime. All nodes converge on the newest version that any of them has.
  *
- * @param epoch of the leader that took the last change; 0 if there was none
- * @param number of changes
- * @param values by name; those that were never changed, or were given back, are not there
+ * @param epoch the epoch of the leader that accepted the last change; 0 if there was no change
+ * @param number the number of changes so far
+ * @param values the values by setting name; settings that were never changed or were reset are absent
  */
 public record ChangedSettings(long epoch, long number, Map<String, String> values) {
     public static final ChangedSettings NONE = new ChangedSettings(0, 0, Map.of());
@@ -16,7 +16,10 @@ public record ChangedSettings(long epoch, long number, Map<String, String> value
         values = Map.copyOf(values);
     }
 
-    /** A later leader knows what the earlier ones decided. */
+    /**
+     * Returns whether this version supersedes {@code other}. A higher epoch wins, because a later leader knows the
+     * changes of earlier leaders.
+     */
     public boolean newerThan(ChangedSettings other) {
         return epoch != other.epoch ? epoch > other.epoch : number > other.number;
     }

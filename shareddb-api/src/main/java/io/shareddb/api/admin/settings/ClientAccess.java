@@ -3,17 +3,17 @@ package io.shareddb.api.admin.settings;
 import java.util.List;
 
 /**
- * Who may connect.
+ * The address rules and certificates that apply to connections.
  *
- * @param rules a client needs one that has its address
- * @param certificates that clients and nodes see
+ * @param rules the allow list; a client's address must match one rule
+ * @param certificates the certificates that are presented to clients and nodes
  */
 public record ClientAccess(List<Rule> rules, List<Certificate> certificates) {
     /**
-     * Addresses that may connect.
+     * An entry of the allow list.
      *
-     * @param address one, or a network
-     * @param ports where
+     * @param address a single address or a network
+     * @param ports the ports to which the rule applies
      * @param description may be empty
      */
     public record Rule(String address, String ports, String description) {}
@@ -21,9 +21,9 @@ public record ClientAccess(List<Rule> rules, List<Certificate> certificates) {
     /**
      * A certificate.
      *
-     * @param name what it is for
-     * @param issuer who vouches for it
-     * @param expires ISO 8601, UTC
+     * @param name the purpose of the certificate
+     * @param issuer the issuing authority
+     * @param expires the expiry time, in ISO 8601 and UTC
      */
     public record Certificate(String name, String issuer, String expires) {}
 }

@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Settings that belong together. */
+/** A named group of related settings. */
 public record SettingGroup(String name, List<One> settings) {
     /**
      * One setting of a node.
      *
-     * @param name as in the environment
-     * @param value as one would write it; null for a secret
-     * @param defaultText the value if none is given; may be empty
-     * @param source where the value comes from: {@code command line}, {@code environment}, a file, {@code cluster} for
-     *     what was changed while nodes ran, or {@code default}
-     * @param description what it means
-     * @param restart whether it can be changed only where the node was started, and counts from its next start on
-     * @param options all values that there are; null if they cannot be listed
-     * @param nodes the values of other nodes that have another one, by node; null if none has
+     * @param name the name of the environment variable
+     * @param value the value in configuration syntax; null for a secret
+     * @param defaultText the default value; may be empty
+     * @param source the origin of the value: {@code command line}, {@code environment}, a file, {@code cluster} for a
+     *     runtime change, or {@code default}
+     * @param description the meaning of the setting
+     * @param restart whether the setting can only be changed in the node's startup configuration, and takes effect
+     *     after a restart
+     * @param options all allowed values; null if they cannot be enumerated
+     * @param nodes the differing values of other nodes, by node; null if no node differs
      */
     public record One(
             String name,
@@ -34,7 +35,7 @@ public record SettingGroup(String name, List<One> settings) {
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Map<String, String> nodes) {
-        /** The same beside those of other nodes. */
+        /** Returns a copy that includes the differing values of other nodes. */
         public One with(Map<String, String> others) {
             return new One(
                     name, value, defaultText, source, description, restart, options, others.isEmpty() ? null : others);

@@ -11,26 +11,26 @@ public interface SettingsService {
     ChangedSettings changed();
 
     /**
-     * What {@link #changed} would be after another change.
+     * Returns the value that {@link #changed} would have after a change, without applying the change.
      *
-     * @param values by name; empty ones are given back to what the nodes were started with
-     * @throws io.shareddb.api.admin.ProblemException if there is no such setting, it cannot be changed, or the value is
-     *     none
+     * @param values the new values by name; an empty value resets a setting to each node's startup value
+     * @throws io.shareddb.api.admin.ProblemException if a setting does not exist or cannot be changed, or a value is
+     *     invalid
      */
     ChangedSettings changedBy(Map<String, Optional<String>> values, long epoch);
 
-    /** Applies and keeps {@code changed} if it is newer than what this node has. */
+    /** Applies and stores {@code changed} if it is newer than this node's version. */
     void take(ChangedSettings changed);
 
     ClientAccess access();
 
-    /** Where clients may connect whose address has a rule. */
+    /** Returns the ports that are open to clients whose address matches a rule. */
     List<String> ports();
 
     /**
-     * The rule by which clients may connect from {@code address}.
+     * Returns the rule that allows clients to connect from {@code address}, if there is one.
      *
-     * @throws io.shareddb.api.admin.ProblemException if that is no address
+     * @throws io.shareddb.api.admin.ProblemException if {@code address} is invalid
      */
     Optional<String> rule(String address);
 }

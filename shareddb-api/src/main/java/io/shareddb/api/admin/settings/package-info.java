@@ -1,4 +1,4 @@
-/** How the nodes are set up, who may connect to them, and changing that for all of them while they run. */
+/** Node settings and client access rules, and cluster-wide changes to them at runtime. */
 @NullMarked
 package io.shareddb.api.admin.settings;
 

@@ -31,14 +31,15 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Finds out who asks the management API, by the first of these that a request has. Thread-safe.
+ * Authenticates requests to the management API with the first of the following credentials that is present.
+ * Thread-safe.
  *
  * <pre>
- * Authorization: Bearer local-…     who can read the node's directory, on its machine: everything
- * Authorization: Bearer sdb_…       a program with a token
- * Authorization: Basic …            a database account
- * Cookie: shareddb-session=…        a database account that logged in with POST /v1/login; what changes something
- *                                   needs X-CSRF-Token as well, with the value of the cookie shareddb-csrf
+ * Authorization: Bearer local-…   a local user who can read the node's directory; grants full access
+ * Authorization: Bearer sdb_…     an API token
+ * Authorization: Basic …          a database account
+ * Cookie: shareddb-session=…      a database account that logged in with POST /v1/login; a mutating request
+ *                                 also needs X-CSRF-Token with the value of the cookie shareddb-csrf
  * </pre>
  */
 public final class AccessControl implements Authenticator {
@@ -55,10 +56,10 @@ public final class AccessControl implements Authenticator {
     private final Logins logins;
 
     /**
-     * Of one node.
+     * Creates the access control of one node.
      *
-     * @param sealer of the cluster, for cookies
-     * @param logouts stores the browser sessions that were ended
+     * @param sealer the cluster's cipher, which encrypts session cookies
+     * @param logouts stores the browser sessions that have logged out
      */
     public AccessControl(
             LocalToken local, ApiTokens tokens, Sealer sealer, LogoutRecords logouts, DatabaseAccounts accounts) {
@@ -112,13 +113,14 @@ public final class AccessControl implements Authenticator {
         try {
             Scope scope = logins.check(login, client(exchange), session.get().scope());
             return caller(login.user(), scope, exchange, login);
-        } catch (ProblemException e) { // the password was changed, say: he may log in again
+        // The password may have changed. Treat the user as anonymous so that a new login is possible.
+        } catch (ProblemException e) {
             exchange.putAttachment(REFUSAL, e.problem());
             return nobody;
         }
     }
 
-    /** The one that the request's cookie tells of. */
+    /** Returns the browser session of the request's cookie, or empty if there is no valid session cookie. */
     public Optional<BrowserSession> session(HttpServerExchange exchange) {
         Cookie cookie = exchange.getRequestCookie(SESSION_COOKIE);
         return cookie == null ? Optional.empty() : sessions.open(cookie.getValue());
@@ -171,7 +173,7 @@ public final class AccessControl implements Authenticator {
                 return new Caller.Login(text.substring(0, colon), text.substring(colon + 1));
             }
         } catch (IllegalArgumentException e) {
-            // told below
+            // Reported by the exception below.
         }
         throw new ProblemException(
                 Problem.unauthorized("Authorization: malformed Basic credentials (expected: user:password in Base64)"));
@@ -191,7 +193,10 @@ public final class AccessControl implements Authenticator {
                 .toString();
     }
 
-    /** Browsers would ask for a password in a window of their own if Basic were offered. */
+    /**
+     * Returns the problem for an anonymous caller. The challenge omits Basic authentication, because browsers would
+     * show their own password dialog.
+     */
     @Override
     public Problem refusal(HttpServerExchange exchange, Endpoint endpoint) {
         Problem known = exchange.getAttachment(REFUSAL);

@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes a request with an {@code Idempotency-Key} at most once in a day, whichever nodes are asked. The key is
- * committed before the request runs, and its encrypted response afterwards. A key without a response means that the
- * outcome is unknown, and the caller is told so. Thread-safe; blocks.
+ * Executes a request with an {@code Idempotency-Key} at most once within a day, across all nodes.
+ *
+ * <p>The key is committed before the request runs, and the encrypted response is committed afterwards. If a retry finds
+ * a key without a response, it fails with an "outcome unknown" problem. Thread-safe; blocks.
  *
  * @see <a href="https://datatracker.ietf.org/doc/draft-ietf-httpapi-idempotency-key-header/">the IETF draft</a>
  */
@@ -46,10 +47,10 @@ public final class IdempotencyKeys {
     private final Clock clock;
 
     /**
-     * What is kept under a key, encrypted, because requests and responses hold secrets.
+     * The value stored for a key. It is encrypted because requests and responses can contain secrets.
      *
-     * @param fingerprint hash of the request
-     * @param response null until it is known
+     * @param fingerprint the hash of the request
+     * @param response the response, or null until it has been stored
      */
     record Attempt(String fingerprint, @Nullable ForwardedResponse response) {}
 
@@ -59,7 +60,10 @@ public final class IdempotencyKeys {
         this.clock = clock;
     }
 
-    /** The handler of {@code endpoint}, guarded. Dry runs and requests without a key pass through. */
+    /**
+     * Returns the handler of {@code endpoint}, wrapped in the idempotency check. Dry runs and requests without a key
+     * bypass the check.
+     */
     public Endpoint.Handler guard(Endpoint endpoint) {
         return request -> {
             Optional<String> key = request.idempotencyKey();
@@ -89,11 +93,11 @@ public final class IdempotencyKeys {
         try {
             response = handler.handle(request);
         } catch (ProblemException e) {
-            if (e.problem().code().equals("busy")) { // nothing ran, so the same key may come again
+            if (e.problem().code().equals("busy")) { // Nothing was executed, so the client may retry with the same key.
                 records.delete(id);
                 throw e;
             }
-            // Other errors are kept: a procedure that fails may have committed a part.
+            // Other errors are stored, because a failed procedure may have committed part of its work.
             response =
                     new Response.Whole(e.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(e.problem()), Map.of());
         }

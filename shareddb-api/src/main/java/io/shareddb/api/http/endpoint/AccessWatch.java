@@ -7,15 +7,15 @@ import java.util.concurrent.TimeUnit;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 
-/** Closes a long exchange, such as a stream of events, when its token or login no longer counts. Thread-safe. */
+/** Closes a long-running exchange, such as an event stream, when its token or login is no longer valid. Thread-safe. */
 record AccessWatch(HttpServerExchange exchange, Authenticator authenticator, Scope needed) {
     private static final int INTERVAL_SECONDS = 10;
 
-    /** Watches until the exchange ends. */
+    /** Rechecks the credentials periodically until the exchange completes. */
     void start() {
         XnioExecutor.Key first = schedule();
         exchange.addExchangeCompleteListener((ended, next) -> {
-            first.remove(); // most exchanges are short, and the timer would keep them in memory
+            first.remove(); // Most exchanges are short, and the timer would keep them in memory.
             next.proceed();
         });
     }
@@ -43,7 +43,7 @@ record AccessWatch(HttpServerExchange exchange, Authenticator authenticator, Sco
         try {
             return authenticator.authenticate(exchange).scope().includes(needed);
         } catch (ProblemException e) {
-            return e.problem().status() != 401; // otherwise nobody can tell now
+            return e.problem().status() != 401; // Any other error means that the credentials cannot be verified now.
         }
     }
 }

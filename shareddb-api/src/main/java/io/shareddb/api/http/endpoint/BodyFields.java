@@ -12,9 +12,12 @@ import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import java.io.IOException;
 
-/** Checks that a body is one JSON object of bounded complexity, and reads its top level. Stateless. */
+/**
+ * Validates that a request body is a single JSON object of bounded complexity, and reads its top-level fields.
+ * Stateless.
+ */
 public final class BodyFields {
-    /** A megabyte of tiny values would take tens of megabytes as a tree. */
+    /** Limits memory use: a megabyte of tiny values would take tens of megabytes as a tree. */
     private static final int MAX_TOKENS = 20_000;
 
     private static final int MAX_DEPTH = 32;
@@ -30,9 +33,11 @@ public final class BodyFields {
     private BodyFields() {}
 
     /**
-     * The fields of {@code body}; none if it is empty. Objects and arrays in it come without their content.
+     * Returns the top-level fields of {@code body}, or no fields if the body is empty. Nested objects and arrays are
+     * returned empty.
      *
-     * @throws ProblemException if it is anything else; the problem quotes nothing of it
+     * @throws ProblemException if the body is not a single JSON object or is too complex; the problem never quotes the
+     *     body
      */
     public static ObjectNode of(byte[] body) {
         ObjectNode fields = JSON.createObjectNode();

@@ -2,17 +2,22 @@ package io.shareddb.api.http.endpoint;
 
 import java.util.List;
 
-/** One feature of the management API. */
+/** The endpoints of one feature of the management API. */
 public interface EndpointGroup {
     List<Endpoint> endpoints();
 
     /**
-     * Name of its part of the OpenAPI document: {@code openapi/NAME.yaml} beside {@link OpenApiDocument}, with
-     * {@code paths} and {@code components}.
+     * Returns the name of this group's part of the OpenAPI document. The part is the resource
+     * {@code openapi/NAME.yaml}, relative to {@link OpenApiDocument}, and contains {@code paths} and
+     * {@code components}.
      */
     String document();
 
-    /** The endpoint of {@code groups} with this method and path template. */
+    /**
+     * Returns the endpoint in {@code groups} that has the given method and path template.
+     *
+     * @throws IllegalArgumentException if there is no such endpoint
+     */
     static Endpoint find(List<EndpointGroup> groups, String method, String path) {
         return groups.stream()
                 .flatMap(group -> group.endpoints().stream())

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers requests by the endpoints that were registered: finds out who asks, refuses what it may not do, passes on
- * what another node has to answer. Thread-safe.
+ * Dispatches requests to the registered endpoints. It authenticates the caller, checks the caller's scope, and forwards
+ * requests that another node must handle. Thread-safe.
  */
 public final class EndpointHandler implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(EndpointHandler.class);
@@ -52,10 +52,10 @@ public final class EndpointHandler implements HttpHandler {
     private final RequestBodies bodies;
 
     /**
-     * Of {@code endpoints}.
+     * Creates a handler for {@code endpoints}.
      *
-     * @param listener hears of all of them
-     * @param otherwise for paths that none of them has
+     * @param listener is notified of requests to these endpoints
+     * @param otherwise handles paths that match no endpoint
      */
     public EndpointHandler(
             List<Endpoint> endpoints,
@@ -66,7 +66,11 @@ public final class EndpointHandler implements HttpHandler {
         this(endpoints, authenticator, nodes, listener, otherwise, BODY_TIME);
     }
 
-    /** @param bodyTime in which bodies have to arrive */
+    /**
+     * Creates a handler with a custom timeout.
+     *
+     * @param bodyTime the time within which a request body must arrive
+     */
     EndpointHandler(
             List<Endpoint> endpoints,
             Authenticator authenticator,
@@ -121,7 +125,8 @@ public final class EndpointHandler implements HttpHandler {
             }
             response = respond(exchange, found, caller, body);
         } catch (ProblemException e) {
-            if (e.problem().code().equals("unauthorized") && caller.scope() == Scope.NONE) { // says how to log in
+            // This problem explains how to log in.
+            if (e.problem().code().equals("unauthorized") && caller.scope() == Scope.NONE) {
                 throw new ProblemException(authenticator.refusal(exchange, found.endpoint()));
             }
             tell(exchange, found, caller, body, e.problem());
@@ -130,9 +135,11 @@ public final class EndpointHandler implements HttpHandler {
             tell(exchange, found, caller, body, Problem.internal("the request failed"));
             throw e;
         }
-        tell(exchange, found, caller, body, refusal(response)); // first: a client that hangs up must not escape it
+        // Notify before sending, so that a client cannot evade the audit by disconnecting.
+        tell(exchange, found, caller, body, refusal(response));
         if (caller.scope() == Scope.NONE) {
-            exchange.setPersistent(false); // or a stranger could pile up responses, and hold this thread by not reading
+            // Otherwise an anonymous client could queue up responses and block this thread by not reading.
+            exchange.setPersistent(false);
         } else if (response instanceof Response.Detached || response instanceof Response.Streamed) {
             new AccessWatch(exchange, authenticator, found.endpoint().scope()).start();
         }
@@ -150,7 +157,7 @@ public final class EndpointHandler implements HttpHandler {
         }
     }
 
-    /** The problem that another node, or a handler, answers with instead of throwing it. */
+    /** Returns the problem that a handler or another node returned instead of throwing it, or null if there is none. */
     private static @Nullable Problem refusal(Response response) throws IOException {
         return response instanceof Response.Whole whole && whole.mediaType().startsWith(Problem.MEDIA_TYPE)
                 ? ClusterJson.mapper().readValue(whole.body(), Problem.class)
@@ -200,7 +207,10 @@ public final class EndpointHandler implements HttpHandler {
                 "Use an API token with that scope, or an account with SUPER or ALL PRIVILEGES."));
     }
 
-    /** No endpoint takes a parameter twice, and ignoring one of two filters or flags would give a wrong result. */
+    /**
+     * Rejects a query parameter with conflicting values. No endpoint accepts multiple values, and ignoring one of two
+     * filters or flags would give a wrong result.
+     */
     private static void checkParameters(HttpServerExchange exchange) {
         exchange.getQueryParameters().forEach((name, values) -> {
             if (Set.copyOf(values).size() > 1) {
@@ -209,7 +219,10 @@ public final class EndpointHandler implements HttpHandler {
         });
     }
 
-    /** Pages of other sites can send no type but those of forms without asking first, which is not answered. */
+    /**
+     * Rejects the content types that HTML forms use. A page on another site can send any other type only after a CORS
+     * preflight, which this server does not grant.
+     */
     private static void checkMediaType(HttpServerExchange exchange) {
         String media = exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE);
         boolean body = exchange.getRequestContentLength() > 0
@@ -221,7 +234,7 @@ public final class EndpointHandler implements HttpHandler {
         }
     }
 
-    /** The node that has to answer instead of this one. */
+    /** Returns the node to which the request must be forwarded, or empty if this node handles it. */
     private Optional<NodeId> elsewhere(Match match) {
         NodeId node =
                 switch (match.endpoint().place()) {
@@ -252,9 +265,10 @@ public final class EndpointHandler implements HttpHandler {
     }
 
     /**
-     * Answers another node's request, here whatever its place is: nothing is passed on twice. Blocks.
+     * Handles a request that another node has forwarded. The request always runs locally and is never forwarded again.
+     * Blocks.
      *
-     * @throws ProblemException as the handler does
+     * @throws ProblemException if the request is rejected or the endpoint's handler throws it
      */
     public ForwardedResponse answer(ForwardedRequest request) throws Exception {
         Match match = endpoints
@@ -297,7 +311,7 @@ public final class EndpointHandler implements HttpHandler {
         return query;
     }
 
-    /** As it was sent: a slash inside of a parameter stays encoded, so that it ends none. */
+    /** Returns the raw request path. An encoded slash stays encoded so that it does not split a path parameter. */
     private static String path(HttpServerExchange exchange) {
         String uri = exchange.getRequestURI();
         return exchange.isHostIncludedInRequestURI() ? URI.create(uri).getRawPath() : uri;
@@ -330,7 +344,10 @@ public final class EndpointHandler implements HttpHandler {
         headers.forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
     }
 
-    /** The client must not take what it has for the whole: the connection ends in the middle of the body. */
+    /**
+     * Streams the body. A failure after the response has started closes the connection, so that the client cannot
+     * mistake the partial body for a complete one.
+     */
     private static void stream(HttpServerExchange exchange, Response.Body body) throws IOException {
         try {
             body.writeTo(exchange.getOutputStream());

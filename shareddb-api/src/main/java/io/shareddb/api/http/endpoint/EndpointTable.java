@@ -8,18 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds endpoints. Built by one thread, then thread-safe. */
+/** Looks up endpoints by method and path. Thread-safe after construction. */
 public final class EndpointTable {
     private final PathTemplateMatcher<Map<String, Endpoint>> paths = new PathTemplateMatcher<>();
 
     /**
-     * An endpoint that was found.
+     * An endpoint that matches a request.
      *
-     * @param parameters of the path, as they stand in it
+     * @param parameters the path parameters, still percent-encoded
      */
     public record Match(Endpoint endpoint, Map<String, String> parameters) {}
 
-    /** @throws IllegalArgumentException if two have the same method and path */
+    /**
+     * Creates a table of {@code endpoints}.
+     *
+     * @throws IllegalArgumentException if two endpoints have the same method and path
+     */
     public EndpointTable(List<Endpoint> endpoints) {
         Map<String, Map<String, Endpoint>> byPath = new HashMap<>();
         for (Endpoint endpoint : endpoints) {
@@ -33,9 +37,9 @@ public final class EndpointTable {
     }
 
     /**
-     * The endpoint for a request; empty if nothing has this path.
+     * Returns the endpoint for a request, or empty if no endpoint has this path.
      *
-     * @throws ProblemException if the path has other methods only
+     * @throws ProblemException if the path exists but does not support the method
      */
     public Optional<Match> find(String method, String path) {
         PathTemplateMatcher.PathMatchResult<Map<String, Endpoint>> found = paths.match(path);
@@ -49,7 +53,7 @@ public final class EndpointTable {
         return Optional.of(new Match(endpoint, found.getParameters()));
     }
 
-    /** Whether any endpoint matches {@code path}, with any method. */
+    /** Returns whether any endpoint matches {@code path}, regardless of the method. */
     boolean hasPath(String path) {
         return paths.match(path) != null;
     }

@@ -14,7 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The description of the whole API, put together from {@code openapi/api.yaml} and the part of each group. Stateless.
+ * Assembles the description of the entire API from {@code openapi/api.yaml} and the part of each endpoint group.
+ * Stateless.
  *
  * @see <a href="https://spec.openapis.org/oas/v3.1.0">OpenAPI 3.1</a>
  */
@@ -26,10 +27,10 @@ public final class OpenApiDocument {
     private OpenApiDocument() {}
 
     /**
-     * Of {@code groups} and what every API has.
+     * Returns the document that describes {@code groups} and the built-in endpoints.
      *
-     * @throws IllegalArgumentException if two groups describe the same path or component, or one describes other
-     *     endpoints than it has
+     * @throws IllegalArgumentException if two groups describe the same path or component, or if a group's description
+     *     does not match its endpoints
      */
     public static ObjectNode of(List<EndpointGroup> groups) {
         ObjectNode all = read("api");
@@ -49,7 +50,10 @@ public final class OpenApiDocument {
         return all;
     }
 
-    /** Without a format, generated clients take 32 bits, which sizes and counts exceed. */
+    /**
+     * Marks all integers as 64-bit. Without a format, generated clients use 32 bits, which is too small for sizes and
+     * counts.
+     */
     private static void widenIntegers(JsonNode node) {
         JsonNode type = node.path("type");
         if ((type.isArray() ? type.path(0) : type).asText().equals("integer")) {
@@ -58,7 +62,7 @@ public final class OpenApiDocument {
         node.forEach(OpenApiDocument::widenIntegers);
     }
 
-    /** Every request can be refused. */
+    /** Adds the default error response to an operation, because any request can fail. */
     private static void addProblems(String field, JsonNode operation) {
         if (!FOR_ALL_METHODS.contains(field)) {
             operation

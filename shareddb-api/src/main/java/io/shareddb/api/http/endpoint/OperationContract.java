@@ -12,16 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the OpenAPI document says about the input of one endpoint. A change with other input is refused, so that a
- * misspelled or unsupported option, {@code dryRun} above all, is never ignored. Immutable.
+ * The input that the OpenAPI document allows for one endpoint. A mutating request with any other input is rejected, so
+ * that a misspelled or unsupported option, especially {@code dryRun}, is never ignored. Immutable.
  */
 public final class OperationContract {
     private final Set<String> parameters = new TreeSet<>();
-    private final Map<String, Set<String>> fieldTypes = new TreeMap<>(); // an empty set for any type
+    private final Map<String, Set<String>> fieldTypes = new TreeMap<>(); // An empty set allows any type.
     private final boolean otherFields;
     private final boolean startsOperation;
 
-    /** Reads what {@code openApi} says about {@code endpoint}. */
+    /** Reads the contract of {@code endpoint} from {@code openApi}. */
     public OperationContract(JsonNode openApi, Endpoint endpoint) {
         JsonNode path = openApi.path("paths").path(endpoint.path());
         JsonNode operation = path.path(endpoint.method().toLowerCase(Locale.ROOT));
@@ -48,13 +48,14 @@ public final class OperationContract {
     }
 
     /**
-     * Whether a repeated {@code Idempotency-Key} gets a stored response. Long operations keep their keys themselves.
+     * Returns whether a retry with the same {@code Idempotency-Key} receives a stored response. Long-running operations
+     * track their own keys instead.
      */
     public boolean storesResponse() {
         return parameters.contains(Request.IDEMPOTENCY_KEY) && !startsOperation;
     }
 
-    /** A handler that passes only documented input on to {@code next}. */
+    /** Returns a handler that rejects undocumented input and otherwise delegates to {@code next}. */
     public Endpoint.Handler guard(Endpoint.Handler next) {
         if (next instanceof Endpoint.UploadHandler) {
             return (Endpoint.UploadHandler) request -> {
@@ -70,7 +71,10 @@ public final class OperationContract {
         };
     }
 
-    /** Clients may send a key with every change. Those that take none do no harm when they are repeated. */
+    /**
+     * Rejects an undocumented parameter. An idempotency key is always allowed, because endpoints that do not declare
+     * one are safe to repeat.
+     */
     private void checkParameter(String name) {
         if (!parameters.contains(name) && !name.equals(Request.IDEMPOTENCY_KEY)) {
             throw refusal("this request has no parameter " + name, parameters);

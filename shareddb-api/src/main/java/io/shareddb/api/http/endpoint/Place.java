@@ -1,13 +1,15 @@
 package io.shareddb.api.http.endpoint;
 
-/** Which node answers a request; {@link EndpointHandler} passes it on to that one. */
+/** Selects the node that handles a request. {@link EndpointHandler} forwards the request to that node. */
 public enum Place {
-    /** Whichever is asked. */
+    /** The node that receives the request. */
     HERE,
     /** The leader. */
     LEADER,
-    /** The one that the path's {@code {node}} names, by id or name. */
+    /** The node whose id or name is in the path parameter {@code {node}}. */
     NODE,
-    /** The node that another node sends the request to. The admin port and the OpenAPI document omit the endpoint. */
+    /**
+     * The node that receives the request from another node. The admin port and the OpenAPI document omit the endpoint.
+     */
     INTERNAL
 }

@@ -21,14 +21,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a handler is asked. One thread.
+ * A request as a handler sees it. Not thread-safe.
  *
- * @param caller who asks
- * @param path parameters of the path, as they stand in it
- * @param query parameters behind the question mark, decoded; the first of each name
- * @param accept media types that the client takes, as it says; empty for any
- * @param body as it comes; empty for none, bounded by the server
- * @param client tells when the client hangs up
+ * @param caller the sender of the request
+ * @param path the path parameters, still percent-encoded
+ * @param query the decoded query parameters; only the first value of each name
+ * @param accept the value of the {@code Accept} header; empty if any media type is acceptable
+ * @param body the raw body, whose size the server limits; empty if there is none
+ * @param client reports when the client disconnects
  */
 public record Request(
         Caller caller,
@@ -37,27 +37,27 @@ public record Request(
         String accept,
         InputStream body,
         Client client) {
-    /** The client while it waits for an answer. */
+    /** The connection of a client that is waiting for its response. */
     @FunctionalInterface
     public interface Client {
-        /** One that does not hang up, or of which nobody hears. */
+        /** A client whose disconnect is never reported. */
         Client PATIENT = task -> () -> {};
 
         /**
-         * Executes {@code task} if the client hangs up, on a thread that may block.
+         * Registers {@code task} to run if the client disconnects. The task runs on a thread that may block.
          *
-         * @return ends this; to be called before anything is sent
+         * @return an action that cancels the registration; it must run before any response data is sent
          */
         Runnable onHangUp(Runnable task);
     }
 
-    /** Name of the header. */
+    /** The name of the header that carries the idempotency key. */
     public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
-    /** Name of the header, which reaches handlers of {@code GET} as a parameter. */
+    /** The name of the range header. Handlers of {@code GET} requests receive it as a query parameter. */
     public static final String RANGE = ForwardedRequest.RANGE;
 
-    /** Name of the header that resumes server-sent events; it reaches handlers as a parameter of that name. */
+    /** The name of the header that resumes server-sent events. Handlers receive it as a query parameter. */
     public static final String LAST_EVENT_ID = "Last-Event-ID";
 
     public Request {
@@ -65,23 +65,27 @@ public record Request(
         query = Map.copyOf(query);
     }
 
-    /** From a client of which nobody hears when it hangs up. */
+    /** Creates a request from a client whose disconnect is never reported. */
     public Request(
             Caller caller, Map<String, String> path, Map<String, String> query, String accept, InputStream body) {
         this(caller, path, query, accept, body, Client.PATIENT);
     }
 
-    /** From a client that takes any media type. */
+    /** Creates a request from a client that accepts any media type. */
     public Request(Caller caller, Map<String, String> path, Map<String, String> query, InputStream body) {
         this(caller, path, query, "", body, Client.PATIENT);
     }
 
-    /** A parameter of the path, which the endpoint's template names. */
+    /** Returns the decoded value of a parameter in the endpoint's path template. */
     public String path(String name) {
         return decoded(encodedPath(name));
     }
 
-    /** Without the escapes of an address; ends the request if they make no sense. */
+    /**
+     * Decodes percent-encoding.
+     *
+     * @throws ProblemException if the encoding is malformed
+     */
     public static String decoded(String value) {
         try {
             return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
@@ -90,7 +94,7 @@ public record Request(
         }
     }
 
-    /** A parameter of the path as it stands there, for those that consist of several parts. */
+    /** Returns a path parameter without decoding it, for values that consist of several parts. */
     public String encodedPath(String name) {
         String value = path.get(name);
         if (value == null) {
@@ -99,12 +103,16 @@ public record Request(
         return value;
     }
 
-    /** Empty if it is absent or empty. */
+    /** Returns a query parameter, or empty if it is absent or has an empty value. */
     public Optional<String> query(String name) {
         return Optional.ofNullable(query.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** A whole number; ends the request if it is none or out of range. */
+    /**
+     * Returns an integer query parameter, or {@code otherwise} if it is absent. Both bounds are inclusive.
+     *
+     * @throws ProblemException if the value is not an integer or is out of range
+     */
     public int query(String name, int otherwise, int least, int most) {
         Optional<String> text = query(name);
         if (text.isEmpty()) {
@@ -116,25 +124,32 @@ public record Request(
                 return value;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // Reported by the exception below.
         }
         throw new ProblemException(
                 Problem.badRequest(name + ": " + text.get() + " (expected: " + least + " to " + most + ")"));
     }
 
-    /** {@code ?dryRun=true}: says what would happen, and changes nothing. */
+    /**
+     * Returns whether the request has {@code ?dryRun=true}. A dry run reports what would happen and changes nothing.
+     */
     public boolean dryRun() {
         return flag("dryRun");
     }
 
     /**
-     * The header {@code Idempotency-Key}, which reaches handlers as a parameter of that name: what was asked for with
-     * it must not happen again.
+     * Returns the {@code Idempotency-Key} header, which handlers receive as a query parameter. A retry with the same
+     * key must not be executed again.
      */
     public Optional<String> idempotencyKey() {
         return query(IDEMPOTENCY_KEY);
     }
 
+    /**
+     * Returns a boolean query parameter, or false if it is absent.
+     *
+     * @throws ProblemException if the value is neither {@code true} nor {@code false}
+     */
     public boolean flag(String name) {
         String value = query.getOrDefault(name, "false");
         return switch (value) {
@@ -145,25 +160,29 @@ public record Request(
         };
     }
 
-    /** The body as JSON of {@code type}; ends the request if it is none. */
+    /**
+     * Parses the JSON body as {@code type}.
+     *
+     * @throws ProblemException if the body cannot be parsed
+     */
     public <T> T body(Class<T> type) {
         return Operations.read(bytes(), type);
     }
 
-    /** The body as a JSON object; one without fields if there is no body. */
+    /** Parses the body as JSON. Returns an empty object if there is no body. */
     public JsonNode json() {
         byte[] bytes = bytes();
         return bytes.length == 0 ? ClusterJson.mapper().createObjectNode() : Operations.read(bytes, JsonNode.class);
     }
 
-    /** The same request with a body that can be read again. */
+    /** Returns a copy of this request with {@code bytes} as its unread body. */
     public Request withBody(byte[] bytes) {
         return new Request(caller, path, query, accept, new BufferedBody(bytes), client);
     }
 
     /**
-     * Returns a hash of the parameters and the body, which tells two requests with one idempotency key apart. The body
-     * counts if it was set by {@link #withBody}, also after it was read.
+     * Returns a hash of the parameters and the body, which distinguishes requests that use the same idempotency key.
+     * The body is included only if it was set by {@link #withBody}, even if it has already been read.
      */
     public String fingerprint() {
         byte[] content = body instanceof BufferedBody buffered ? buffered.content() : new byte[0];
@@ -181,7 +200,7 @@ public record Request(
         }
     }
 
-    /** Reads the body, which is possible once. */
+    /** Reads the entire body. The body can be read only once. */
     public byte[] bytes() {
         try {
             return body.readAllBytes();

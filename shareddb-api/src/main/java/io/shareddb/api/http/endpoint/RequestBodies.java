@@ -13,28 +13,35 @@ import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 
 /**
- * Receives bodies without a thread, so that slow clients keep nobody else waiting. Bounds the time and size of each
- * body, and the memory of all large ones together. Thread-safe.
+ * Reads request bodies asynchronously, so that slow clients do not occupy threads. Limits the duration and size of each
+ * body, and the total memory of all large bodies. Thread-safe.
  */
 final class RequestBodies {
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_TOTAL_BYTES = 8 << 20;
 
-    /** Logins and changes of the cluster are smaller, so they get through whatever others send. */
+    /**
+     * Bodies up to this size are exempt from the memory limit, so logins and cluster changes succeed regardless of
+     * other traffic.
+     */
     private static final int UNCOUNTED_BYTES = 4 << 10;
 
     private final Semaphore memory = new Semaphore(MAX_TOTAL_BYTES);
     private final Duration time;
 
-    /** @param time in which a body has to arrive; after that its connection is closed */
+    /**
+     * Creates a reader.
+     *
+     * @param time the time within which a body must arrive before its connection is closed
+     */
     RequestBodies(Duration time) {
         this.time = time;
     }
 
     /**
-     * Passes the whole body to {@code next}, on the I/O thread.
+     * Reads the complete body and passes it to {@code next} on the I/O thread.
      *
-     * @throws ProblemException if the body is too large, or there is no memory for it now
+     * @throws ProblemException if the body is too large or the memory limit is reached
      */
     void receive(HttpServerExchange exchange, Receiver.FullBytesCallback next) {
         if (exchange.isRequestComplete()) {

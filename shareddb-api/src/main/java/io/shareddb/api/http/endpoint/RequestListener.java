@@ -4,16 +4,19 @@ import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of each request of callers that were let in, and of wrong credentials. Thread-safe; may block for a moment. */
+/**
+ * Observes each request from an admitted caller, and each request with invalid credentials. Thread-safe; may block
+ * briefly.
+ */
 @FunctionalInterface
 public interface RequestListener {
     /**
-     * A request was executed or refused. Its client does not know yet.
+     * Reports that a request was executed or rejected. This method runs before the response is sent.
      *
-     * @param client the program that sent it, for people
-     * @param request its method and path
-     * @param body its body; empty for none
-     * @param refusal why nothing was done; null if it was
+     * @param client the display name of the client program
+     * @param request the method and path
+     * @param body the request body; empty if there is none
+     * @param refusal the reason why the request failed, or null if it succeeded
      */
     void answered(
             Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem refusal);

@@ -8,16 +8,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
 
-/** What a handler answers. Immutable. */
+/** The result of a handler. Immutable. */
 public sealed interface Response {
-    /** A body that is there already. */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares or keeps it
+    /** A response whose complete body is in memory. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared or retained.
     record Whole(int status, String mediaType, byte[] body, Map<String, String> headers) implements Response {
         public Whole {
             headers = Map.copyOf(headers);
         }
 
-        /** The same with another header. */
+        /** Returns a copy of this response with the given header set. */
         public Whole with(String name, String value) {
             Map<String, String> all = new java.util.HashMap<>(headers);
             all.put(name, value);
@@ -25,23 +25,28 @@ public sealed interface Response {
         }
     }
 
-    /** A body that is made while it is sent, to clients of this node alone; 200, or 206 with a Content-Range. */
+    /**
+     * A response whose body is produced while it is sent. It cannot be forwarded between nodes. The status is 200, or
+     * 206 if there is a {@code Content-Range} header.
+     */
     record Streamed(String mediaType, Map<String, String> headers, Body body) implements Response {
         public Streamed {
             headers = Map.copyOf(headers);
         }
     }
 
-    /** An exchange that goes on without a thread, such as a stream of events, with clients of this node alone. */
+    /**
+     * A response that continues without a worker thread, such as an event stream. It cannot be forwarded between nodes.
+     */
     record Detached(HttpHandler handler) implements Response {}
 
-    /** Writes a body, on a thread that may block. */
+    /** Writes a response body on a thread that may block. */
     @FunctionalInterface
     interface Body {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** 200 with {@code value} as JSON. */
+    /** Returns a 200 response with {@code value} as JSON. */
     static Whole json(Object value) {
         return json(200, value);
     }
@@ -55,12 +60,16 @@ public sealed interface Response {
         return new Whole(forwarded.status(), forwarded.mediaType(), forwarded.body(), forwarded.headers());
     }
 
-    /** Returns the result of a dry run that found no obstacle. {@code effect} is a sentence. */
+    /**
+     * Returns the result of a successful dry run.
+     *
+     * @param effect a sentence that describes what the request would do
+     */
     static Whole preview(String effect) {
         return json(new Preview.Builder().ok(effect).build());
     }
 
-    /** 204. */
+    /** Returns a 204 response. */
     static Whole nothing() {
         return new Whole(204, "", new byte[0], Map.of());
     }

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
-/** Bodies of any length, which are read only after their sender has logged in. Stateless. */
+/** Handles request bodies of unlimited length, which are read only after the caller is authenticated. Stateless. */
 final class Uploads {
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -26,7 +26,10 @@ final class Uploads {
         return endpoint.handler() instanceof Endpoint.UploadHandler;
     }
 
-    /** The connection ends with the answer, so that nobody waits for the body of a refused request. */
+    /**
+     * Dispatches an upload to a worker thread. The connection closes after the response, so that the server does not
+     * wait for the body of a rejected request.
+     */
     static void dispatch(HttpServerExchange exchange, HttpHandler next) {
         exchange.setPersistent(false);
         exchange.dispatch(BlockingReadTimeoutHandler.builder()
@@ -35,17 +38,21 @@ final class Uploads {
                 .build());
     }
 
-    /** The body, or the file in it if it is a form; the name of that file is the default of the parameter "name". */
+    /**
+     * Opens the request body, or the file in it if the body is a multipart form. The file name becomes the default
+     * value of the query parameter {@code name}.
+     */
     static InputStream open(HttpServerExchange exchange, Map<String, String> query) throws IOException {
         exchange.setMaxEntitySize(Long.MAX_VALUE);
         if (HttpContinue.requiresContinueResponse(exchange)) {
             HttpContinue.sendContinueResponseBlocking(exchange);
         }
-        FormDataParser parser = new MultiPartParserDefinition().create(exchange); // closed with the exchange
+        // The parser is closed with the exchange.
+        FormDataParser parser = new MultiPartParserDefinition().create(exchange);
         if (parser == null) {
             return exchange.getInputStream();
         }
-        exchange.setMaxEntitySize(Long.MAX_VALUE); // the parser has set a limit of its own
+        exchange.setMaxEntitySize(Long.MAX_VALUE); // The parser has set its own limit.
         FormData form = parser.parseBlocking();
         for (String field : form) {
             FormData.FormValue value = form.getFirst(field);

@@ -1,8 +1,8 @@
 /**
- * How the management API is put together: each feature is an {@link io.shareddb.api.http.endpoint.EndpointGroup} with
- * its endpoints and its part of the OpenAPI document. Handlers see a {@link io.shareddb.api.http.endpoint.Request} and
- * return a {@link io.shareddb.api.http.endpoint.Response}; access, forwarding to the node that can answer, errors and
- * JSON are {@link io.shareddb.api.http.endpoint.EndpointHandler}'s business.
+ * The framework of the management API. Each feature is an {@link io.shareddb.api.http.endpoint.EndpointGroup} with its
+ * endpoints and its part of the OpenAPI document. Handlers receive a {@link io.shareddb.api.http.endpoint.Request} and
+ * return a {@link io.shareddb.api.http.endpoint.Response}. {@link io.shareddb.api.http.endpoint.EndpointHandler} takes
+ * care of access control, forwarding to other nodes, errors and JSON.
  */
 @NullMarked
 package io.shareddb.api.http.endpoint;

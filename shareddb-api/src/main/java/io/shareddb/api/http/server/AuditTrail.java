@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes audit entries of requests. Thread-safe; waits for the local disk. */
+/** Records requests in the audit log. Thread-safe; blocks on local disk I/O. */
 public final class AuditTrail implements RequestListener {
     private static final String VERIFY = "POST /v1/audit/verify";
     private static final Set<String> READ_SECRET = Set.of(
@@ -38,7 +38,7 @@ public final class AuditTrail implements RequestListener {
 
     private static final int MAX_TEXT = 300;
 
-    /** Of bodies only these fields are told: none of them is ever secret. */
+    /** The only body fields that are recorded. None of them ever holds a secret. */
     private static final List<String> TOLD = List.of(
             "user",
             "to",
@@ -57,10 +57,10 @@ public final class AuditTrail implements RequestListener {
             "seqNo",
             "filename");
 
-    /** What is repeated, such as guesses of passwords from one address, makes one entry in this time. */
+    /** Repeated attempts, such as password guesses from one address, produce one entry per interval. */
     private static final Duration ONCE_IN = Duration.ofMinutes(1);
 
-    /** Applications may read a secret again and again. */
+    /** Reads of a secret use a longer interval, because applications may read it frequently. */
     private static final Duration READ_ONCE_IN = Duration.ofDays(1);
 
     private static final int MAX_REMEMBERED = 1000;
@@ -74,9 +74,13 @@ public final class AuditTrail implements RequestListener {
         protected boolean removeEldestEntry(Map.Entry<String, Instant> eldest) {
             return size() > MAX_REMEMBERED;
         }
-    }; // guarded by itself
+    }; // Guarded by itself.
 
-    /** @param openApi names the operations */
+    /**
+     * Creates an audit trail.
+     *
+     * @param openApi the OpenAPI document, which provides the names of the operations
+     */
     public AuditTrail(AuditWriter writer, JsonNode openApi) {
         this.writer = writer;
         openApi.path("paths").properties().forEach(path -> path.getValue()
@@ -86,7 +90,7 @@ public final class AuditTrail implements RequestListener {
                         words(method.getValue().path("operationId").asText()))));
     }
 
-    /** {@code drainNode} is {@code Drain node}. */
+    /** Converts an operation id to words, for example {@code drainNode} to {@code Drain node}. */
     private static String words(String operation) {
         String words = operation.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);
         return words.isEmpty() ? words : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
@@ -142,13 +146,16 @@ public final class AuditTrail implements RequestListener {
             if (last != null && last.plus(in).isAfter(now)) {
                 return false;
             }
-            remembered.remove(what); // so that it is the newest again
+            remembered.remove(what); // Reinsert the key so that it is evicted last.
             remembered.put(what, now);
             return true;
         }
     }
 
-    /** The details of bad input and of the database's errors quote values, so only their code is recorded. */
+    /**
+     * Returns the reason to record. For invalid input and database errors this is only the code, because their details
+     * quote values.
+     */
     private static String reason(Problem refusal) {
         return refusal.status() == 400 || refusal.code().startsWith("ERROR ")
                 ? refusal.code()
@@ -158,18 +165,18 @@ public final class AuditTrail implements RequestListener {
     private static JsonNode fields(byte[] body) {
         try {
             return BodyFields.of(body);
-        } catch (ProblemException e) { // the request was refused for it
+        } catch (ProblemException e) { // The request was rejected because of its body.
             return ClusterJson.mapper().createObjectNode();
         }
     }
 
     private String action(String operation, JsonNode fields, boolean done) {
         StringBuilder action = new StringBuilder(actions.getOrDefault(operation, operation));
-        if (operation.equals(QUERY)) { // of which no more is told: statements hold passwords and data
+        if (operation.equals(QUERY)) { // Record only the first keyword, because statements contain passwords and data.
             Matcher first = FIRST_WORD.matcher(fields.path("sql").asText());
             return first.lookingAt() ? action + ": " + first.group(1).toUpperCase(Locale.ROOT) : action.toString();
         }
-        boolean settings = done && operation.equals(SETTINGS); // none that can be changed at run time is secret
+        boolean settings = done && operation.equals(SETTINGS); // No setting that can be changed at run time is secret.
         Iterable<String> names = settings ? fields::fieldNames : TOLD;
         for (String name : names) {
             JsonNode value = fields.path(name);
@@ -181,7 +188,8 @@ public final class AuditTrail implements RequestListener {
     }
 
     /**
-     * Keeps both ends, so that padding hides nothing, and no control characters, which would forge lines of the log.
+     * Truncates the middle of a long text, so that padding cannot hide either end. Also replaces control characters,
+     * which could forge log lines.
      */
     private static String shortened(String text) {
         String kept = text.length() > MAX_TEXT

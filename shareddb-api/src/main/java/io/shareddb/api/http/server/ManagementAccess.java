@@ -11,14 +11,14 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /**
- * Who may ask the management API.
+ * The access policy of the management API.
  *
- * @param authenticator finds out who asks
- * @param others clients of other machines that get more than probes and metrics
- * @param tls is required of clients on other machines; empty for plain HTTP only
- * @param audit keeps who changed what; empty: nobody does
- * @param keys keeps responses for requests that are repeated; empty: nobody does
- * @param openMetrics whether {@code /metrics} answers everybody without a login
+ * @param authenticator identifies callers
+ * @param others selects the remote clients that may access more than probes and metrics
+ * @param tls the TLS context that remote clients must use; empty for plain HTTP only
+ * @param audit records changes and their authors; empty to disable auditing
+ * @param keys stores responses for retried requests; empty to store none
+ * @param openMetrics whether {@code /metrics} is available to all clients without a login
  */
 public record ManagementAccess(
         Authenticator authenticator,
@@ -27,7 +27,7 @@ public record ManagementAccess(
         Optional<AuditWriter> audit,
         Optional<IdempotencyKeys> keys,
         boolean openMetrics) {
-    /** For tests: everybody on this machine may do everything. */
+    /** Returns a policy for tests that grants full access to all local clients. */
     public static ManagementAccess ofThisMachine() {
         Authenticator local = exchange ->
                 new Caller("local", Scope.ADMIN, exchange.getSourceAddress().getHostString(), null);

@@ -42,19 +42,20 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * The management API and the pages. Thread-safe. Pages and probes need no login, and metrics only if so set.
+ * Serves the management API and the web UI. The web UI's files and the probes need no login. Metrics need a login only
+ * if so configured. Thread-safe.
  *
  * <pre>
- * /v1/…                  what the groups of endpoints answer, described by /v1/openapi.json
- * GET  /metrics          Prometheus
- * GET  /livez            200 while the node is not stopped
- * GET  /readyz           200 while it answers reads (503 otherwise)
- * GET  /primary          200 while it takes writes (503 otherwise)
- * GET  /                 pages
+ *      /v1/…      the endpoint groups, described by /v1/openapi.json
+ * GET  /metrics   Prometheus metrics
+ * GET  /livez     200 unless the node is stopped
+ * GET  /readyz    200 while the node serves reads, otherwise 503
+ * GET  /primary   200 while the node accepts writes, otherwise 503
+ * GET  /          the web UI
  * </pre>
  */
 public final class ManagementServer implements AutoCloseable {
-    /** For load balancers, which are elsewhere: how the node does, and nothing that could be changed. */
+    /** The read-only health checks. They are open to remote clients because load balancers run on other machines. */
     private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/primary");
 
     private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
@@ -65,24 +66,24 @@ public final class ManagementServer implements AutoCloseable {
     private final HttpServer server;
 
     /**
-     * What a probe says.
+     * The response body of a probe.
      *
-     * @param ok the answer
-     * @param state of the node
-     * @param reason of the node, for people
+     * @param ok whether the probe succeeded
+     * @param state the state of the node
+     * @param reason a human-readable explanation of the state
      */
     public record Probe(boolean ok, String state, String reason) {}
 
     /**
-     * Listens.
+     * Starts the server.
      *
-     * @param bind port 0: any free one
-     * @param access who may ask
-     * @param metrics as Prometheus reads them; may block for a moment
-     * @param pages whose class path has the pages
-     * @param nodes passes on what other nodes have to answer
-     * @param groups its features
-     * @throws io.shareddb.api.http.HttpBindException if the address cannot be had
+     * @param bind the address to listen on; port 0 selects a free port
+     * @param access the access policy
+     * @param metrics supplies the metrics in the Prometheus text format; may block briefly
+     * @param pages the class loader that provides the files of the web UI
+     * @param nodes forwards requests that another node must handle
+     * @param groups the endpoints to serve
+     * @throws io.shareddb.api.http.HttpBindException if the address cannot be bound
      */
     public ManagementServer(
             InetSocketAddress bind,
@@ -163,15 +164,15 @@ public final class ManagementServer implements AutoCloseable {
                 .orElse(endpoint.handler())));
     }
 
-    /** Where it listens. */
+    /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return server.address();
     }
 
     /**
-     * Answers a request that another node passes on. Blocks.
+     * Handles a request that another node has forwarded. Blocks.
      *
-     * @throws ProblemException as the endpoint does
+     * @throws ProblemException if the endpoint rejects the request
      */
     public ForwardedResponse answer(ForwardedRequest request) throws Exception {
         return endpoints.answer(request);
@@ -185,7 +186,10 @@ public final class ManagementServer implements AutoCloseable {
         return stages;
     }
 
-    /** A witness passes everything on, reads too. */
+    /**
+     * Returns whether the node can serve reads. A witness forwards all statements, including reads, so it needs a
+     * leader.
+     */
     private static boolean ready(Member member, NodeStatus status) {
         boolean reads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.readable();
         DiskStatus disk = status.disk();
@@ -219,7 +223,10 @@ public final class ManagementServer implements AutoCloseable {
         server.close();
     }
 
-    /** A rolling update must not stop the next voter before this one counts towards the quorum. */
+    /**
+     * Returns whether this node is still waiting to become a voter. A rolling update must not stop the next voter
+     * before this node counts toward the quorum.
+     */
     private boolean awaitsPromotion() {
         Member own = service.member();
         return own.kind().votes()

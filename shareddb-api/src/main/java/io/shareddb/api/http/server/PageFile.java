@@ -7,13 +7,13 @@ import java.util.HexFormat;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A file of the pages, ready to be sent. Immutable.
+ * A static file of the web UI, ready to be sent. Immutable.
  *
- * @param plain its content
- * @param gzip the same, compressed
- * @param tag differs when the content does
+ * @param plain the uncompressed content
+ * @param gzip the compressed content
+ * @param tag the entity tag, which is a hash of the content
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares or changes them
+@SuppressWarnings("ArrayRecordComponent") // The arrays are never compared or modified.
 record PageFile(String mediaType, byte[] plain, byte[] gzip, String tag) {
     private static final int TAG_BYTES = 12;
 

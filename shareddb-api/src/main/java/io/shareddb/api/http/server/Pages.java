@@ -19,10 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The pages, from the class path. Each file is read and compressed once. Thread-safe. */
+/** Serves the static files of the web UI from the class path. Each file is read and compressed once. Thread-safe. */
 final class Pages implements HttpHandler {
     private static final String FOLDER = "META-INF/resources/shareddb-ui";
-    /** No name begins with a dot, so that none leads out of the folder. */
+    /** Matches valid file paths. No segment may start with a dot, which prevents path traversal. */
     private static final Pattern FILE = Pattern.compile("(?:/\\w[\\w.-]*)*/\\w[\\w.-]*\\.(\\w+)");
 
     private static final Map<String, String> MEDIA_TYPES = Map.of(
@@ -30,7 +30,7 @@ final class Pages implements HttpHandler {
             "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8",
             "svg", "image/svg+xml");
-    /** Nothing inline, nothing from elsewhere: text from the database that became part of a page could do no harm. */
+    /** Forbids inline and third-party content, so that database text that is injected into a page cannot do harm. */
     private static final Map<HttpString, String> SECURITY = Map.of(
             new HttpString("Content-Security-Policy"),
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
@@ -54,7 +54,7 @@ final class Pages implements HttpHandler {
             throw new ProblemException(Problem.methodNotAllowed(method.toString(), exchange.getRequestPath()));
         }
         if (exchange.isInIoThread()) {
-            exchange.dispatch(this); // the first request reads the file
+            exchange.dispatch(this); // The first request for a file reads it, which blocks.
             return;
         }
         PageFile file = file(exchange.getRequestPath());
@@ -87,7 +87,7 @@ final class Pages implements HttpHandler {
         }
     }
 
-    /** Browsers keep the file, and ask each time if it is still the same. */
+    /** Sends the file with headers that make browsers cache it and revalidate it on each use. */
     private static void send(HttpServerExchange exchange, PageFile file) {
         ETag tag = new ETag(true, file.tag());
         exchange.getResponseHeaders()

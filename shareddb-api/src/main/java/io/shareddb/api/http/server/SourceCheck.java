@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Admits a request by its origin. The node's own machine is always admitted. Other machines must be allowed, and may
- * have to use TLS. Requests that another site's page sends through a browser are refused. Thread-safe.
+ * Filters requests by their source. Local clients are always admitted. Remote clients must be allowed and may be
+ * required to use TLS. Cross-site browser requests are rejected. Thread-safe.
  *
- * @param open the paths that answer every client, also without TLS
- * @param others tells whether a client on another machine is allowed
- * @param requireTls whether clients on other machines must use TLS
+ * @param open the paths that any client may access, even without TLS
+ * @param others selects the allowed remote clients
+ * @param requireTls whether remote clients must use TLS
  */
 record SourceCheck(
         HttpHandler next, Set<String> open, Predicate<InetAddress> others, boolean requireTls, CrossSiteCheck crossSite)
@@ -47,7 +47,10 @@ record SourceCheck(
         next.handleRequest(exchange);
     }
 
-    /** Redirects only browsers. A program would otherwise send its password in clear before every request. */
+    /**
+     * Redirects a browser to HTTPS and rejects other clients. A program that followed the redirect would send its
+     * password in clear text before every request.
+     */
     private static void upgrade(HttpServerExchange exchange) {
         if (!ProblemPage.isWanted(exchange)) {
             throw new ProblemException(Problem.forbidden("Clients on other machines must use HTTPS on this port.")

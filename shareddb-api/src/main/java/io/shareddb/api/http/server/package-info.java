@@ -1,4 +1,6 @@
-/** HTTP for people and their tools. Start at {@link io.shareddb.api.http.server.ManagementServer}. */
+/**
+ * The HTTP server for administrators and their tools. Start at {@link io.shareddb.api.http.server.ManagementServer}.
+ */
 @NullMarked
 package io.shareddb.api.http.server;
 

@@ -14,19 +14,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What each node has of something, from all nodes that answer in time.
+ * The combined items of all nodes that responded in time.
  *
- * @param items in no order
- * @param missing names of the other nodes
+ * @param items the items, in no particular order
+ * @param missing the names of the nodes that did not respond
  */
 record Parts<T>(List<T> items, List<String> missing) {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
     /**
-     * Asks the others for {@code /v1/nodes/NODE/} and {@code what}, and meanwhile this node.
+     * Requests {@code /v1/nodes/NODE} followed by {@code what} from all peers, and reads the local items while the
+     * requests are in flight.
      *
-     * @param type of their answers
-     * @param itemsOf an answer
+     * @param type the type of a peer's response
+     * @param itemsOf extracts the items from a response
      */
     static <T, P> Parts<T> of(
             NodeRequests nodes,

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Clients' sessions on all nodes. Thread-safe. */
+/** The endpoints that list and kill client sessions on all nodes. Thread-safe. */
 public final class SessionEndpoints implements EndpointGroup {
     private static final Duration LIMIT = Duration.ofSeconds(6);
 
@@ -33,14 +33,21 @@ public final class SessionEndpoints implements EndpointGroup {
     private final NodeRequests nodes;
     private final Function<NodeId, String> names;
 
-    /** @param names of nodes, for people */
+    /**
+     * Creates the endpoints.
+     *
+     * @param names returns the display name of a node
+     */
     public SessionEndpoints(SessionSource source, NodeRequests nodes, Function<NodeId, String> names) {
         this.source = source;
         this.nodes = nodes;
         this.names = names;
     }
 
-    /** Everybody may see and end sessions of his own, so reading is enough of a scope; the source knows more. */
+    /**
+     * Returns the endpoints. They require only the read scope, because every caller may list and kill its own sessions.
+     * The session source checks further permissions.
+     */
     @Override
     public List<Endpoint> endpoints() {
         return List.of(

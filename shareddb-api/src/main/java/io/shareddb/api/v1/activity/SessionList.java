@@ -10,11 +10,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/sessions}.
+ * The response to {@code GET /v1/sessions}.
  *
- * @param items clients of all nodes, by id
- * @param total how many they are
- * @param missing names of the nodes that did not answer in time
+ * @param items the client sessions of all nodes, sorted by id
+ * @param total the number of sessions
+ * @param missing the names of the nodes that did not respond in time
  */
 public record SessionList(List<SessionView> items, int total, List<String> missing) {
     public SessionList {
@@ -22,7 +22,7 @@ public record SessionList(List<SessionView> items, int total, List<String> missi
         missing = List.copyOf(missing);
     }
 
-    /** What one node tells another. */
+    /** The sessions that one node reports to another. */
     record Part(List<NodeSession> items) {
         Part {
             items = List.copyOf(items);
@@ -30,12 +30,13 @@ public record SessionList(List<SessionView> items, int total, List<String> missi
     }
 
     /**
-     * Puts together what the nodes know: a statement that a client sent to a follower may wait in the leader's engine,
-     * for one that came through another follower.
+     * Merges the sessions of all nodes. A statement that a client sent to a follower may be blocked in the leader's
+     * engine by a statement that arrived through another follower.
      */
     static SessionList merge(List<NodeSession> all, List<String> missing) {
         Map<String, SessionView> peers = new HashMap<>();
-        Map<String, String> clients = new HashMap<>(); // by the session that works for them
+        // Maps the id of an executing session to the id of its client session.
+        Map<String, String> clients = new HashMap<>();
         for (NodeSession known : all) {
             String id = known.session().id();
             if (known.peer()) {

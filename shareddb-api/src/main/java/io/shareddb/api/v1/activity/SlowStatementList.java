@@ -10,15 +10,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/statements/slow}.
+ * The response to {@code GET /v1/statements/slow}.
  *
- * @param items the last one first
- * @param missing names of the nodes that did not answer in time
+ * @param items the statements, newest first
+ * @param missing the names of the nodes that did not respond in time
  */
 public record SlowStatementList(List<SlowStatementView> items, List<String> missing) {
     private static final int MAX_ITEMS = 200;
 
-    /** Clocks of nodes differ. */
+    /** The tolerance for matching two reports of one statement, because the clocks of nodes differ. */
     private static final long SAME_MILLIS = 5_000;
 
     public SlowStatementList {
@@ -26,14 +26,17 @@ public record SlowStatementList(List<SlowStatementView> items, List<String> miss
         missing = List.copyOf(missing);
     }
 
-    /** What one node tells another. */
+    /** The slow statements that one node reports to another. */
     record Part(List<NodeSlowStatement> items) {
         Part {
             items = List.copyOf(items);
         }
     }
 
-    /** The slowest; why a statement took long may be known to the leader alone, which executed it. */
+    /**
+     * Merges the reports of all nodes and keeps the slowest statements. For a forwarded statement, only the leader that
+     * executed it may know why it was slow.
+     */
     static SlowStatementList merge(List<NodeSlowStatement> all, List<String> missing) {
         Map<String, List<NodeSlowStatement>> peers = new HashMap<>();
         all.stream().filter(NodeSlowStatement::peer).forEach(known -> peers.computeIfAbsent(
@@ -50,7 +53,7 @@ public record SlowStatementList(List<SlowStatementView> items, List<String> miss
         return new SlowStatementList(items, missing);
     }
 
-    /** The same statement as the node tells of it that executed it. */
+    /** Returns the report of the same statement from the node that executed it, or null if there is none. */
     private static @Nullable NodeSlowStatement executed(
             NodeSlowStatement known, Map<String, List<NodeSlowStatement>> peers) {
         return known.worksAs() == null

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What statements cost, on all nodes. Thread-safe. */
+/** The endpoints for the statement statistics of all nodes. Thread-safe. */
 public final class StatementEndpoints implements EndpointGroup {
     private static final String DEFAULT_RANGE = "1h";
     private static final Duration MAX_RANGE = Duration.ofDays(7);
@@ -31,7 +31,11 @@ public final class StatementEndpoints implements EndpointGroup {
     private final NodeRequests nodes;
     private final Function<NodeId, String> names;
 
-    /** @param names of nodes, for people */
+    /**
+     * Creates the endpoints.
+     *
+     * @param names returns the display name of a node
+     */
     public StatementEndpoints(StatementSource source, NodeRequests nodes, Function<NodeId, String> names) {
         this.source = source;
         this.nodes = nodes;

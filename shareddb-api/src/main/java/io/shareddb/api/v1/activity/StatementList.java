@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/statements}.
+ * The response to {@code GET /v1/statements}.
  *
- * @param items those that took the most time first
- * @param missing names of the nodes that did not answer in time
+ * @param items the statements, sorted by descending total time
+ * @param missing the names of the nodes that did not respond in time
  */
 public record StatementList(List<StatementView> items, List<String> missing) {
     private static final int MAX_ITEMS = 200;
@@ -27,14 +27,14 @@ public record StatementList(List<StatementView> items, List<String> missing) {
         missing = List.copyOf(missing);
     }
 
-    /** What one node tells another. */
+    /** The totals that one node reports to another. */
     record Part(List<DigestTotals> items) {
         Part {
             items = List.copyOf(items);
         }
     }
 
-    /** Adds up what the nodes have counted. */
+    /** Sums the totals of all nodes by statement text. */
     static StatementList merge(List<DigestTotals> all, List<String> missing) {
         Map<String, List<DigestTotals>> byText = new LinkedHashMap<>();
         all.forEach(totals ->

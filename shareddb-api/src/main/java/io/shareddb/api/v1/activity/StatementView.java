@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One digest in {@code GET /v1/statements}; times of single executions are in milliseconds.
+ * The statistics of one statement digest in {@code GET /v1/statements}. Percentiles are in milliseconds.
  *
- * @param digest the same for the same text, on every node
- * @param text the statement with question marks for its values
- * @param database the default one of the sessions; null if they had several, or none
- * @param rowsSent for each execution
- * @param rowsChanged for each execution
- * @param leaderShare how many of them the leader executed, 0 to 1
- * @param fullScanShare how many of them found no index, 0 to 1
- * @param advice null for none
- * @param trend seconds that it took in each twelfth of the time asked for
+ * @param digest the hash of the text, which is the same on every node
+ * @param text the statement with question marks in place of its values
+ * @param database the default database of the sessions; null if they had none or different ones
+ * @param rowsSent the average per execution
+ * @param rowsChanged the average per execution
+ * @param leaderShare the fraction of executions that ran on the leader, 0 to 1
+ * @param fullScanShare the fraction of executions that used no index, 0 to 1
+ * @param advice a tuning hint, or null if there is none
+ * @param trend the execution time in seconds for each twelfth of the requested period
  */
 public record StatementView(
         String digest,

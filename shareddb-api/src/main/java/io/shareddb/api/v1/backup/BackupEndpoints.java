@@ -39,7 +39,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The routes of backups. A file holds all data and the hashes of passwords, so most of them need an administrator. */
+/**
+ * The endpoints for backups. Most require the admin scope, because a backup file contains all data and the password
+ * hashes.
+ */
 final class BackupEndpoints implements EndpointGroup {
     private static final String ALL = "/v1/backups";
     private static final String ONE = ALL + "/{id}";
@@ -135,7 +138,7 @@ final class BackupEndpoints implements EndpointGroup {
                 listing.warnings()));
     }
 
-    /** Starts a backup here, or on the node that is to make it. */
+    /** Starts a backup on this node, or forwards the request to the node that will create it. */
     private Response create(Request request) {
         ObjectNode body = (ObjectNode) request.json();
         Backup.Kind kind = body.path("scheduled").asBoolean() ? Backup.Kind.scheduled : Backup.Kind.manual;
@@ -153,7 +156,8 @@ final class BackupEndpoints implements EndpointGroup {
         }
         NodeId id = new NodeId(node.memberId());
         Request canonical = request.withBody(JsonBytes.of(
-                List.of(order.name(), kind, body.path("verify").asBoolean()))); // forwarding changes the body
+                // Forwarding changes the body, so the fingerprint uses a canonical form.
+                List.of(order.name(), kind, body.path("verify").asBoolean())));
         return operations
                 .repeated(canonical, "backup", null)
                 .orElseGet(() -> id.equals(catalog.nodes().own())
@@ -183,9 +187,10 @@ final class BackupEndpoints implements EndpointGroup {
                 Backup.Kind.uploaded,
                 request.caller().name());
         String database = name(request.query("database").orElse(""), host.defaultDatabase());
-        var unused = host.scratchProgram(); // refuses before the file is sent
+        var unused = host.scratchProgram(); // Fails early, before the client sends the file.
         if (request.dryRun()) {
-            request.body().transferTo(OutputStream.nullOutputStream()); // or the client may miss the answer
+            // Drain the body, or the client may miss the response.
+            request.body().transferTo(OutputStream.nullOutputStream());
             return Response.preview("The file will be stored and verified, but not restored.");
         }
         StoredBackup received =
@@ -202,7 +207,7 @@ final class BackupEndpoints implements EndpointGroup {
                                     received, job)
                             .view()));
         } catch (ProblemException refused) {
-            received.delete(); // no operation would verify the file, and retention would never delete it
+            received.delete(); // No operation would verify the file, and retention would never delete it.
             throw refused;
         }
     }

@@ -13,7 +13,7 @@ public final class BackupRoutes {
     /**
      * Returns the endpoints that serve {@code feature}.
      *
-     * @param changeSettings {@code PATCH /v1/settings}, which stores a changed schedule
+     * @param changeSettings the endpoint {@code PATCH /v1/settings}, which stores a changed schedule
      */
     public static List<EndpointGroup> of(
             BackupFeature feature, OperationEndpoints operations, Endpoint changeSettings) {

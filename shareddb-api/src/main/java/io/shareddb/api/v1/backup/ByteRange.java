@@ -8,8 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the header {@code Range} asks for. Several ranges and malformed ones mean the whole file.
+ * The byte range that a {@code Range} header requests. A header that is malformed or has several ranges is ignored, and
+ * the entire file is sent.
  *
+ * @param from the offset of the first byte
  * @param to the offset after the last byte
  * @see <a href="https://www.rfc-editor.org/rfc/rfc9110#section-14">RFC 9110, section 14</a>
  */

@@ -26,10 +26,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The routes of restores and branches. Thread-safe. */
+/** The endpoints for restores and branches. Thread-safe. */
 record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches, OperationEndpoints operations)
         implements EndpointGroup {
-    /** Less than another node waits for a request that it has passed on. */
+    /** The time to wait for a preview. It is shorter than the timeout of a forwarded request. */
     private static final int PREVIEW_SECONDS = 10;
 
     private static final long USUAL_BRANCH_SECONDS = 3600;
@@ -92,7 +92,10 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
                                         point, only, request.caller().name(), job))));
     }
 
-    /** Everybody may read operations, so their results lack the values of rows. */
+    /**
+     * Runs a preview as an operation. Returns the preview if it finishes in time, and otherwise the running operation.
+     * The operation's result omits row values, because every caller can read operations.
+     */
     private Response preview(Request request, RestorePoint point, List<String> only) throws InterruptedException {
         CompletableFuture<Response> answer = new CompletableFuture<>();
         Request keyless = new Request(request.caller(), Map.of(), Map.of(), InputStream.nullInputStream());

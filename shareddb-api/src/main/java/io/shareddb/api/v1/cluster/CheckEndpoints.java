@@ -24,7 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** The self-check over HTTP. Thread-safe. */
+/** The endpoints for the self-check. Thread-safe. */
 public final class CheckEndpoints implements EndpointGroup {
     private static final String PATH = "/v1/check";
     private static final Duration ANSWERS = Duration.ofSeconds(4);
@@ -65,7 +65,7 @@ public final class CheckEndpoints implements EndpointGroup {
         });
     }
 
-    /** The newest one that any node has. */
+    /** Returns the newest report of all reachable nodes. */
     private Response report(Request request) throws IOException {
         List<CheckReport> reports = new ArrayList<>();
         check.lastReport().ifPresent(reports::add);

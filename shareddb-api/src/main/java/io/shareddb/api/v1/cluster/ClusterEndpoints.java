@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster and its nodes, and what can be changed about them. Thread-safe. */
+/** The endpoints that show and change the cluster and its nodes. Thread-safe. */
 public final class ClusterEndpoints implements EndpointGroup {
     private final ClusterMonitor monitor;
     private final OperationEndpoints operations;
@@ -71,7 +71,11 @@ public final class ClusterEndpoints implements EndpointGroup {
         return named(monitor, node);
     }
 
-    /** A node by id or member id; ends the request if there is none. */
+    /**
+     * Returns the node with the given id or member id.
+     *
+     * @throws ProblemException if there is no such node
+     */
     static NodeView named(ClusterMonitor monitor, String node) {
         return monitor.node(node)
                 .orElseThrow(() -> new ProblemException(new Problem(
@@ -159,7 +163,8 @@ public final class ClusterEndpoints implements EndpointGroup {
     }
 
     private Response remove(Request request) {
-        if (monitor.node(request.path("node")).isEmpty() && !request.dryRun()) { // removed by the first attempt?
+        // An earlier attempt of this request may have removed the node.
+        if (monitor.node(request.path("node")).isEmpty() && !request.dryRun()) {
             Optional<Response> repeated = operations.repeated(request, "remove", request.path("node"));
             if (repeated.isPresent()) {
                 return repeated.get();

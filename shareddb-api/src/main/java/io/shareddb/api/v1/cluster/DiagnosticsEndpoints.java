@@ -8,14 +8,14 @@ import io.shareddb.api.http.endpoint.Response;
 import java.util.List;
 import java.util.Map;
 
-/** What a bug report needs of a node. Thread-safe. */
+/** The endpoint that returns a node's diagnostic files for a bug report. Thread-safe. */
 public final class DiagnosticsEndpoints implements EndpointGroup {
     private final NodeFiles node;
 
-    /** Where the texts come from. Thread-safe. */
+    /** The source of the diagnostic files. Thread-safe. */
     @FunctionalInterface
     public interface NodeFiles {
-        /** Texts by file name, some megabytes at most, without secrets. Blocks. */
+        /** Returns the contents by file name. They contain no secrets and total at most a few megabytes. Blocks. */
         Map<String, String> read();
     }
 
@@ -28,7 +28,7 @@ public final class DiagnosticsEndpoints implements EndpointGroup {
         return List.of(Endpoint.of(
                         "GET",
                         "/v1/nodes/{node}/diagnostics",
-                        Scope.ADMIN, // logs name accounts, addresses and tables
+                        Scope.ADMIN, // Logs contain account names, addresses and table names.
                         request -> Response.json(Map.of("files", node.read())))
                 .at(Place.NODE));
     }

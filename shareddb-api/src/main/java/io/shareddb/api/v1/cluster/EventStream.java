@@ -15,10 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clients that listen to what happens, as server-sent events. Thread-safe; nothing blocks, and no client has a thread.
+ * Streams cluster events to clients as server-sent events. Thread-safe and non-blocking, with no thread per client.
  *
- * <p>A client that reads too slowly misses states, which the next one replaces. One that leaves too many events
- * waiting, or reads nothing for long, is hung up on; it comes back with the id of the last event that it got.
+ * <p>A slow client skips state messages, because each one is superseded by the next. A client is disconnected if too
+ * many of its messages are pending or if it stops reading for too long. It can then reconnect with the id of the last
+ * event it received.
  */
 final class EventStream implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(EventStream.class);
@@ -53,8 +54,8 @@ final class EventStream implements HttpHandler {
 
     private static final class Client implements ServerSentEventConnection.EventCallback {
         private final ServerSentEventConnection connection;
-        private int waiting; // guarded by this
-        private long readNanos = System.nanoTime(); // guarded by this
+        private int waiting; // Guarded by this.
+        private long readNanos = System.nanoTime(); // Guarded by this.
 
         Client(ServerSentEventConnection connection) {
             this.connection = connection;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What happened and how much, lately. Thread-safe. */
+/** The endpoints for recent events and the metrics history. Thread-safe. */
 public final class MonitoringEndpoints implements EndpointGroup {
     private static final Logger log = LoggerFactory.getLogger(MonitoringEndpoints.class);
     private static final int ANSWER_SECONDS = 4;
@@ -50,10 +50,10 @@ public final class MonitoringEndpoints implements EndpointGroup {
         this.stream = new EventStream(monitor);
     }
 
-    /** A moment that explains a chart. */
+    /** An event that annotates a chart. */
     record Marker(long at, String text) {}
 
-    /** {@code GET /v1/metrics}. */
+    /** The response to {@code GET /v1/metrics}. */
     record Metrics(List<Long> times, Map<String, List<@Nullable Double>> series, List<Marker> markers) {}
 
     @Override
@@ -75,7 +75,7 @@ public final class MonitoringEndpoints implements EndpointGroup {
         return "monitoring";
     }
 
-    /** A stream for those that accept one, else what there is. */
+    /** Returns an event stream if the client accepts one, and otherwise a list of recent events. */
     private Response events(Request request) {
         int limit = request.query("limit", DEFAULT_EVENTS, 1, MAX_EVENTS);
         Optional<String> kind = request.query("kind");
@@ -115,7 +115,7 @@ public final class MonitoringEndpoints implements EndpointGroup {
                 Problem.badRequest("range: " + range + " (expected: a duration such as 15m, 1h or 24h)"));
     }
 
-    /** What the node knows that has watched for longest; nothing if none answers. */
+    /** Returns the longest metrics history that any peer has, or an empty map if no peer responds. */
     private Map<Long, Map<String, Double>> elsewhere(Request request, long from) throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
         query.put("here", "true");
@@ -128,7 +128,8 @@ public final class MonitoringEndpoints implements EndpointGroup {
                 most = points.size() > most.size() ? points : most;
             } catch (ExecutionException | TimeoutException | IOException e) {
                 log.debug(
-                        "cannot get the metrics history from another node: {}", e.toString()); // the charts begin later
+                        // The charts will only cover a shorter period.
+                        "cannot get the metrics history from another node: {}", e.toString());
             }
         }
         return most;

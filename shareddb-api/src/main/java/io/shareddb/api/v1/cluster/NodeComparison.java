@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One node, compared with the others. Thread-safe. */
+/** Describes one node and compares its engine variables with those of the other nodes. Thread-safe. */
 public final class NodeComparison {
     private final NodeDetails.Source own;
     private final ClusterMonitor monitor;
@@ -28,16 +28,16 @@ public final class NodeComparison {
     /**
      * A variable of the node's engine.
      *
-     * @param others the values of other nodes that have another one, for people; null if all have the same
+     * @param others a human-readable list of the differing values on other nodes; null if all nodes agree
      */
     record Variable(String name, String value, @Nullable String others) {}
 
-    /** What this node tells of itself. */
+    /** Returns the details of this node. */
     NodeDetails own() {
         return own.details();
     }
 
-    /** The node that the path of {@code request} names. */
+    /** Returns the description of the node that the path of {@code request} names. */
     Response node(Request request) throws InterruptedException {
         NodeView node = ClusterEndpoints.named(monitor, request.path("node"));
         NodeQuestions.Answers answers = nodes.ask(other -> "/v1/nodes/" + other + "/details", request);

@@ -20,10 +20,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 /**
- * Asks all other nodes the same at once. Who does not answer within some seconds is missing. Thread-safe; blocks.
+ * Sends the same request to all other nodes in parallel. A node that does not respond within a few seconds is reported
+ * as missing. Thread-safe; blocks.
  */
 public final class NodeQuestions {
-    /** The parameter of what a node is to answer by itself. */
+    /** The query parameter that makes a node respond with its local data only. */
     static final String HERE = "here";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -37,19 +38,19 @@ public final class NodeQuestions {
     }
 
     /**
-     * What they said.
+     * The responses of the other nodes.
      *
-     * @param bodies by node
-     * @param missing nodes that did not answer
+     * @param bodies the response bodies by node name
+     * @param missing the names of the nodes that did not respond successfully
      */
     record Answers(Map<String, JsonNode> bodies, List<String> missing) {}
 
-    /** {@code GET path} with the parameters and the rights of {@code request}. */
+    /** Sends {@code GET path} to all other nodes, with the query parameters and the caller of {@code request}. */
     Answers ask(String path, Request request) throws InterruptedException {
         return ask(node -> path, request);
     }
 
-    /** The same with a path for each node. */
+    /** Sends a {@code GET} request to all other nodes, with a separate path for each node. */
     Answers ask(Function<NodeId, String> path, Request request) throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
         query.put(HERE, "true");

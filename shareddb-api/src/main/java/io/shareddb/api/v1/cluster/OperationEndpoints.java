@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of all nodes. Thread-safe. */
+/** The endpoints for the long-running operations of all nodes. Thread-safe. */
 public final class OperationEndpoints implements EndpointGroup {
     private static final int ANSWER_SECONDS = 4;
     private static final String HERE = "here";
@@ -61,10 +61,10 @@ public final class OperationEndpoints implements EndpointGroup {
     }
 
     /**
-     * Starts something long on this node.
+     * Starts a long-running operation on this node.
      *
-     * @param node that it is about; null for the whole cluster
-     * @return 202 with the operation
+     * @param node the affected node, or null if the operation affects the entire cluster
+     * @return a 202 response with the operation
      */
     public Response start(Request request, String kind, String title, @Nullable String node, Task task) {
         return started(own.start(
@@ -81,9 +81,10 @@ public final class OperationEndpoints implements EndpointGroup {
     }
 
     /**
-     * 202 with the operation that any node has started for the request's {@code Idempotency-Key}; empty if none has.
+     * Returns a 202 response with the operation that any node has already started for the request's
+     * {@code Idempotency-Key}, or empty if there is none.
      *
-     * @throws ProblemException if that operation was started by another request
+     * @throws ProblemException if the key was used for a different request
      */
     public Optional<Response> repeated(Request request, String kind, @Nullable String node) {
         Optional<Operation> before = request.idempotencyKey().flatMap(key -> monitor.operations().stream()
@@ -103,7 +104,7 @@ public final class OperationEndpoints implements EndpointGroup {
         return Response.json(202, Map.of("operation", operation));
     }
 
-    /** A function of an operation where that is. */
+    /** An action on an operation of this node. The result is empty if this node does not have the operation. */
     private interface Here {
         Optional<Operation> apply(String id);
     }
@@ -132,7 +133,7 @@ public final class OperationEndpoints implements EndpointGroup {
                     .filter(operation -> operation.id().equals(id))
                     .findFirst();
             if (heard.isPresent() && method.equals("GET")) {
-                return Response.json(heard.get()); // its node does not answer: this is what it said last
+                return Response.json(heard.get()); // The owning node is unreachable, so return the last reported state.
             }
         }
         throw new ProblemException(new Problem(

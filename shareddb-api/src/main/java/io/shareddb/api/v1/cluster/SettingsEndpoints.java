@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of all nodes, and who may connect. Thread-safe. */
+/** The endpoints for the settings of all nodes and the client access rules. Thread-safe. */
 public final class SettingsEndpoints implements EndpointGroup {
     private static final long SPREADS_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long LOOK_MILLIS = 100;
@@ -39,21 +39,25 @@ public final class SettingsEndpoints implements EndpointGroup {
     }
 
     /**
-     * {@code GET /v1/settings}.
+     * The response to {@code GET /v1/settings}.
      *
-     * @param missing nodes that did not say what they have
+     * @param missing the nodes that did not report their settings
      */
     record Config(List<SettingGroup> groups, List<String> missing) {}
 
     /**
-     * {@code PATCH /v1/settings}.
+     * The response to {@code PATCH /v1/settings}.
      *
-     * @param changed all that was ever changed
-     * @param missing nodes that do not have it yet: they get it when they are back
+     * @param changed all changed settings, including those of earlier requests
+     * @param missing the nodes that do not have the change yet; they receive it when they reconnect
      */
     record Changed(Map<String, String> changed, List<String> missing) {}
 
-    /** @param rule null: clients from there are refused */
+    /**
+     * The response to {@code GET /v1/access/check}.
+     *
+     * @param rule the rule that admits the address, or null if clients from that address are rejected
+     */
     record Check(@Nullable String rule, List<String> ports) {}
 
     @Override
@@ -75,7 +79,7 @@ public final class SettingsEndpoints implements EndpointGroup {
             return Response.json(new Config(service.groups(), List.of()));
         }
         NodeQuestions.Answers answers = nodes.ask("/v1/settings", request);
-        Map<String, Map<String, String>> values = new TreeMap<>(); // by setting, then by node
+        Map<String, Map<String, String>> values = new TreeMap<>(); // Keyed by setting, then by node.
         answers.bodies().forEach((node, body) -> {
             for (JsonNode group : body.path("groups")) {
                 for (JsonNode setting : group.path("settings")) {
@@ -125,7 +129,7 @@ public final class SettingsEndpoints implements EndpointGroup {
         return Response.json(new Changed(next.values(), awaitEverywhere(next)));
     }
 
-    /** Nodes that do not have it in time. */
+    /** Waits for all nodes to receive the settings, and returns the nodes that did not receive them in time. */
     private List<String> awaitEverywhere(ChangedSettings next) throws InterruptedException {
         long began = System.nanoTime();
         while (monitor.awaitsSettings(next) && System.nanoTime() - began < SPREADS_NANOS) {

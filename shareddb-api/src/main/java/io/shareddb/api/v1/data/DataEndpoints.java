@@ -38,7 +38,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Databases, tables, rows and queries, by whichever node is asked. Thread-safe. */
+/**
+ * The endpoints for databases, tables, rows and queries. They run on the node that receives the request. Thread-safe.
+ */
 public final class DataEndpoints implements EndpointGroup {
     private static final String TABLE = "/v1/databases/{database}/tables/{table}";
     private static final String ROW = TABLE + "/rows/{row}";
@@ -51,14 +53,22 @@ public final class DataEndpoints implements EndpointGroup {
     private static final int MAX_PAGE_ROWS = 10_000;
     private static final int USUAL_ROWS = 1000;
 
-    /** One document is complete before it is sent; longer results come line by line. */
+    /**
+     * The size limit of a JSON document, which is buffered completely before it is sent. Larger results must be
+     * streamed line by line.
+     */
     private static final long MAX_DOCUMENT_BYTES = 64 << 20;
 
     private final SqlConnections connections;
 
     private final Function<String, SqlConnections> past;
 
-    /** Of the present, and of the state that {@code past} gives for a sequence number. */
+    /**
+     * Creates the endpoints.
+     *
+     * @param connections opens connections to the current data
+     * @param past returns connections to the data as of a sequence number
+     */
     public DataEndpoints(SqlConnections connections, Function<String, SqlConnections> past) {
         this.past = past;
         this.connections = connections;
@@ -144,8 +154,9 @@ public final class DataEndpoints implements EndpointGroup {
     }
 
     /**
-     * Tokens have no account whose rights would bound them, so those for less than everything see no tables of the
-     * system, which hold password hashes, and execute no statements of their own.
+     * Rejects a restricted action by an API token without the admin scope. A token has no database account whose
+     * privileges would limit it. Such a token therefore cannot read system tables, which contain password hashes, or
+     * execute arbitrary statements.
      */
     private static void checkBounded(Request request, boolean allowed, String what) {
         Caller caller = request.caller();
@@ -205,7 +216,8 @@ public final class DataEndpoints implements EndpointGroup {
     private Response query(Request request) throws IOException {
         checkBounded(request, false, "a statement");
         String accepted =
-                request.accept().toLowerCase(Locale.ROOT).replaceFirst("application/json.*", ""); // the first wins
+                // Media types listed after JSON are ignored, because the first one wins.
+                request.accept().toLowerCase(Locale.ROOT).replaceFirst("application/json.*", "");
         if (accepted.contains("application/x-ndjson")) {
             return stream(request, "application/x-ndjson", out -> new JsonResultWriter(out, true, Long.MAX_VALUE));
         }
@@ -226,7 +238,7 @@ public final class DataEndpoints implements EndpointGroup {
         T execute() throws SQLException, IOException;
     }
 
-    /** Ends the statement when nobody waits for it any more. */
+    /** Runs {@code execution} and cancels its statement if the client disconnects. */
     private static <T> T watched(Request request, SqlSession session, Execution<T> execution)
             throws SQLException, IOException {
         Runnable end = request.client().onHangUp(session::cancel);
@@ -241,7 +253,10 @@ public final class DataEndpoints implements EndpointGroup {
         ResultWriter writer(OutputStream out) throws IOException;
     }
 
-    /** What goes wrong before the first row is a problem; what does later breaks the answer off. */
+    /**
+     * Streams the result of a query. An error before the first row produces a problem response, and a later error
+     * aborts the response.
+     */
     private Response stream(Request request, String mediaType, Format format) throws IOException {
         QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0);
         SqlSession session = open(connectionsFor(query), query.options(), request);

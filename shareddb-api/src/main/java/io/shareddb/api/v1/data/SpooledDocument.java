@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON answer that is complete before it is sent, so that an error in its last row is still a problem with a status.
- * A large one waits in a temporary file instead of the heap. One thread.
+ * Buffers a complete JSON response before it is sent, so that even an error in the last row can produce an error
+ * status. A large document spills to a temporary file to save heap. Not thread-safe.
  */
 final class SpooledDocument extends OutputStream {
     private static final String MEDIA_TYPE = "application/json";
@@ -23,14 +23,17 @@ final class SpooledDocument extends OutputStream {
     private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private @Nullable FileChannel file;
 
-    /** Writes a document, in small pieces. */
+    /** Writes a document in small chunks. */
     interface Content {
         void writeTo(OutputStream out) throws SQLException, IOException;
     }
 
     private SpooledDocument() {}
 
-    /** 200 with what {@code content} writes. The response owns the file, and deletes it when it is sent. */
+    /**
+     * Returns a 200 response with the output of {@code content}. The response owns the temporary file and deletes it
+     * after sending.
+     */
     static Response of(Content content) throws SQLException, IOException {
         SpooledDocument document = new SpooledDocument();
         try {
@@ -54,7 +57,7 @@ final class SpooledDocument extends OutputStream {
         if (buffer.size() + length > MAX_BUFFERED_BYTES) {
             if (file == null) {
                 file = FileChannel.open(
-                        Files.createTempFile("shareddb-result", ".json"), // readable by its owner alone
+                        Files.createTempFile("shareddb-result", ".json"), // Only the owner can read this file.
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.DELETE_ON_CLOSE);

@@ -22,14 +22,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * {@code GET /v1/changes}. Each reader has a thread that reads the log at the reader's pace, so nothing is queued for
- * it and no commit waits for it. Thread-safe.
+ * Serves the change stream at {@code GET /v1/changes}. Each reader has a thread that reads the log at the reader's
+ * pace, so nothing is queued and a slow reader never delays a commit. Thread-safe.
  */
 public final class ChangeEndpoints implements EndpointGroup {
     private static final String EVENTS = "text/event-stream";
     private static final String LINES = "application/x-ndjson";
 
-    /** A quarter of the server's threads. */
+    /** Limits readers to a quarter of the server's threads. */
     private static final int MAX_READERS = 8;
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
@@ -40,14 +40,14 @@ public final class ChangeEndpoints implements EndpointGroup {
     private final ChangeDecoder decoder = new ChangeDecoder();
     private final Semaphore readers = new Semaphore(MAX_READERS);
 
-    /** Transactions {@code from} to {@code to}, both included. */
+    /** The transactions {@code from} to {@code to}, both inclusive. */
     private record Selection(LogArchive log, long from, long to, TableFilter tables) {}
 
     /**
-     * Of this node's log.
+     * Creates the endpoint for this node's log.
      *
-     * @param archive empty before the node is a member
-     * @param cutOff whether it has been without a leader for so long that readers should ask another node
+     * @param archive supplies the log; empty until the node has joined a cluster
+     * @param cutOff returns whether the node has had no leader for so long that readers should use another node
      */
     public ChangeEndpoints(Supplier<Optional<LogArchive>> archive, BooleanSupplier cutOff) {
         this.archive = archive;

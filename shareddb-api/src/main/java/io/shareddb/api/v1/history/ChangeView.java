@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param table {@code database.table}
  * @param kind {@code insert}, {@code update} or {@code delete}
- * @param key values of the primary key, joined by commas; empty without one
- * @param columns their names, as they were then
- * @param before values in that order; null for an insert
- * @param after values in that order; null for a delete
+ * @param key the values of the primary key, joined by commas; empty if there is no primary key
+ * @param columns the column names at the time of the transaction
+ * @param before the old values in column order; null for an insert
+ * @param after the new values in column order; null for a delete
  */
 record ChangeView(
         String table,
@@ -47,7 +47,10 @@ record ChangeView(
                 values(after));
     }
 
-    /** Binlogs of engines that somebody else runs may have no names. */
+    /**
+     * Returns the column names, with placeholders for missing ones. The binlog of an external engine may lack column
+     * names.
+     */
     private static List<String> names(List<RowColumn> columns) {
         List<String> names = new ArrayList<>();
         for (RowColumn column : columns) {
@@ -65,7 +68,7 @@ record ChangeView(
         return values;
     }
 
-    /** As rows of tables are written: what JavaScript would round is a string. */
+    /** Converts a value to the JSON form that table rows use. Numbers that JavaScript would round become strings. */
     private static @Nullable Object json(@Nullable Object value) {
         if (value instanceof Long number) {
             return Math.abs(number) <= LARGEST_NUMBER ? (Object) number : number.toString();

@@ -21,12 +21,15 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the records of one change stream, as server-sent events or as lines of JSON. One thread. */
+/** Writes the records of one change stream, as server-sent events or as newline-delimited JSON. Not thread-safe. */
 final class ChangeWriter implements ChangeDecoder.Listener {
     private static final JsonFactory JSON = new JsonFactory();
     private static final long LARGEST_NUMBER = 1L << 53;
 
-    /** Of all tables whose schema is remembered. Beyond that, schemas are sent again. */
+    /**
+     * The maximum total number of columns in the schema cache. Above it, the cache is cleared and schemas are sent
+     * again.
+     */
     private static final int MAX_COLUMNS = 5_000;
 
     private final JsonGenerator json;
@@ -36,13 +39,20 @@ final class ChangeWriter implements ChangeDecoder.Listener {
     private long seq;
     private @Nullable TransactionRecord unannounced;
 
-    /** @param events server-sent events instead of lines */
+    /**
+     * Creates a writer.
+     *
+     * @param events true for server-sent events, false for newline-delimited JSON
+     */
     ChangeWriter(OutputStream out, boolean events) throws IOException {
         this.json = JSON.createGenerator(out).setRootValueSeparator(null);
         this.events = events;
     }
 
-    /** Nothing is written of a transaction unless one of its changes is. */
+    /**
+     * Starts a transaction. The begin record is deferred until the first change, so a transaction without selected
+     * changes produces no output.
+     */
     void begin(TransactionRecord transaction) {
         seq = transaction.seq();
         unannounced = transaction;
@@ -59,7 +69,10 @@ final class ChangeWriter implements ChangeDecoder.Listener {
         unannounced = null;
     }
 
-    /** Says that everything up to {@code reached} was sent, in a record of {@code type}. */
+    /**
+     * Writes and flushes a record of {@code type} which reports that all transactions up to {@code reached} have been
+     * sent.
+     */
     void progress(String type, long reached) throws IOException {
         seq = reached;
         open(type);
@@ -129,7 +142,7 @@ final class ChangeWriter implements ChangeDecoder.Listener {
         json.writeEndObject();
     }
 
-    /** As everywhere in the API: what JavaScript would round is a string. */
+    /** Writes a column value. As elsewhere in the API, numbers that JavaScript would round become strings. */
     private void value(@Nullable Object value) throws IOException {
         if (value instanceof Bytes bytes) {
             json.writeStartObject();
@@ -186,7 +199,11 @@ final class ChangeWriter implements ChangeDecoder.Listener {
         json.writeStringField("seq", Long.toString(seq));
     }
 
-    /** @param resumable a reader that has this record goes on with the next transaction */
+    /**
+     * Finishes the current record.
+     *
+     * @param resumable whether a reader that has received this record can resume with the next transaction
+     */
     private void close(boolean resumable) throws IOException {
         json.writeEndObject();
         json.writeRaw('\n');

@@ -42,8 +42,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions of the history. They hold rows of all tables, so whoever asks must be allowed to operate the cluster.
- * Thread-safe.
+ * The endpoints for the transaction history. They require the operate scope, because transactions contain rows of all
+ * tables. Thread-safe.
  */
 public final class HistoryEndpoints implements EndpointGroup {
     static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
@@ -63,10 +63,10 @@ public final class HistoryEndpoints implements EndpointGroup {
     private final Semaphore readers = new Semaphore(2, true);
 
     /**
-     * Of this node's history.
+     * Creates the endpoints for this node's history.
      *
-     * @param history empty before it is a member
-     * @param connections to change rows on behalf of callers
+     * @param history supplies the history; empty until the node has joined a cluster
+     * @param connections opens the connections that change rows on behalf of callers
      */
     public HistoryEndpoints(
             Supplier<Optional<TransactionHistory>> history,
@@ -80,13 +80,13 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     /**
-     * The answer to {@code GET /v1/transactions}.
+     * The response to {@code GET /v1/transactions}.
      *
-     * @param items the newest first
-     * @param before for the next page, {@code ?before=}; null if there are no older ones
-     * @param complete false if the time was up before enough were found; {@code before} goes on
-     * @param oldest sequence number of the oldest transaction that is kept
-     * @param missing nodes that did not tell who made their transactions
+     * @param items the transactions, newest first
+     * @param before the value of {@code ?before=} for the next page; null if there are no older transactions
+     * @param complete false if the search timed out before the page was full; {@code before} continues the search
+     * @param oldest the sequence number of the oldest retained transaction
+     * @param missing the nodes that did not report the origins of their transactions
      */
     record Page(
             List<TransactionView> items,
@@ -95,7 +95,7 @@ public final class HistoryEndpoints implements EndpointGroup {
             String oldest,
             Set<String> missing) {}
 
-    /** The answer to {@code GET /v1/transactions/histogram}. */
+    /** The response to {@code GET /v1/transactions/histogram}. */
     record Chart(String from, double bucketSeconds, List<HistoryBucket> buckets) {}
 
     private record Period(Instant from, Instant to) {}
@@ -114,7 +114,10 @@ public final class HistoryEndpoints implements EndpointGroup {
         return "history";
     }
 
-    /** Decoded rows take much of a small heap, so only two requests read at a time. */
+    /**
+     * Wraps {@code handler} so that only two requests read the history at a time. Decoded rows can take up much of a
+     * small heap.
+     */
     private Endpoint.Handler limited(Endpoint.Handler handler) {
         return request -> {
             if (!readers.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
@@ -183,7 +186,10 @@ public final class HistoryEndpoints implements EndpointGroup {
                 missing));
     }
 
-    /** With the changes of the row that {@code filter} names, if any. They end early where those are large. */
+    /**
+     * Converts transactions to views, including the changes to the row that {@code filter} selects, if any. The list is
+     * truncated if these changes are large.
+     */
     private List<TransactionView> views(
             List<TransactionOverview> transactions, HistoryFilter filter, Set<String> missing)
             throws InterruptedException, IOException {
@@ -278,7 +284,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                 return seq;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // Reported by the exception below.
         }
         throw new ProblemException(Problem.badRequest("sequence number: " + text + " (expected: a positive integer)"));
     }
@@ -294,7 +300,10 @@ public final class HistoryEndpoints implements EndpointGroup {
         });
     }
 
-    /** {@code from} and {@code to}, or {@code range} before {@code to}. */
+    /**
+     * Returns the period that the query parameters select: {@code from} until {@code to}, or the {@code range} before
+     * {@code to}.
+     */
     private Period period(Request request) {
         Instant to = request.query("to").map(HistoryEndpoints::time).orElseGet(clock::instant);
         Instant from = request.query("from").map(HistoryEndpoints::time).orElseGet(() -> request.query("range")
@@ -333,7 +342,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                 };
             }
         } catch (NumberFormatException e) {
-            // told below
+            // Reported by the exception below.
         }
         throw new ProblemException(
                 Problem.badRequest("range: " + text + " (expected: a duration such as 15m, 6h or 7d)"));

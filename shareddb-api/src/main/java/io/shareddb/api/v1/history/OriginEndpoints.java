@@ -28,7 +28,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Each node knows the origins of the commits that it took. This answers for one, and asks the others. Thread-safe. */
+/**
+ * Serves this node's transaction origins and queries the other nodes for theirs. Each node stores only the origins of
+ * the commits that it accepted as the leader. Thread-safe.
+ */
 public final class OriginEndpoints implements EndpointGroup {
     private static final int MOST = 1000;
     private static final Duration SEARCH = Duration.ofMillis(500);
@@ -41,7 +44,11 @@ public final class OriginEndpoints implements EndpointGroup {
     /** Origins by sequence number. */
     record Origins(Map<Long, OriginView> origins) {}
 
-    /** There is no {@code journal} before the node is a member. */
+    /**
+     * Creates the endpoints.
+     *
+     * @param journal supplies the origin journal, which is absent until the node is a member
+     */
     public OriginEndpoints(
             Supplier<Optional<OriginJournal>> journal, NodeRequests nodes, Function<NodeId, String> names) {
         this.journal = journal;
@@ -90,10 +97,10 @@ public final class OriginEndpoints implements EndpointGroup {
     }
 
     /**
-     * The origins that any node has.
+     * Returns the origins of {@code seqs} from all nodes, by sequence number.
      *
-     * @param statements with these; only for one transaction
-     * @param missing gets the names of the nodes that did not answer
+     * @param statements whether to include the recorded statements; applies only to a single transaction
+     * @param missing receives the names of the nodes that did not respond
      */
     Map<Long, OriginView> find(Set<Long> seqs, boolean statements, Set<String> missing) throws IOException {
         Map<Long, OriginView> found = findHere(seqs, statements);
@@ -112,7 +119,11 @@ public final class OriginEndpoints implements EndpointGroup {
         return found;
     }
 
-    /** The transactions of {@code account}, for one search. {@code missing} gets the nodes that do not answer. */
+    /**
+     * Returns a selection of the transactions of {@code account}, for use in one search.
+     *
+     * @param missing receives the names of the nodes that do not respond
+     */
     TransactionHistory.Selection madeBy(String account, Set<String> missing) {
         return new AccountSelection(account, missing);
     }
@@ -127,7 +138,9 @@ public final class OriginEndpoints implements EndpointGroup {
         return others.collect(type, node -> missing.add(names.apply(node)));
     }
 
-    /** Fetches from all nodes as the search goes back. One thread. */
+    /**
+     * Fetches an account's sequence numbers from all nodes in batches as the search moves backward. Not thread-safe.
+     */
     private final class AccountSelection implements TransactionHistory.Selection {
         private final String account;
         private final Set<String> missing;

@@ -4,10 +4,10 @@ import io.shareddb.engine.mysql.origin.Origin;
 import java.util.List;
 
 /**
- * Who made a transaction.
+ * The client that made a transaction.
  *
- * @param node name of the leader that took the commit
- * @param statements empty in lists, and unless they are recorded
+ * @param node the name of the leader that accepted the commit
+ * @param statements the transaction's statements; empty in lists, and if statements are not recorded
  */
 record OriginView(String account, String address, String program, String node, List<String> statements) {
     static OriginView of(Origin origin, String node) {

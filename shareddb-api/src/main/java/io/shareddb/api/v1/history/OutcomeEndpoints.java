@@ -17,14 +17,18 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a commit happened. Thread-safe. */
+/** Reports whether the transaction with a given commit token has committed. Thread-safe. */
 public final class OutcomeEndpoints implements EndpointGroup {
     private final Supplier<Optional<CommitOutcomes>> outcomes;
 
-    /** The answer to {@code GET /v1/outcomes/TOKEN}. */
+    /** The response to {@code GET /v1/outcomes/TOKEN}. */
     record OutcomeView(String outcome, @Nullable String seq, String reason) {}
 
-    /** There are no {@code outcomes} before the node is a member. */
+    /**
+     * Creates the endpoints.
+     *
+     * @param outcomes supplies the resolver of commit tokens, which is absent until the node is a member
+     */
     public OutcomeEndpoints(Supplier<Optional<CommitOutcomes>> outcomes) {
         this.outcomes = outcomes;
     }

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction in {@code GET /v1/transactions}.
  *
- * @param seq its sequence number
- * @param at when it was committed
- * @param gtid of the engine that executed it
- * @param bytes of its events
- * @param rows that it changed
- * @param tables that it changed rows of
- * @param statement what it executed as text, mostly a change of definitions; null for rows alone
- * @param complete false: the transaction is large, and the counts are of its beginning
- * @param origin who made it; null if that is not known
- * @param changes its rows; null in lists, but for the history of a row
+ * @param seq the sequence number
+ * @param at the commit time
+ * @param gtid the GTID assigned by the engine that executed the transaction
+ * @param bytes the size of the binlog events
+ * @param rows the number of changed rows
+ * @param tables the tables with changed rows
+ * @param statement the statements logged as text, usually DDL; null if there are only row changes
+ * @param complete false if the transaction is so large that the counts cover only its beginning
+ * @param origin the client that made the transaction; null if unknown
+ * @param changes the changed rows; null in lists, except in the history of a row
  */
 record TransactionView(
         String seq,

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the audit log and proves that it is whole. Thread-safe. */
+/** Serves the audit log and verifies its integrity. Thread-safe. */
 public final class AuditEndpoints implements EndpointGroup {
     private static final int USUAL_ENTRIES = 200;
     private static final int MAX_ENTRIES = 1000;
@@ -30,13 +30,13 @@ public final class AuditEndpoints implements EndpointGroup {
     private record Verified(AuditChain.Result result, Instant at) {}
 
     /**
-     * How the log was when this node looked at all of it.
+     * The result of this node's last verification of the entire log.
      *
-     * @param entries in the log now
+     * @param entries the current number of entries in the log
      */
     record Chain(long entries, boolean intact, String verifiedAt) {}
 
-    /** The newest entries first. */
+    /** One page of entries, newest first. */
     record Page(Chain chain, List<JsonNode> items) {}
 
     public AuditEndpoints(AuditLog audit) {

@@ -27,7 +27,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Login, logout, and who one is. Thread-safe. */
+/** Handles login and logout, and reports the caller's identity. Thread-safe. */
 public final class LoginEndpoints implements EndpointGroup {
     private static final Logger log = LoggerFactory.getLogger(LoginEndpoints.class);
     private static final String PATH = "/v1/login";
@@ -37,9 +37,9 @@ public final class LoginEndpoints implements EndpointGroup {
     private final NodeRequests nodes;
 
     /**
-     * Who somebody is.
+     * The identity of a caller.
      *
-     * @param user database account, name of a token, or {@code local}
+     * @param user a database account, the name of an API token, or {@code local}
      * @param scope {@code read}, {@code write}, {@code operate} or {@code admin}
      */
     record Identity(String user, String scope) {
@@ -97,13 +97,16 @@ public final class LoginEndpoints implements EndpointGroup {
                 .setMaxAge(seconds));
     }
 
-    /** Also true behind a proxy that terminates TLS. A forged header only restricts the sender's own cookie. */
+    /**
+     * Returns whether the client uses HTTPS, directly or through a proxy that terminates TLS. A forged header only
+     * restricts the sender's own cookie.
+     */
     private static boolean overHttps(HttpServerExchange exchange) {
         return exchange.isSecure()
                 || "https".equalsIgnoreCase(exchange.getRequestHeaders().getFirst(Headers.X_FORWARDED_PROTO));
     }
 
-    /** Here and on the other nodes that answer. */
+    /** Invalidates the session on this node and on all other reachable nodes. */
     private Response logout(Request request) {
         Optional<String> told = request.query(COOKIE);
         if (told.isPresent()) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Secrets for applications. Thread-safe. */
+/** Reads and manages application secrets. Thread-safe. */
 public final class SecretEndpoints implements EndpointGroup {
     private static final String ONE = "/v1/secrets/{name}";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,199}");
@@ -25,9 +25,9 @@ public final class SecretEndpoints implements EndpointGroup {
     private final Predicate<String> trusted;
 
     /**
-     * Of {@code secrets}.
+     * Creates the endpoints.
      *
-     * @param trusted addresses whose clients read secrets without a login
+     * @param trusted matches the addresses of clients that may read secrets without a login
      */
     public SecretEndpoints(SecretStore secrets, Predicate<String> trusted) {
         this.secrets = secrets;

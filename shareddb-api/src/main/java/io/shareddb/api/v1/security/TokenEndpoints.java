@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, lists and revokes API tokens. Thread-safe. */
+/** Creates, lists and revokes API tokens. Thread-safe. */
 public final class TokenEndpoints implements EndpointGroup {
     private static final List<Scope> SCOPES =
             List.of(Scope.SECRETS, Scope.READ, Scope.WRITE, Scope.OPERATE, Scope.ADMIN);
@@ -82,7 +82,7 @@ public final class TokenEndpoints implements EndpointGroup {
                 201, new NewToken(about.id(), about.name(), about.scope(), about.expiresAt(), created.token()));
     }
 
-    /** The only time that the token itself is shown. */
+    /** A newly created token. This is the only response that contains the token's value. */
     record NewToken(
             String id, String name, String scope, @Nullable String expiresAt, String token) {}
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Node2 has just taken over from node1. */
+/** Tests the events that node2 records right after it takes over from node1. */
 class EventDetectorTest {
     private static final Instant NOON = Instant.parse("2026-12-21T12:00:00Z");
     private static final NodeId A = new NodeId("a");
@@ -83,7 +83,8 @@ class EventDetectorTest {
         Map<NodeId, LeadershipNote> notes = Map.of(A, note, C, note);
         ClusterView view = ClusterView.of(state, null, Map.of(), null, "1.0", false);
         detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state));
-        detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state)); // is not told again
+        // The second call must not repeat the event.
+        detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state));
         List<ClusterEvent> told = log.newest(10, event -> event.kind().equals("leader"));
         assertThat(told).hasSize(1);
         return told.get(0);

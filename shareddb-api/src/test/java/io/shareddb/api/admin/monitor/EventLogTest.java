@@ -64,7 +64,7 @@ class EventLogTest {
         ClusterEvent first = happens(here, "first");
         ClusterEvent second = happens(here, "second");
         there.add(second);
-        there.add(first); // nodes hear of events in another order
+        there.add(first); // Nodes can receive events in different orders.
         there.add(first);
         assertThat(heard).containsExactly("second", "first");
         assertThat(texts(here.after(first.id()))).containsExactly("second");

@@ -50,7 +50,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two nodes of a cluster, whose database knows {@code root} and {@code app}, both with the password {@code right}. */
+/**
+ * Tests a two-node cluster whose database has the accounts {@code root} and {@code app}, both with the password
+ * {@code right}.
+ */
 class AccessControlTest {
     private final Sealer sealer = new Sealer(List.of(new byte[32]));
     private final MetadataStore metadata = new MySqlMetadataStore((caller, options) -> {
@@ -67,7 +70,7 @@ class AccessControlTest {
     private volatile boolean databaseAnswers = true;
     private volatile String password = "right";
 
-    /** Knows the other one. */
+    /** A node that can forward requests to its peer. */
     private final class Node implements NodeRequests, AutoCloseable {
         private final int number;
         private final EndpointHandler handler;
@@ -273,7 +276,7 @@ class AccessControlTest {
                 .isEqualTo(200);
     }
 
-    /** What comes without a login, or with one that is wrong or made up. */
+    /** Sends requests with missing, wrong or forged credentials. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             GET  | /v1/look    | X-Nothing     | 1

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients send that want to keep the server busy, or to deceive it. */
+/** Tests requests that try to exhaust or deceive the server. */
 class EndpointHandlerTest {
     private static final Duration LIMIT = Duration.ofMillis(300);
 

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
-/** Everything that the API tells of the cluster, for a node that has no clients. Looks when it is told to. */
+/** A test fixture with the cluster endpoints of a node that has no clients. Its monitor polls only on demand. */
 final class ClusterFeature implements AutoCloseable {
     final ClusterMonitor monitor;
     private final OperationRegistry operations = new OperationRegistry("test", Clock.systemUTC());
@@ -59,7 +59,7 @@ final class ClusterFeature implements AutoCloseable {
         operations.close();
     }
 
-    /** Takes any value of {@code LEVEL}. */
+    /** A settings service with the single setting {@code LEVEL}, which accepts any value. */
     private static final class OneSetting implements SettingsService {
         private volatile ChangedSettings changed = ChangedSettings.NONE;
 

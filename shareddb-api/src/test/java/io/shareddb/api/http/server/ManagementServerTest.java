@@ -285,7 +285,7 @@ class ManagementServerTest {
         }
     }
 
-    /** The headers are what browsers send; {@code PORT} stands for the server's. */
+    /** Uses the headers that browsers send. {@code PORT} is a placeholder for the server's port. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # programs, and the page itself
@@ -320,7 +320,7 @@ class ManagementServerTest {
             throws Exception {
         String answer = raw(method, method.equals("GET") ? "/v1/cluster" : "/v1/cluster/switchover", headers);
         assertThat(answer).startsWith("HTTP/1.1 " + status + " ");
-        if (status == 403 || status == 421) { // what is malformed is refused by the HTTP server itself
+        if (status == 403 || status == 421) { // The HTTP server itself rejects malformed requests, without this text.
             assertThat(answer).contains("(expected: ");
         }
     }
@@ -331,7 +331,10 @@ class ManagementServerTest {
         assertThat(raw("GET", path, "Host: node1.pods.example:8008")).startsWith("HTTP/1.1 200 ");
     }
 
-    /** As no client library sends it: with any {@code Host}, or none. */
+    /**
+     * Sends a request over a raw socket, because client libraries do not allow an arbitrary or missing {@code Host}
+     * header.
+     */
     private String raw(String method, String path, String headers) throws Exception {
         String port = String.valueOf(server.address().getPort());
         String body = method.equals("POST") ? "{\"to\":\"node1\"}" : "";

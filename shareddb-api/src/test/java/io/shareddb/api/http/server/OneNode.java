@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A node that is alone, and leads. */
+/** A fake cluster with a single node, which is the leader. */
 record OneNode(NodeId own) implements NodeRequests {
     @Override
     public Optional<NodeId> leader() {

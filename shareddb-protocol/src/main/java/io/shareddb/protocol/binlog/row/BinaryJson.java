@@ -10,15 +10,17 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * MySQL's binary JSON, to text.
+ * Converts MySQL's binary JSON format to text.
  *
  * <pre>
  * document: int&lt;1&gt; type, value
- * object:   count, size | of each key: offset, int&lt;2&gt; length | of each value: int&lt;1&gt; type, offset or value | keys, values
- * array:    the same without keys
+ * object:   count, size | per key: offset, int&lt;2&gt; length
+ *           per value: int&lt;1&gt; type, offset or inlined value | keys, values
+ * array:    like an object, without keys
  * </pre>
  *
- * Counts, sizes and offsets have two bytes in small objects and arrays, four in large ones; offsets count from the count.
+ * <p>Counts, sizes and offsets take two bytes in small objects and arrays, and four bytes in large ones. Offsets are
+ * relative to the start of the count.
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/json__binary_8h.html">manual</a>
  */
@@ -51,7 +53,10 @@ final class BinaryJson {
         maxLength = (long) MAX_CHARS_PER_BYTE * bytes;
     }
 
-    /** An empty value, which only damaged tables have, is {@code null}. */
+    /**
+     * Converts {@code value} to JSON text. An empty value, which occurs only in damaged tables, yields the JSON literal
+     * {@code null}.
+     */
     static String text(ByteBuf value) {
         if (!value.isReadable()) {
             return "null";
@@ -108,7 +113,7 @@ final class BinaryJson {
         depth--;
     }
 
-    /** Stands where the offset of another one does. */
+    /** Returns whether a value of this type is stored in its entry, in place of an offset. */
     private static boolean isInlined(int type, int width) {
         return type == LITERAL || type == INT16 || type == UINT16 || (width == 4 && (type == INT32 || type == UINT32));
     }
@@ -126,7 +131,10 @@ final class BinaryJson {
         return (int) number;
     }
 
-    /** Seven bits in each byte, the lowest first; the highest bit says that more follow. */
+    /**
+     * Reads a variable-length integer: seven bits per byte, lowest first. The high bit of a byte is set if more bytes
+     * follow.
+     */
     private static long length(ByteBuf from) {
         long length = 0;
         for (int shift = 0; shift < 35; shift += 7) {
@@ -149,7 +157,7 @@ final class BinaryJson {
                 });
     }
 
-    /** What JSON itself has no type for; text as the engine shows it. */
+    /** Appends a value for which JSON has no type, formatted as the engine displays it. */
     private void opaque(int type, ByteBuf content) {
         switch (type) {
             case ColumnType.NEWDECIMAL -> {
@@ -167,7 +175,10 @@ final class BinaryJson {
         }
     }
 
-    /** The engine's packed form: microseconds in the lower 24 bits, the rest as in a row. */
+    /**
+     * Formats the engine's packed temporal value. The low 24 bits are microseconds, and the rest is encoded as in a
+     * row.
+     */
     private static String time(int type, long packed) {
         long value = Math.abs(packed);
         long whole = value >> 24;

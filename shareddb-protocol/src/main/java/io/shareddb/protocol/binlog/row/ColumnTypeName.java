@@ -3,11 +3,14 @@ package io.shareddb.protocol.binlog.row;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
 
-/** The SQL types of columns as far as a binlog tells them. Stateless. */
+/** Derives the SQL type names of columns from binlog metadata. Stateless. */
 public final class ColumnTypeName {
     private ColumnTypeName() {}
 
-    /** For example {@code int unsigned}, {@code decimal(9,2)} or {@code varchar}. Strings have no length. */
+    /**
+     * Returns the type name, for example {@code int unsigned}, {@code decimal(9,2)} or {@code varchar}. String types
+     * are named without a length.
+     */
     public static String of(RowColumn column) {
         int meta = column.meta();
         boolean binary = column.collation() == Collation.BINARY;

@@ -8,19 +8,25 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * Values of MariaDB's {@code COMPRESSED} columns.
+ * Decompresses the values of MariaDB's {@code COMPRESSED} columns.
  *
  * <pre>
- * empty: empty | 00, rest: the value as it is
- * 8: method zlib | 1 bit: without zlib's header | 3 bits: bytes of the length | length, big endian | compressed
+ * empty:        no bytes
+ * uncompressed: 00 | rest: value
+ * compressed:   4 bits: method, 8 for zlib | 1 bit: zlib header omitted | 3 bits: size of the length in bytes
+ *               length, big endian | compressed data
  * </pre>
  *
- * @see <a href="https://mariadb.com/docs/server/ha-and-performance/optimization-and-tuning/optimization-and-tuning-compression/storage-engine-independent-column-compression">manual</a>
+ * @see
+ *     <a href="https://mariadb.com/docs/server/ha-and-performance/optimization-and-tuning/optimization-and-tuning-compression/storage-engine-independent-column-compression">manual</a>
  */
 final class CompressedColumn {
     private static final int ZLIB = 8;
 
-    /** Bytes of all such values of one row. A few kilobytes in an event must not fill the heap. */
+    /**
+     * The limit for the total decompressed size of one row's values. It prevents an event of a few kilobytes from
+     * filling the heap.
+     */
     static final int LONGEST = 4 << 20;
 
     private CompressedColumn() {}

@@ -7,8 +7,10 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * {@code DECIMAL} as engines store it: groups of nine digits in four bytes, big endian, what is left over in fewer; the
- * first bit is set for what is not negative, all bits are turned for what is.
+ * Decodes the storage format of {@code DECIMAL}.
+ *
+ * <p>Each group of nine digits takes four big-endian bytes, and leftover digits take fewer. The first bit is set for
+ * non-negative values. For negative values, all bits are inverted.
  */
 final class DecimalValue {
     private static final int GROUP = 9;
@@ -37,7 +39,7 @@ final class DecimalValue {
         return new BigDecimal(negative ? unscaled.negate() : unscaled, scale);
     }
 
-    /** How many bytes a value takes. */
+    /** Returns the storage size of a value in bytes. */
     static int size(int precision, int scale) {
         if (precision == 0 || scale > precision) {
             throw new MalformedPacketException("decimal of precision " + precision + " and scale " + scale);
@@ -49,7 +51,7 @@ final class DecimalValue {
         return digits / GROUP * BYTES[GROUP] + BYTES[digits % GROUP];
     }
 
-    /** @return where the next one begins */
+    /** Appends one group of {@code length} digits and returns the offset of the next group. */
     private static int group(StringBuilder digits, byte[] content, int at, int length) {
         if (length == 0) {
             return at;

@@ -5,23 +5,25 @@ import io.shareddb.protocol.packet.ColumnType;
 import java.util.List;
 
 /**
- * A column as a {@link TableMapEvent} describes it.
+ * A column as described by a {@link TableMapEvent}.
  *
- * @param name empty if the engine's binlog has no names ({@code binlog_row_metadata=MINIMAL})
- * @param type one of {@link ColumnType}, {@code ENUM} and {@code SET} told from {@code STRING}, and the constants here
- * @param meta what the type needs to read a value, see {@link RowValue}
- * @param unsigned for numbers
- * @param collation of texts; {@link io.shareddb.protocol.capability.Collation#BINARY} for bytes
- * @param members of an {@code ENUM} or {@code SET}; empty if the binlog does not have them
+ * @param name empty if the binlog has no column names ({@code binlog_row_metadata=MINIMAL})
+ * @param type a constant of {@link ColumnType} or of this class; {@code ENUM} and {@code SET} are distinguished from
+ *     {@code STRING}
+ * @param meta the type-specific metadata needed to read a value, see {@link RowValue}
+ * @param unsigned whether a numeric column is unsigned
+ * @param collation the collation of a text column, or {@link io.shareddb.protocol.capability.Collation#BINARY} for
+ *     binary data
+ * @param members the members of an {@code ENUM} or {@code SET}; empty if the binlog omits them
  */
 public record RowColumn(String name, int type, int meta, boolean unsigned, int collation, List<String> members) {
-    /** {@code TIMESTAMP} with a fraction of seconds; only in binlogs. */
+    /** {@code TIMESTAMP} with fractional seconds; occurs only in binlogs. */
     static final int TIMESTAMP2 = 17;
 
-    /** {@code DATETIME} with a fraction of seconds; only in binlogs. */
+    /** {@code DATETIME} with fractional seconds; occurs only in binlogs. */
     static final int DATETIME2 = 18;
 
-    /** {@code TIME} with a fraction of seconds; only in binlogs. */
+    /** {@code TIME} with fractional seconds; occurs only in binlogs. */
     static final int TIME2 = 19;
 
     /** MariaDB's {@code BLOB COMPRESSED}. */
@@ -49,7 +51,7 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
         };
     }
 
-    /** Has a character set, or is of bytes. */
+    /** Returns whether the column holds character strings or binary strings. */
     boolean isText() {
         return switch (type) {
             case ColumnType.STRING,
@@ -67,19 +69,21 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
         return type == ColumnType.ENUM || type == ColumnType.SET;
     }
 
-    /** Whether its values may be much larger than their bytes in an event. */
+    /** Returns whether the column is compressed, so that its values may be much larger than their size in an event. */
     public boolean isCompressed() {
         return type == BLOB_COMPRESSED || type == VARCHAR_COMPRESSED;
     }
 
-    /** Returns this column such that a text is decoded as its bytes. Undo and rollback write these bytes back. */
+    /**
+     * Returns a variant of this column whose text is decoded as raw bytes. Undo and rollback write these bytes back.
+     */
     public RowColumn withRawText() {
         // A CHAR is read as a VARCHAR, because a binary one would be padded with zeros.
         int rawType = type == ColumnType.STRING ? ColumnType.VARCHAR : type;
         return hasCharacters() ? new RowColumn(name, rawType, meta, unsigned, Collation.BINARY, List.of()) : this;
     }
 
-    /** Tells whether the values are strings in a character set. */
+    /** Returns whether the values are strings in a character set. */
     public boolean hasCharacters() {
         return collation != Collation.BINARY
                 && type != ColumnType.ENUM

@@ -3,9 +3,9 @@ package io.shareddb.protocol.binlog.row;
 import io.shareddb.protocol.wire.Bytes;
 
 /**
- * One row as a {@link RowsEvent} holds it.
+ * One undecoded row of a {@link RowsEvent}.
  *
- * @param columns which are there, one bit each
- * @param content which of those are NULL, then the values
+ * @param columns the bitmap of the columns that are present
+ * @param content the NULL bitmap of the present columns, followed by their values
  */
 public record RowImage(Bytes columns, Bytes content) {}

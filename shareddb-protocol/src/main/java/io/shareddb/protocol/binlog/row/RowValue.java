@@ -11,20 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Values of rows as binlogs have them. Stateless.
+ * Decodes the column values in row events to the following Java types. Stateless.
  *
  * <pre>
- * whole numbers, BIT, YEAR   Long, or BigInteger beyond its range
+ * integers, BIT, YEAR        Long, or BigInteger if out of range
  * FLOAT, DOUBLE              Float, Double
  * DECIMAL                    BigDecimal
- * texts, ENUM, SET, JSON     String
- * DATE, TIME, DATETIME       String as engines write it, for example 2026-12-19 09:12:44.25 or 0000-00-00
- * TIMESTAMP                  the same, in UTC
- * bytes, GEOMETRY, VECTOR    Bytes
+ * text, ENUM, SET, JSON      String
+ * DATE, TIME, DATETIME       String in the engine's format, for example 2026-12-19 09:12:44.25 or 0000-00-00
+ * TIMESTAMP                  String in the same format, in UTC
+ * binary, GEOMETRY, VECTOR   Bytes
  * </pre>
  */
 public final class RowValue {
-    /** In place of a value that the binlog does not have, since the row image was not full. */
+    /** The placeholder for a value that the binlog omits because the row image is not full. */
     public static final Object ABSENT = new Object() {
         @Override
         public String toString() {
@@ -34,7 +34,7 @@ public final class RowValue {
 
     private RowValue() {}
 
-    /** Reads a value that is not NULL, and moves past it. */
+    /** Reads a non-NULL value and advances the reader index past it. */
     static Object read(ByteBuf row, RowColumn column) {
         int meta = column.meta();
         return switch (column.type()) {
@@ -72,7 +72,7 @@ public final class RowValue {
         };
     }
 
-    /** Moves past a value that is not NULL. Cheaper than reading it. */
+    /** Skips a non-NULL value, which is cheaper than reading it. */
     static void skip(ByteBuf row, RowColumn column) {
         int meta = column.meta();
         switch (column.type()) {
@@ -98,7 +98,7 @@ public final class RowValue {
         return bytes == 8 && value < 0 ? new BigInteger(Long.toUnsignedString(value)) : (Object) value;
     }
 
-    /** Little endian. */
+    /** Reads a little-endian unsigned integer. */
     private static long unsigned(ByteBuf row, int bytes) {
         Fields.require(row, bytes);
         long value = 0;
@@ -108,7 +108,7 @@ public final class RowValue {
         return value;
     }
 
-    /** Big endian. */
+    /** Reads a big-endian {@code BIT} value. */
     private static Object bits(ByteBuf row, int bytes) {
         byte[] content = Fields.readBytes(row, bytes).toByteArray();
         BigInteger value = new BigInteger(1, content);
@@ -125,14 +125,14 @@ public final class RowValue {
                 : content.toString(Collation.columnCharset(column.collation()));
     }
 
-    /** Binlogs leave out the zeros at the end of {@code BINARY}. */
+    /** Restores the trailing zero bytes of a {@code BINARY} value, which binlogs omit. */
     private static Object padded(Object value, int length) {
         return value instanceof Bytes bytes && bytes.length() < length
                 ? bytes.plus(Bytes.of(new byte[length - bytes.length()]))
                 : value;
     }
 
-    /** 0 is what engines store for a value that was none of them. */
+    /** Returns the {@code ENUM} member with the given number. Engines store 0 for an invalid value. */
     private static Object member(RowColumn column, long number) {
         if (number == 0) {
             return "";

@@ -14,17 +14,17 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events with rows: {@link EventType#WRITE_ROWS}, {@link EventType#UPDATE_ROWS}, {@link EventType#DELETE_ROWS} and
- * MariaDB's forms of them. Stateless.
+ * Parses the row events {@link EventType#WRITE_ROWS}, {@link EventType#UPDATE_ROWS} and {@link EventType#DELETE_ROWS},
+ * and their MariaDB variants. Stateless.
  *
  * <pre>
- * int&lt;6&gt; table id | int&lt;2&gt; flags | MySQL's forms: int&lt;2&gt; length with itself, more data
- * int&lt;lenenc&gt; number of columns | which are there: one bit each | for updates: which are there after it
- * rows: which are NULL of those that are there, values; for updates before and after, in turn
+ * int&lt;6&gt; table id | int&lt;2&gt; flags | MySQL only: int&lt;2&gt; length including itself, extra data
+ * int&lt;lenenc&gt; column count | bitmap of present columns | updates only: bitmap for the after image
+ * per row image: NULL bitmap of the present columns, values; in updates, before and after images alternate
  * </pre>
  */
 public final class RowsEvent {
-    /** What happened to a row. */
+    /** The kind of row change. */
     public enum Kind {
         INSERT,
         UPDATE,
@@ -32,10 +32,10 @@ public final class RowsEvent {
     }
 
     /**
-     * One row.
+     * The change of one row. Values that the binlog omits are {@link RowValue#ABSENT}.
      *
-     * @param before null for an insert; values that the binlog does not have are {@link RowValue#ABSENT}
-     * @param after null for a delete
+     * @param before the old values, or null for an insert
+     * @param after the new values, or null for a delete
      */
     public record Change(
             Kind kind,
@@ -47,7 +47,10 @@ public final class RowsEvent {
 
     private RowsEvent() {}
 
-    /** What an event of {@code type} does; null if it has no rows, or not in a form that can be read alone. */
+    /**
+     * Returns the kind of change in an event of {@code type}, or null if the event has no rows or its rows cannot be
+     * decoded on their own.
+     */
     public static @Nullable Kind kind(int type) {
         return switch (type) {
             case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> Kind.INSERT;
@@ -57,29 +60,36 @@ public final class RowsEvent {
         };
     }
 
-    /** The number of the table that the rows of {@code event} are of; it stays the caller's and unread. */
+    /**
+     * Returns the id of the table to which the rows of {@code event} belong. The buffer is not released and its reader
+     * index does not change.
+     */
     public static long tableId(ByteBuf event, Checksum checksum) {
         return TableMapEvent.readInt6(EventHeader.body(event, checksum));
     }
 
-    /** Tells whether the session that wrote {@code event} had {@code foreign_key_checks} on. */
+    /** Returns whether the session that wrote {@code event} had {@code foreign_key_checks} on. */
     public static boolean checksForeignKeys(ByteBuf event, Checksum checksum) {
         ByteBuf body = EventHeader.body(event, checksum);
         Fields.skip(body, 6);
         return (Fields.readInt2(body) & NO_FOREIGN_KEY_CHECKS) == 0;
     }
 
-    /** Reads the rows of {@code event}, which stays the caller's and unread.
+    /**
+     * Decodes the rows of {@code event}. The buffer is not released and its reader index does not change.
      *
-     * @param table that they are of
-     * @param rows hears each
-     * @return how many there are
+     * @param table the table to which the rows belong
+     * @param rows receives each row change
+     * @return the number of rows
      */
     public static int read(ByteBuf event, Checksum checksum, TableMapEvent table, Consumer<Change> rows) {
         return read(event, checksum, table, column -> true, rows);
     }
 
-    /** The same for the columns at the {@code wanted} positions. The others are {@link RowValue#ABSENT}. */
+    /**
+     * Decodes only the columns whose index satisfies {@code wanted}, and returns the number of rows. All other values
+     * are {@link RowValue#ABSENT}.
+     */
     public static int read(
             ByteBuf event, Checksum checksum, TableMapEvent table, IntPredicate wanted, Consumer<Change> rows) {
         Rows all = open(event, checksum, table);
@@ -98,7 +108,7 @@ public final class RowsEvent {
         return number;
     }
 
-    /** The rows of {@code event} without decoding them. Those of an update come before and after, in turn. */
+    /** Returns the undecoded rows of {@code event}. For an update, before and after images alternate. */
     public static List<RowImage> images(ByteBuf event, Checksum checksum, TableMapEvent table) {
         Rows all = open(event, checksum, table);
         List<RowImage> images = new ArrayList<>();
@@ -135,7 +145,8 @@ public final class RowsEvent {
         }
         Bits there = Bits.read(body, (int) count);
         Bits thereAfter = kind == Kind.UPDATE ? Bits.read(body, (int) count) : there;
-        if (there.count() + thereAfter.count() == 0 && body.isReadable()) { // such rows would never consume the body
+        // Rows without columns would never consume the body.
+        if (there.count() + thereAfter.count() == 0 && body.isReadable()) {
             throw new MalformedPacketException("rows of " + table.name() + " without any column");
         }
         return new Rows(kind, body, there, thereAfter);
@@ -170,7 +181,7 @@ public final class RowsEvent {
         return values;
     }
 
-    /** One bit each, the lowest of a byte first; a view. */
+    /** A view of a bitmap, starting with the lowest bit of each byte. */
     private record Bits(ByteBuf bytes, int size) {
         static Bits read(ByteBuf body, int size) {
             return new Bits(Fields.readSlice(body, (size + 7) / 8), size);

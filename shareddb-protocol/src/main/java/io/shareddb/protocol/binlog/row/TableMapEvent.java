@@ -19,17 +19,20 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * {@link EventType#TABLE_MAP}: which table the rows behind it are of.
+ * The {@link EventType#TABLE_MAP} event, which describes the table of the following row events.
  *
  * <pre>
- * int&lt;6&gt; table id | int&lt;2&gt; flags | int&lt;1&gt; length, database, 00 | int&lt;1&gt; length, table, 00
- * int&lt;lenenc&gt; number of columns | type of each: one byte | string&lt;lenenc&gt; meta of those that have any
- * which may be NULL: one bit each | until the end: int&lt;1&gt; kind, string&lt;lenenc&gt; fields with names, signs, character sets, …
+ * int&lt;6&gt; table id | int&lt;2&gt; flags
+ * int&lt;1&gt; length, database, 00 | int&lt;1&gt; length, table, 00
+ * int&lt;lenenc&gt; column count | one type byte per column | string&lt;lenenc&gt; type metadata
+ * bitmap of nullable columns
+ * optional fields (names, signedness, character sets, …), each: int&lt;1&gt; kind, string&lt;lenenc&gt; data
  * </pre>
  *
- * @param tableId what the rows name it by, until the next one of the same number
- * @param key positions in {@code columns} of the primary key; empty for none, and if the binlog does not say it
- * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/classmysql_1_1binlog_1_1event_1_1Table__map__event.html">manual</a>
+ * @param tableId the id by which row events refer to the table, valid until the next table map with the same id
+ * @param key the indexes in {@code columns} of the primary key; empty if the table has none or the binlog omits it
+ * @see
+ *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/classmysql_1_1binlog_1_1event_1_1Table__map__event.html">manual</a>
  */
 public record TableMapEvent(long tableId, String database, String table, List<RowColumn> columns, List<Integer> key) {
     private static final int SIGNS = 1;
@@ -49,12 +52,12 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         key = List.copyOf(key);
     }
 
-    /** {@code database.table}. */
+    /** Returns the qualified name, {@code database.table}. */
     public String name() {
         return database + "." + table;
     }
 
-    /** Reads {@code event}, which stays the caller's and unread. */
+    /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static TableMapEvent read(ByteBuf event, Checksum checksum) {
         ByteBuf body = EventHeader.body(event, checksum);
         long tableId = readInt6(body);
@@ -99,7 +102,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         return (int) count;
     }
 
-    /** Puts together what the event says of its columns in several places. */
+    /** Collects the column attributes, which are spread over several parts of the event. */
     private static final class Builder {
         private final List<RowColumn> plain;
         private final List<String> names = new ArrayList<>();
@@ -149,7 +152,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
                 if ((first & 0x30) == 0x30) {
                     real = first;
                     value = length;
-                } else { // the length needs ten bits: two are in the type
+                } else { // The length needs ten bits, two of which are stored in the type byte.
                     real = first | 0x30;
                     value = length | ((first & 0x30) ^ 0x30) << 4;
                 }
@@ -182,7 +185,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
                         Fields.readLengthEncodedInt(field);
                     }
                 }
-                default -> {} // visibility, kinds of geometry, and what newer servers add
+                default -> {} // Ignore visibility, geometry types and fields added by newer servers.
             }
         }
 
@@ -194,7 +197,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
             return Fields.readSlice(field, Fields.readLength(field)).toString(StandardCharsets.UTF_8);
         }
 
-        /** One bit for each number, the highest of a byte first. */
+        /** Reads one signedness bit per numeric column, starting with the highest bit of each byte. */
         private void signs(ByteBuf field) {
             int bit = 0;
             for (int column : those(RowColumn::isNumber)) {

@@ -8,8 +8,8 @@ import java.time.ZoneOffset;
 import java.util.Locale;
 
 /**
- * Dates and times as engines store them, to the text that they show. {@code digits} is how many a fraction of a second
- * has, 0 to 6. Stateless.
+ * Converts dates and times from the engines' storage format to the text that the engines display. The parameter
+ * {@code digits} is the fractional seconds precision, 0 to 6. Stateless.
  */
 final class TemporalValue {
     private static final long HALF_OF_5_BYTES = 1L << 39;
@@ -37,7 +37,9 @@ final class TemporalValue {
         return (seconds == 0 && micros == 0 ? "0000-00-00 00:00:00" : utc(seconds)) + fraction(micros, digits);
     }
 
-    /** A negative time is stored as the complement of the whole, fraction included. */
+    /**
+     * Reads a {@code TIME}. A negative time is stored as the complement of the entire value, including the fraction.
+     */
     static String time(ByteBuf row, int digits) {
         int fractionBytes = (digits + 1) / 2;
         long value = bigEndian(row, 3 + fractionBytes) - ((long) HALF_OF_3_BYTES << (8 * fractionBytes));
@@ -49,7 +51,7 @@ final class TemporalValue {
                 + fraction(micros(rest, digits), digits);
     }
 
-    /** {@code TIME} of tables from before fractions. */
+    /** Reads a {@code TIME} in the legacy format without fractional seconds. */
     static String oldTime(ByteBuf row) {
         int value = Fields.readInt3(row) << 8 >> 8;
         int absolute = Math.abs(value);
@@ -57,7 +59,7 @@ final class TemporalValue {
                 + format("%02d:%02d:%02d", absolute / 10_000, absolute / 100 % 100, absolute % 100);
     }
 
-    /** {@code DATETIME} of tables from before fractions. */
+    /** Reads a {@code DATETIME} in the legacy format without fractional seconds. */
     static String oldDatetime(ByteBuf row) {
         long value = Fields.readInt8(row);
         long date = value / 1_000_000;
@@ -67,7 +69,7 @@ final class TemporalValue {
                 date / 10_000, date / 100 % 100, date % 100, time / 10_000, time / 100 % 100, time % 100);
     }
 
-    /** {@code TIMESTAMP} of tables from before fractions. */
+    /** Reads a {@code TIMESTAMP} in the legacy format without fractional seconds. */
     static String oldTimestamp(ByteBuf row) {
         long seconds = Fields.readInt4(row);
         return seconds == 0 ? "0000-00-00 00:00:00" : utc(seconds);
@@ -85,7 +87,7 @@ final class TemporalValue {
                 time.getSecond());
     }
 
-    /** Two digits are stored in a byte. */
+    /** Converts a stored fraction to microseconds. The format uses one byte per two digits. */
     private static int micros(long stored, int digits) {
         return (int) stored
                 * switch ((digits + 1) / 2) {

@@ -1,6 +1,6 @@
 /**
- * Rows in binlogs: which table they are of, and their values before and after. Everything here reads events that stay
- * the caller's, and knows nothing of transactions.
+ * Decodes binlog row events: their table and the values before and after each change. The caller keeps ownership of all
+ * event buffers. This package is unaware of transactions.
  */
 @NullMarked
 package io.shareddb.protocol.binlog.row;

@@ -20,7 +20,7 @@ import java.util.Set;
 public final class DurableFiles {
     private DurableFiles() {}
 
-    /** A change of the new file before it gets its name, such as another owner or wider permissions. */
+    /** Modifies the temporary file before it is renamed, for example to change its owner or widen its permissions. */
     @FunctionalInterface
     public interface Preparation {
         void apply(Path draft) throws IOException;

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class FailureText {
     private FailureText() {}
 
-    /** Returns the cause in words. Only an unexpected exception without a message is named by its class. */
+    /**
+     * Returns a readable description of {@code failure}. The class name appears only for an unexpected exception
+     * without a message.
+     */
     public static String of(@Nullable Throwable failure) {
         if (failure == null) {
             return "no cause given";
@@ -32,13 +35,14 @@ public final class FailureText {
         String message = failure.getMessage();
         Throwable cause = failure.getCause();
         if (cause != null && cause.toString().equals(message)) {
-            return of(cause); // a wrapper without a message of its own
+            return of(cause); // The exception is a wrapper without a message of its own.
         }
         if (failure instanceof UnknownHostException || failure instanceof UnresolvedAddressException) {
             return message == null ? "unknown host name" : "unknown host name: " + message;
         }
         if (failure instanceof ConnectException && message == null) {
-            // The JDK's HTTP client reports both cases this way; only the cause differs.
+            // The JDK's HTTP client reports both a refused connection and an unknown host this way. Only the cause
+            // differs.
             return cause == null || cause instanceof ClosedChannelException ? "connection refused" : of(cause);
         }
         if (failure instanceof FileSystemException file && file.getReason() == null) {

@@ -10,19 +10,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a file was deleted or replaced since it was first seen. A process keeps writing to its open files after
- * that, but nothing of it survives a restart. Thread-safe.
+ * Detects that a file has been deleted or replaced since the first check. A process can keep writing to such a file
+ * while it is open, but the data does not survive a restart. Thread-safe.
  */
 public final class FileIdentity {
     private final Path file;
     private final AtomicReference<@Nullable Object> firstKey = new AtomicReference<>();
 
-    /** @param file a file that its owner never replaces while this object is in use */
+    /** Creates a detector for {@code file}, which its owner must not replace while this object is in use. */
     public FileIdentity(Path file) {
         this.file = file;
     }
 
-    /** Tells whether the file is certainly gone or another one. A failing disk does not count. */
+    /** Returns whether the file has definitely been deleted or replaced. Returns false after any other I/O error. */
     public boolean isLost() {
         try {
             Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();

@@ -10,46 +10,46 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Copies a large folder and tells how far it is. One thread. */
+/** Copies a large directory and reports the progress. Not thread-safe. */
 public final class FolderCopy {
     private static final int CHUNK_BYTES = 1 << 20;
 
     private final Path from;
     private final Filter filter;
 
-    /** Which files are copied. */
+    /** Selects the files to copy. */
     @FunctionalInterface
     public interface Filter {
         /**
-         * Whether to copy it.
+         * Returns whether to copy a file.
          *
-         * @param relative its name in the folder
-         * @throws IOException if there must be no such file
+         * @param relative the file's path relative to the source directory
+         * @throws IOException if the file is not allowed in the source directory
          */
         boolean copies(Path relative) throws IOException;
     }
 
-    /** Told now and then. */
+    /** Receives progress updates during a copy. */
     @FunctionalInterface
     public interface Progress {
         /**
-         * So far.
+         * Reports the progress after each chunk.
          *
-         * @param done bytes that are copied
-         * @param all bytes that were there at the beginning
+         * @param done the number of bytes copied so far
+         * @param all the size of the source directory in bytes when the copy started
          */
         void at(long done, long all);
     }
 
-    /** Nothing is read yet. */
+    /** Prepares a copy of the directory {@code from}, without reading it yet. */
     public FolderCopy(Path from, Filter filter) {
         this.from = from;
         this.filter = filter;
     }
 
     /**
-     * Length of all files in {@code folder}, whose owner may go on creating, writing and deleting; 0 if there is no
-     * such folder.
+     * Returns the total size in bytes of the files in {@code folder}, or 0 if it does not exist. Files may be created,
+     * written and deleted concurrently.
      */
     public static long bytes(Path folder) throws IOException {
         long[] bytes = new long[1];
@@ -68,7 +68,7 @@ public final class FolderCopy {
         return bytes[0];
     }
 
-    /** Copies into {@code target}, which is not there. Nothing is synced. */
+    /** Copies the directory to {@code target}, which must not exist. The copy is not synced to disk. */
     public void to(Path target, Progress progress) throws IOException {
         long all = bytes(from);
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);

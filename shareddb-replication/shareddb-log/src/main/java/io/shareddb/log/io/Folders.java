@@ -14,22 +14,25 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Folders that are there whole or not at all, whatever is killed meanwhile. Thread-safe. */
+/**
+ * Creates, replaces and deletes directories, with operations that leave a directory either complete or absent after a
+ * crash. Thread-safe.
+ */
 public final class Folders {
-    /** File locks are per process, so threads of one process need this one as well. */
+    /** Excludes other threads of this process, because file locks only exclude other processes. */
     private static final ReentrantLock BUILDING = new ReentrantLock();
 
     private Folders() {}
 
-    /** Makes what a folder holds. */
+    /** Creates the content of a directory. */
     public interface Builder {
         /** Fills {@code folder}, which is new and empty. */
         void fill(Path folder) throws IOException;
     }
 
     /**
-     * Makes {@code target} unless it is there: builds it beside, writes it through to the disk, and renames it. Of
-     * several processes one builds, the others wait for it.
+     * Creates {@code target} unless it exists. The content is built in a sibling directory, which is synced and then
+     * renamed. If several processes call this method, one builds the directory while the rest wait.
      */
     public static void buildOnce(Path target, Builder builder) throws IOException {
         if (Files.isDirectory(target)) {
@@ -44,7 +47,7 @@ public final class Folders {
                 var held = lock.lock()) {
             if (held.isValid() && !Files.isDirectory(target)) {
                 Path building = building(target);
-                delete(building); // of a process that was killed: nobody else builds while we hold the lock
+                delete(building); // Only a killed process can have left this behind, because we hold the lock.
                 Files.createDirectory(
                         building, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
                 builder.fill(building);
@@ -61,13 +64,13 @@ public final class Folders {
         return target.resolveSibling("." + target.getFileName() + ".building");
     }
 
-    /** Deletes what {@link #buildOnce} made, whole or not; nobody makes it now. */
+    /** Deletes the complete or partial result of {@link #buildOnce}. No build of {@code target} may be in progress. */
     public static void deleteBuilt(Path target) throws IOException {
         delete(building(target));
         delete(target);
     }
 
-    /** Copies all of it; {@code to} may be there and empty. */
+    /** Copies a directory recursively. {@code to} may already exist as an empty directory. */
     public static void copy(Path from, Path to) throws IOException {
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
             @Override
@@ -84,7 +87,7 @@ public final class Folders {
         });
     }
 
-    /** Deletes all of it; nothing happens when it is not there. */
+    /** Deletes a directory recursively. Does nothing if it does not exist. */
     public static void delete(Path folder) throws IOException {
         try {
             Files.walkFileTree(folder, new SimpleFileVisitor<>() {
@@ -111,8 +114,8 @@ public final class Folders {
     }
 
     /**
-     * Moves it out of the way and deletes it, so that a crash leaves no half of it under its name; nothing happens when
-     * it is not there.
+     * Renames a directory and then deletes it, so that a crash cannot leave partial content under the original name.
+     * Does nothing if the directory does not exist.
      */
     public static void wipe(Path folder) throws IOException {
         if (!Files.exists(folder)) {
@@ -125,8 +128,8 @@ public final class Folders {
     }
 
     /**
-     * Puts {@code by}, which is on the same disk, where {@code folder} is: a crash leaves the one, or the other, or
-     * neither there, and no mixture.
+     * Replaces {@code folder} with {@code by}, which must be on the same file system. A crash leaves the old directory,
+     * the new one or neither, but never a mixture.
      */
     public static void replace(Path folder, Path by) throws IOException {
         wipe(folder);
@@ -134,7 +137,7 @@ public final class Folders {
         force(folder.resolveSibling(""));
     }
 
-    /** Syncs all that is in {@code folder}, whose owner may go on creating, writing and deleting. */
+    /** Syncs a directory and all its content to disk. Files may be created, written and deleted concurrently. */
     public static void writeThrough(Path folder) throws IOException {
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override
@@ -164,7 +167,7 @@ public final class Folders {
         });
     }
 
-    /** fsync of a file or a folder; nothing if it is not there any more. */
+    /** Calls fsync on a file or directory. Does nothing if the path no longer exists. */
     public static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

@@ -7,16 +7,16 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Background work that is tried again and again. It warns of a failure once, not at each attempt. */
+/** Runs a background task periodically. A failure that repeats is logged once, not at each attempt. */
 public final class RepeatedTask {
     private static final Logger log = LoggerFactory.getLogger(RepeatedTask.class);
 
     private final ScheduledExecutorService executor;
     private final String purpose;
     private final Work work;
-    private String lastFailure = ""; // the executor orders the attempts
+    private String lastFailure = ""; // Needs no lock: the executor serializes the attempts.
 
-    /** One attempt; may block. */
+    /** One run of the task, which may block. */
     @FunctionalInterface
     public interface Work {
         void run() throws IOException, InterruptedException;
@@ -29,9 +29,9 @@ public final class RepeatedTask {
     }
 
     /**
-     * Runs {@code work} after each {@code pause} until {@code executor} is shut down.
+     * Runs {@code work} repeatedly, with a delay of {@code pause} before each run, until {@code executor} is shut down.
      *
-     * @param purpose follows "cannot" in the warning
+     * @param purpose the words that follow "cannot" in the warning about a failure
      */
     public static void schedule(ScheduledExecutorService executor, Duration pause, String purpose, Work work) {
         RepeatedTask task = new RepeatedTask(executor, purpose, work);

@@ -5,14 +5,14 @@ import io.shareddb.log.AppendException.Reason;
 import io.shareddb.log.Position;
 import java.util.concurrent.CompletableFuture;
 
-/** One append on its way. Its future is completed by the log's thread. */
+/** An append that has not completed yet. The log thread completes its future. */
 final class Append {
     final long term;
     final EntryData entry;
     final long askedNanos;
     final CompletableFuture<Position> future = new CompletableFuture<>();
 
-    /** Log's thread only. */
+    /** The time at which the log thread dequeued the append. Log thread only. */
     long takenNanos;
 
     Append(long term, EntryData entry, long askedNanos) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends on their way to the log's thread, which takes all that wait at once: one write, one message to each follower,
- * one sync. Thread-safe, and bounded by the bytes that are not decided yet.
+ * Queues appends for the log thread. That thread drains the queue as one batch, which costs one write, one message to
+ * each follower and one sync. The total size of the incomplete appends is bounded. Thread-safe.
  */
 final class AppendQueue {
     private static final int MAX_PAYLOAD_BYTES = 2 << 20;
@@ -33,9 +33,9 @@ final class AppendQueue {
     }
 
     /**
-     * Queues one.
+     * Queues an append.
      *
-     * @param core that appends it; null if the log is not open
+     * @param core the core that performs the append; null if the log is not open
      */
     CompletionStage<Position> add(long term, ByteBuffer payload, @Nullable RaftCore core) {
         int length = payload.remaining();
@@ -71,7 +71,7 @@ final class AppendQueue {
             }
             core.afterTask();
         } catch (RuntimeException | Error e) {
-            core.fail(e); // the event loop would log it and go on, and commits would wait for ever
+            core.fail(e); // The event loop would only log the failure, and commits would hang.
         }
     }
 
@@ -84,7 +84,7 @@ final class AppendQueue {
         }
     }
 
-    /** Fails all that wait. */
+    /** Fails all queued appends. */
     void fail(AppendException cause) {
         for (Append append = waiting.poll(); append != null; append = waiting.poll()) {
             append.future.completeExceptionally(cause);

@@ -15,12 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A follower that needs entries which the leader's memory no longer has: fetches them from somebody's segment files.
- * Log's thread only.
+ * Catches up a follower that needs entries which the leader no longer has in memory. The follower fetches them from the
+ * segment files of any member. Log thread only.
  *
- * <p>They are fed to the library as if the leader had sent them: so they are checked against the log before them,
- * replace what conflicts, are on disk before they count and are delivered one by one. All of them are at or before an
- * entry that the leader has committed, so every node that has them has the same.
+ * <p>Fetched entries are passed to MicroRaft as if the leader had sent them. They are therefore checked against the
+ * preceding entries, replace conflicting ones, reach the disk before they count, and are delivered one by one. All of
+ * them are at or before an entry that the leader has committed, so they are identical on every node that has them.
  */
 final class CatchUp {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
@@ -38,7 +38,7 @@ final class CatchUp {
     private long reseedUntilNanos;
     private boolean reseed;
 
-    /** One attempt, under one leader. */
+    /** One attempt to catch up, under one leader. */
     private static final class Run {
         final NodeId leader;
         final int term;
@@ -48,7 +48,7 @@ final class CatchUp {
         int previousTerm;
         int source;
         int fruitless;
-        boolean skips; // its next entry has to be the one that is here already
+        boolean skips; // The next fetched entry must match the local entry at its index.
         boolean skipped;
         long firstAvailable = Long.MAX_VALUE;
         long request;
@@ -61,7 +61,11 @@ final class CatchUp {
         }
     }
 
-    /** {@code maxEntries}: as many fit into the library's memory at once. */
+    /**
+     * Creates an idle instance.
+     *
+     * @param maxEntries the number of entries that MicroRaft can accept into memory at once
+     */
     CatchUp(
             RaftNodeImpl node,
             LogTransport transport,
@@ -78,8 +82,8 @@ final class CatchUp {
     }
 
     /**
-     * The leader says that it cannot send what comes next; everything up to {@code committedIndex} is to be had from
-     * files.
+     * Handles the leader's notice that it cannot send the next entry. The entries up to {@code committedIndex} must be
+     * fetched from segment files.
      */
     void behind(NodeId leader, int term, long committedIndex) {
         Run current = run;
@@ -118,8 +122,9 @@ final class CatchUp {
     }
 
     /**
-     * What others have dropped may be here, and merely not known to be committed, as after a restart. If the first
-     * entry that they have is here as well, so are all before it, the same ones.
+     * Tries to skip entries that the source has deleted. This node may already have them without knowing that they are
+     * committed, for example after a restart. If the source's first entry matches the local entry, all earlier entries
+     * match as well.
      */
     private boolean skip(Run current, long firstAvailable) {
         boolean isHere = firstAvailable > current.next
@@ -154,7 +159,7 @@ final class CatchUp {
             return;
         }
         if (current.term != node.state().term()) {
-            run = null; // the new leader will say what it has
+            run = null; // The new leader will report whether this node is still behind.
             return;
         }
         if (answer.entries().isEmpty() || answer.entries().get(0).getIndex() != current.next) {
@@ -168,14 +173,14 @@ final class CatchUp {
         }
         List<RaftEntry> entries = answer.entries();
         if (current.skips && entries.get(0).getTerm() != termOf(current.next)) {
-            begin(current); // something else is here: what was skipped may be something else as well
+            begin(current); // The entry conflicts, so the skipped entries may conflict too.
             askNext(current, true);
             return;
         }
         current.skips = false;
         for (int from = 0; from < entries.size(); from += maxEntries) {
             if (!append(current, entries.subList(from, Math.min(entries.size(), from + maxEntries)))) {
-                run = null; // refused; the leader's next message shows where we are
+                run = null; // The entries were rejected. The leader's next message resumes replication.
                 return;
             }
         }
@@ -223,7 +228,7 @@ final class CatchUp {
         onReseedRequired.accept(current.firstAvailable);
     }
 
-    /** To be called now and then: asks another node if one does not answer. */
+    /** Switches to the next source if the current request has timed out. Must be called periodically. */
     void tick() {
         Run current = run;
         if (current == null) {

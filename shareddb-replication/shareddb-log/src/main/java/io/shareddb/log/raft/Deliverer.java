@@ -10,21 +10,21 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the library calls its state machine: hands committed entries to the listener. Log's thread only. */
+/** Implements MicroRaft's state machine by passing committed entries to the listener. Log thread only. */
 final class Deliverer implements StateMachine, InternalCommitAware {
     private static final int MAX_MARKER_BYTES = 64 << 10;
 
-    /** A query that asks for nothing but its commit index. */
+    /** A no-op query that is used only to obtain its commit index. */
     static final Object BARRIER = "barrier";
 
-    /** What delivering means for the rest of the node. */
+    /** The callbacks that connect the delivery of entries to the rest of the node. */
     interface Progress {
         boolean isStopped();
 
-        /** Term of a committed entry in memory. */
+        /** Returns the term of a committed entry that is in memory. */
         long termOf(long index);
 
-        /** The entry was delivered. */
+        /** Called after an entry has been delivered to the listener. */
         void delivered(Position position, boolean newTerm);
 
         void fail(Throwable cause);
@@ -84,8 +84,8 @@ final class Deliverer implements StateMachine, InternalCommitAware {
     }
 
     /**
-     * Only called at start, with the marker that the listener has been told already: nothing is ever skipped while
-     * running.
+     * Does nothing. MicroRaft calls this method only at startup, with a snapshot that the listener has already
+     * received. A running log never skips entries.
      */
     @Override
     public void installSnapshot(long commitIndex, List<Object> chunks) {}

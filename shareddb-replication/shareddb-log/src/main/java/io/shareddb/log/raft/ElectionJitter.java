@@ -3,9 +3,8 @@ package io.shareddb.log.raft;
 import java.util.Random;
 
 /**
- * The library adds a random 0 to 99 of its milliseconds to each election timeout, which on our scale is up to 10 ms:
- * too little for two candidates to get out of each other's way when a vote takes two syncs. This spreads it ten times
- * as far.
+ * Widens the random part of MicroRaft's election timeout by a factor of ten. MicroRaft adds 0 to 99 ms of scaled time,
+ * which is at most 10 ms of real time. That is too little to avoid split votes when a vote takes two syncs.
  */
 final class ElectionJitter extends Random {
     private static final long serialVersionUID = 1;
@@ -14,7 +13,7 @@ final class ElectionJitter extends Random {
     private final Random random;
 
     ElectionJitter(Random random) {
-        super(0); // never used
+        super(0); // The seed is never used.
         this.random = random;
     }
 

@@ -15,16 +15,14 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What the library leaves undone about elections. Log thread only.
- */
+/** Supplements MicroRaft's handling of elections. Log thread only. */
 final class Elections {
     private static final Logger log = LoggerFactory.getLogger(Elections.class);
     private static final int MAX_HINT_DELAY_MILLIS = 30;
 
     /**
-     * How long a candidate that got our vote may take to say that it leads; the library tries again by itself after
-     * that.
+     * The number of heartbeats that a candidate with this node's vote has to announce its leadership. After that,
+     * MicroRaft retries by itself.
      */
     private static final int HEARTBEATS_FOR_A_VOTE = 2;
 
@@ -55,7 +53,10 @@ final class Elections {
         this.afterTask = afterTask;
     }
 
-    /** If that was the leader, its silence is not waited for. Others grant a pre-vote only if they lost it too. */
+    /**
+     * Starts an election without waiting for the leader timeout if the peer that refused a connection is the leader.
+     * Other nodes grant the pre-vote only if they have lost the leader too.
+     */
     void onRefused(NodeId peer) {
         RaftState state = node.state();
         if (state.role() != FOLLOWER || !new Endpoint(peer).equals(state.leader())) {
@@ -75,18 +76,18 @@ final class Elections {
                 && state.term() == term
                 && new Endpoint(lost).equals(state.leader())
                 && node.isLeaderHeartbeatTimeoutElapsed()) {
-            node.toFollower(term); // forgets the leader
+            node.toFollower(term); // Clears the known leader.
             node.runPreVote();
             afterTask.run();
         }
     }
 
-    /** It leads, or knows who does. */
+    /** Returns whether this node is the leader or knows the leader. */
     boolean hasLeader() {
         return node.state().leader() != null || node.state().leaderState() != null;
     }
 
-    /** A candidate has asked for this node's vote, and was answered. */
+    /** Records the time of this node's vote. Called after a vote request has been handled. */
     void voted() {
         RaftState state = node.state();
         RaftEndpoint elect = state.votedEndpoint();
@@ -97,7 +98,7 @@ final class Elections {
     }
 
     /**
-     * This node has just voted for another one, and knows of no leader only because that one is still being elected.
+     * Returns whether this node has just voted for another node and is still waiting for the result of that election.
      */
     boolean voteUnderWay() {
         Duration since = Duration.ofNanos(thread.nanoTime() - votedNanos);
@@ -106,14 +107,17 @@ final class Elections {
                 && since.compareTo(settings.heartbeat().multipliedBy(HEARTBEATS_FOR_A_VOTE)) < 0;
     }
 
-    /** Once in each heartbeat. */
+    /**
+     * Resets a stalled pre-vote, and makes a leader without a quorum of voters step down. Called once per heartbeat.
+     */
     void tick() {
         RaftState state = node.state();
         if (state.role() == FOLLOWER
                 && state.preCandidateState() != null
                 && state.leader() != null
                 && node.isLeaderHeartbeatTimeoutElapsed()) {
-            node.toFollower(state.term()); // forgets leader and pre-vote; the next heartbeat starts another one
+            // Clears the leader and the pre-vote, so the next heartbeat starts a new one.
+            node.toFollower(state.term());
         }
         stepDownWithoutVoters();
     }

@@ -3,7 +3,7 @@ package io.shareddb.log.raft;
 import io.microraft.RaftEndpoint;
 import io.shareddb.log.NodeId;
 
-/** A node as the library knows it. */
+/** Adapts a {@link NodeId} to MicroRaft's endpoint interface. */
 record Endpoint(NodeId id) implements RaftEndpoint {
     @Override
     public Object getId() {

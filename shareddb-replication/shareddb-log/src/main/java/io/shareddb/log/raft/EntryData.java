@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry as memory holds it: its bytes while it is fresh, then only where they are on disk. Changed by the log's
- * thread, read by any.
+ * The in-memory form of an entry. It holds the payload while the entry is recent, and only the location on disk after
+ * eviction. Only the log thread modifies it, but any thread may read it.
  */
 final class EntryData implements LogEntry {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -24,17 +24,17 @@ final class EntryData implements LogEntry {
     private @Nullable SegmentLog segments;
     private @Nullable Location location;
 
-    /** Written last when it becomes null, so that whoever sees that sees the location too. */
+    /** Set to null only after the location is set, so a thread that reads null also sees the location. */
     private volatile @Nullable ByteBuffer payload;
 
-    /** {@code payload} belongs to the entry from now on. */
+    /** Creates an entry that takes ownership of {@code payload}. */
     EntryData(int kind, ByteBuffer payload) {
         this.kind = kind;
         this.length = payload.remaining();
         this.payload = payload;
     }
 
-    /** An entry that is on disk already; {@link #stored} must follow. */
+    /** Creates an entry whose payload is already on disk. The caller must then call {@link #stored}. */
     static EntryData onDisk(int kind, int length) {
         return new EntryData(kind, length);
     }
@@ -66,7 +66,7 @@ final class EntryData implements LogEntry {
         location = at;
     }
 
-    /** Forgets the bytes; they can be read from disk. */
+    /** Releases the payload from memory. Later reads go to the disk. */
     void evict() {
         payload = null;
     }
@@ -81,7 +81,7 @@ final class EntryData implements LogEntry {
         return kind == EntryKind.APPLICATION ? bytes() : EMPTY.duplicate();
     }
 
-    /** The bytes of an entry of any kind; read-only. */
+    /** Returns the read-only bytes of the entry, including those of an internal entry. */
     ByteBuffer bytes() {
         ByteBuffer fresh = payload;
         if (fresh != null) {

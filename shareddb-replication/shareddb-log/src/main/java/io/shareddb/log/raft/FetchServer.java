@@ -17,7 +17,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/** Reads committed entries from our files for others: reading on a background thread, the rest on the log's. */
+/**
+ * Serves committed entries from this node's segment files to other nodes. Files are read on a background thread; all
+ * other work runs on the log thread.
+ */
 final class FetchServer {
     private final SegmentLog segments;
     private final PublishedLogState board;
@@ -27,7 +30,7 @@ final class FetchServer {
     private final Consumer<LogCorruptException> onDamage;
     private final Consumer<Throwable> onFailure;
 
-    /** Whose answer is being read: one at a time for each. */
+    /** The nodes for which a read is in progress. Each node may have one at a time. */
     private final Set<NodeId> busy = new HashSet<>();
 
     FetchServer(
@@ -54,7 +57,7 @@ final class FetchServer {
         try {
             background.execute(() -> read(from, fetch));
         } catch (RejectedExecutionException e) {
-            busy.remove(from); // closing
+            busy.remove(from); // The log is closing.
         }
     }
 
@@ -72,9 +75,9 @@ final class FetchServer {
                 bytes += entry.payload().remaining();
             }
         } catch (IllegalStateException e) {
-            entries.clear(); // deleted by retention
+            entries.clear(); // Retention has deleted the entries.
         } catch (LogCorruptException e) {
-            onDamage.accept(e); // what was read before it is good; others may have the rest
+            onDamage.accept(e); // The entries read so far are valid, and other nodes may have the rest.
         } catch (IOException | RuntimeException e) {
             transport.thread().execute(() -> onFailure.accept(e));
             return;

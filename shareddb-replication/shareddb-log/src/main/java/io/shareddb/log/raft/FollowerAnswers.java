@@ -8,13 +8,19 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
 import java.util.function.Consumer;
 
-/** What a leader makes of followers' answers to its appends before the library sees them. Log's thread only. */
+/**
+ * Filters and corrects the followers' append responses on the leader before MicroRaft handles them. Log thread only.
+ */
 final class FollowerAnswers {
     private final RaftNodeImpl node;
     private final MessageCodec codec;
     private final Consumer<RaftMessage> library;
 
-    /** @param library takes a message at once */
+    /**
+     * Creates the filter.
+     *
+     * @param library passes a message to MicroRaft synchronously
+     */
     FollowerAnswers(RaftNodeImpl node, MessageCodec codec, Consumer<RaftMessage> library) {
         this.node = node;
         this.codec = codec;
@@ -22,7 +28,8 @@ final class FollowerAnswers {
     }
 
     /**
-     * Within a term there is one leader and one leadership: an answer of the current term belongs to the current one.
+     * Returns whether a response is from an earlier term. A term has only one leadership, so a response from the
+     * current term always belongs to the current leadership.
      */
     private boolean isStale(RaftMessage answer) {
         return answer.getTerm() < node.state().term();
@@ -44,9 +51,9 @@ final class FollowerAnswers {
     }
 
     /**
-     * The follower's log ends at {@code lastIndex} or conflicts: the library goes back one entry for each such answer,
-     * so it gets as many as it takes. All but the last carry no flow control number, so that nothing is sent before the
-     * last.
+     * Handles a response from a follower whose log ends at {@code lastIndex} or conflicts. MicroRaft moves back only
+     * one entry per failure response, so this method passes it as many responses as needed. Only the last one carries
+     * the flow control number, so that MicroRaft sends nothing before it.
      */
     void mismatch(AppendEntriesFailureResponse response, long lastIndex) {
         LeaderState leaderState = node.state().leaderState();
@@ -62,7 +69,8 @@ final class FollowerAnswers {
         }
         Endpoint sender = (Endpoint) response.getSender();
         if (follower.nextIndex() - 1 <= follower.matchIndex()) {
-            // A late answer to an earlier attempt: by now the follower has what it lacked. It only shows that it lives.
+            // This is a late response to an earlier request, and the follower now has the missing entries. It only
+            // proves that the follower is alive.
             library.accept(codec.mismatch(
                     sender,
                     response.getTerm(),

@@ -4,30 +4,32 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.RaftMessage;
 import java.util.List;
 
-/** A message from another node; layouts in {@link MessageCodec}. */
+/** A message from another node. {@link MessageCodec} documents the wire formats. */
 sealed interface Inbound {
-    /** One of the library's that needs nothing of ours. */
+    /** A MicroRaft message without additional fields. */
     record Plain(RaftMessage message) implements Inbound {}
 
     /**
-     * The sender's log does not hold the entry before the ones that were sent.
+     * An append failure: the sender's log lacks the entry that precedes the entries sent to it.
      *
-     * @param lastIndex the sender's last entry
+     * @param lastIndex the index of the sender's last entry
      */
     record Mismatch(AppendEntriesFailureResponse message, long lastIndex) implements Inbound {}
 
     /**
-     * From a leader, instead of the library's InstallSnapshot: its memory begins after what the receiver needs next.
+     * The leader's notice that the next entry the receiver needs is no longer in memory. It replaces MicroRaft's
+     * InstallSnapshot request.
      *
-     * @param committedIndex an entry that is committed; the receiver fetches those up to there from somebody's files
+     * @param committedIndex a committed index, up to which the receiver fetches entries from any member's segment files
      */
     record Behind(int term, long committedIndex, long querySequenceNumber) implements Inbound {}
 
-    /** Asks for committed entries from files. */
+    /** A request for committed entries from segment files. */
     record Fetch(long request, long fromIndex, long toIndex) implements Inbound {}
 
     /**
-     * The answer: entries from the asked index on; none if the sender does not have it.
+     * The response to a {@link Fetch}. The entries start at the requested index, and are empty if the sender does not
+     * have that entry.
      *
      * @param firstIndex the first entry that the sender can read
      */

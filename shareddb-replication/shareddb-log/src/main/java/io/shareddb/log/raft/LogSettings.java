@@ -5,22 +5,23 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a node's log needs to know.
+ * The configuration of one node's log.
  *
- * @param cluster name of the cluster, 1 to 200 bytes of UTF-8; a directory belongs to one
+ * @param cluster the name of the cluster, 1 to 200 bytes of UTF-8; a log directory belongs to one cluster
  * @param self this node
- * @param voters the voting members at the formation of the cluster, the same list on all nodes; later ones are read
- *     from disk
- * @param segmentBytes size of a segment file; more means fewer files, less means finer retention
- * @param markerEvery entries between two markers: what a restart delivers again at most, and what memory holds handles
- *     for
- * @param maxPendingEntries appends that may wait for a majority
- * @param maxPendingBytes and the bytes of those
- * @param cacheBytes payloads of recent entries kept in memory for followers that are a little behind, others read them
- *     from the files; few enough to die young, or the garbage collector has to look through all of the heap for them
- * @param heartbeat how often a leader is heard of; 20 ms or more
- * @param leaderTimeout silence after which a leader is given up: a whole multiple of {@code heartbeat}, at least 3; too
- *     low and a stalled disk costs a leader its place, too high and a dead leader is noticed late
+ * @param voters the initial voters, identical on all nodes; later memberships are read from disk
+ * @param segmentBytes the size of a segment file; larger segments mean fewer files, smaller ones finer retention
+ * @param markerEvery the number of entries between two snapshots, which limits how many entries a restart delivers
+ *     again and how many entry handles stay in memory
+ * @param maxPendingEntries the maximum number of appends that wait for a quorum
+ * @param maxPendingBytes the maximum total size of those appends
+ * @param cacheBytes the size of the payload cache for followers that lag slightly; other followers read from the files.
+ *     Payloads must be evicted while in the young generation, or the garbage collector has to scan the entire heap to
+ *     free them
+ * @param heartbeat the interval between the leader's heartbeats, at least 20 ms
+ * @param leaderTimeout the time without a heartbeat after which the leader is considered dead; a whole multiple of
+ *     {@code heartbeat}, at least 3. If it is too low, a disk stall causes a failover. If it is too high, a dead leader
+ *     is detected late
  */
 public record LogSettings(
         String cluster,
@@ -49,7 +50,9 @@ public record LogSettings(
         }
     }
 
-    /** Defaults for a server: 64 MB segments, a dead leader is replaced in 0.5 to 0.8 s or sooner. */
+    /**
+     * Returns the defaults for a server. Segments are 64 MB, and a dead leader is replaced in 0.5 to 0.8 s or sooner.
+     */
     public static LogSettings of(String cluster, NodeId self, List<NodeId> voters) {
         return new LogSettings(
                 cluster,
@@ -59,12 +62,12 @@ public record LogSettings(
                 10_000,
                 5_000,
                 64L << 20,
-                3L << 20, // what a large transaction has in flight, and what one more message holds
+                3L << 20, // The in-flight bytes of a large transaction, plus one more message.
                 Duration.ofMillis(100),
                 Duration.ofMillis(500));
     }
 
-    /** The same with another size of segment files. */
+    /** Returns a copy with the given segment size. */
     public LogSettings withSegmentBytes(int bytes) {
         return new LogSettings(
                 cluster,
@@ -79,7 +82,7 @@ public record LogSettings(
                 leaderTimeout);
     }
 
-    /** The same with another number of entries between markers. */
+    /** Returns a copy with the given number of entries between snapshots. */
     public LogSettings withMarkerEvery(int entries) {
         return new LogSettings(
                 cluster,
@@ -94,7 +97,7 @@ public record LogSettings(
                 leaderTimeout);
     }
 
-    /** The same with other times. */
+    /** Returns a copy with the given heartbeat interval and leader timeout. */
     public LogSettings withTimes(Duration heartbeatEvery, Duration timeout) {
         return new LogSettings(
                 cluster,

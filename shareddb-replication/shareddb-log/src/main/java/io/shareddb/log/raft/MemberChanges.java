@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes of members, past the library's own checks, which allow too little and too much. Log's thread only. */
+/**
+ * Validates and appends membership changes. It bypasses MicroRaft's own checks, which reject some valid changes and
+ * allow some unsafe ones. Log thread only.
+ */
 final class MemberChanges {
     private static final Logger log = LoggerFactory.getLogger(MemberChanges.class);
 
@@ -34,9 +37,9 @@ final class MemberChanges {
     }
 
     /**
-     * Appends a change of members.
+     * Appends a membership change.
      *
-     * @param ready whether this node knows all that was committed before it led
+     * @param ready whether this node has delivered all entries committed before its leadership
      */
     void change(MemberChange change, boolean ready, CompletableFuture<Members> future) {
         RaftState state = node.state();

@@ -14,11 +14,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A change of members as bytes.
+ * Encodes and decodes a membership change.
  *
  * <pre>
- * int&lt;1&gt; mode: 0 add learner, 1 add or promote to voter, 2 remove | id of the node that is added or removed
- * | int&lt;2&gt; count, all members' ids after it | int&lt;2&gt; count, all voters' ids after it; an id is int&lt;1&gt; length, ASCII
+ * int&lt;1&gt;  mode: 0 add learner, 1 add or promote to voter, 2 remove
+ * id      the node that is added or removed
+ * int&lt;2&gt;  number of members, followed by their ids
+ * int&lt;2&gt;  number of voters, followed by their ids
+ *
+ * id: int&lt;1&gt; length, followed by ASCII characters
  * </pre>
  */
 final class MembersCodec {

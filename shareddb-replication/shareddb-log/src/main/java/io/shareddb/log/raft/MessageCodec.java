@@ -19,28 +19,34 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages as bytes. The sender is not in them: the transport has authenticated it. All numbers big endian.
+ * Encodes and decodes the messages between nodes. Messages omit the sender, because the transport has authenticated it.
+ * All numbers are big endian.
  *
  * <pre>
  * int&lt;1&gt; type, then by type
- *  1 append     int&lt;4&gt; term | int&lt;4&gt; previous term | int&lt;8&gt; previous index | int&lt;8&gt; commit index | int&lt;8&gt; query
- *               | int&lt;8&gt; flow | entries
+ *  1 append     int&lt;4&gt; term | int&lt;4&gt; previous term | int&lt;8&gt; previous index
+ *               | int&lt;8&gt; commit index | int&lt;8&gt; query | int&lt;8&gt; flow | entries
  *  2 success    int&lt;4&gt; term | int&lt;8&gt; last index | int&lt;8&gt; query | int&lt;8&gt; flow
- *  3 mismatch   int&lt;4&gt; term | int&lt;8&gt; expected next index | int&lt;8&gt; query | int&lt;8&gt; flow | int&lt;8&gt; sender's last index
- *  4 vote?      int&lt;4&gt; term | int&lt;4&gt; last term | int&lt;8&gt; last index | int&lt;1&gt; 1 if sticky
+ *  3 mismatch   int&lt;4&gt; term | int&lt;8&gt; expected next index | int&lt;8&gt; query
+ *               | int&lt;8&gt; flow | int&lt;8&gt; sender's last index
+ *  4 vote?      int&lt;4&gt; term | int&lt;4&gt; last term | int&lt;8&gt; last index
+ *               | int&lt;1&gt; 1 if sticky
  *  5 vote       int&lt;4&gt; term | int&lt;1&gt; 1 if granted
  *  6 pre-vote?  int&lt;4&gt; term | int&lt;4&gt; last term | int&lt;8&gt; last index
  *  7 pre-vote   int&lt;4&gt; term | int&lt;1&gt; 1 if granted
  *  8 take over  int&lt;4&gt; term | int&lt;4&gt; last term | int&lt;8&gt; last index
  *  9 behind     int&lt;4&gt; term | int&lt;8&gt; committed index | int&lt;8&gt; query
- * 10 fetch      int&lt;8&gt; request | int&lt;8&gt; from index | int&lt;8&gt; to index
- * 11 fetched    int&lt;8&gt; request | int&lt;8&gt; first index | int&lt;8&gt; from index | entries
+ * 10 fetch      int&lt;8&gt; request id | int&lt;8&gt; from index | int&lt;8&gt; to index
+ * 11 fetched    int&lt;8&gt; request id | int&lt;8&gt; first index | int&lt;8&gt; from index | entries
  *
- * entries: int&lt;4&gt; count, then for each: int&lt;4&gt; term | int&lt;1&gt; kind | int&lt;4&gt; length | payload; indexes are consecutive
+ * entries: int&lt;4&gt; count, then for each entry, with consecutive indexes:
+ *          int&lt;4&gt; term | int&lt;1&gt; kind | int&lt;4&gt; length | payload
+ * query, flow: MicroRaft's query and flow control sequence numbers
+ * A question mark denotes a request.
  * </pre>
  */
 final class MessageCodec {
-    /** Entries of one message stop after this many bytes, but there is at least one. */
+    /** The size after which no more entries are added to a message. The first entry is always included. */
     static final int BATCH_BYTES = 1 << 20;
 
     static final int MAX_PAYLOAD_BYTES = 4 << 20;
@@ -54,7 +60,11 @@ final class MessageCodec {
         return GROUP;
     }
 
-    /** Writes a message of the library's. {@code lastIndex}: of our log. {@code out} stays the caller's. */
+    /**
+     * Writes a MicroRaft message. The caller keeps ownership of {@code out}.
+     *
+     * @param lastIndex the last index of this node's log, which is sent with an append failure
+     */
     void write(ByteBuf out, RaftMessage message, long lastIndex) {
         if (message instanceof AppendEntriesRequest append) {
             out.writeByte(1).writeInt(append.getTerm()).writeInt(append.getPreviousLogTerm());
@@ -121,7 +131,7 @@ final class MessageCodec {
             writeEntry(out, entry.getTerm(), RaftEntry.kind(entry), RaftEntry.bytes(entry));
             count++;
             if (out.writerIndex() - start >= BATCH_BYTES) {
-                break; // the receiver reports how far it got, and gets the rest next
+                break; // The receiver reports its last index, and the next request carries the rest.
             }
         }
         out.setInt(countAt, count);
@@ -132,9 +142,9 @@ final class MessageCodec {
     }
 
     /**
-     * Reads one message. {@code in} stays the caller's; nothing of it is kept.
+     * Reads one message. The caller keeps ownership of {@code in}, and the result does not refer to it.
      *
-     * @throws IllegalArgumentException if it is malformed
+     * @throws IllegalArgumentException if the message is malformed
      */
     Inbound read(NodeId from, ByteBuf in) {
         try {
@@ -228,7 +238,7 @@ final class MessageCodec {
                 sender, term, previousTerm, previousIndex, commitIndex, query, flow, entries(in, previousIndex + 1)));
     }
 
-    /** The library's request for entries after {@code previousIndex}. */
+    /** Creates a request that appends {@code entries} after {@code previousIndex}. */
     AppendEntriesRequest append(
             Endpoint sender,
             int term,
@@ -251,7 +261,7 @@ final class MessageCodec {
                 .build();
     }
 
-    /** The same success with another last index. */
+    /** Returns a copy of {@code success} with the given last index. */
     AppendEntriesSuccessResponse success(AppendEntriesSuccessResponse success, long lastIndex) {
         return models.createAppendEntriesSuccessResponseBuilder()
                 .setGroupId(GROUP)
@@ -263,7 +273,10 @@ final class MessageCodec {
                 .build();
     }
 
-    /** The same request, from a candidate who need not wait until its voters have given up their leader. */
+    /**
+     * Returns a copy of {@code request} without leader stickiness, so that the voter need not wait for its leader to
+     * time out.
+     */
     VoteRequest notSticky(VoteRequest request) {
         return models.createVoteRequestBuilder()
                 .setGroupId(GROUP)
@@ -275,7 +288,7 @@ final class MessageCodec {
                 .build();
     }
 
-    /** The library's answer that entry {@code expectedNextIndex} cannot be appended. */
+    /** Creates a response that rejects the entry at {@code expectedNextIndex}. */
     AppendEntriesFailureResponse mismatch(Endpoint sender, int term, long expectedNextIndex, long query, long flow) {
         return models.createAppendEntriesFailureResponseBuilder()
                 .setGroupId(GROUP)

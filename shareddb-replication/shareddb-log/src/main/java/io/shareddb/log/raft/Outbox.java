@@ -19,12 +19,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what the library sends while a batch is worked on, and encodes it when the batch is done. Log's thread only.
+ * Buffers the messages that MicroRaft sends during a batch, and encodes them when the batch is complete. Log thread
+ * only.
  *
- * <p>Waiting has a use: the library sends an append when the first entry of a batch comes, and nothing more before it
- * is answered. When it is encoded, the rest of the batch is in the log, and goes along: entries behind the ones that
- * were asked for, of the same leader's log. The follower reports the last one that it has, which is all that the leader
- * reckons with.
+ * <p>The delay lets one request carry the entire batch. MicroRaft sends an append request for the first entry of a
+ * batch, and nothing more until the response arrives. By the time the request is encoded, the rest of the batch is in
+ * the same leader's log and is added to the request. This is safe because the leader relies only on the last index that
+ * the follower reports.
  */
 final class Outbox implements Transport {
     private record Outgoing(NodeId target, RaftMessage message) {}
@@ -41,7 +42,11 @@ final class Outbox implements Transport {
     private long successOffset;
     private boolean stopped;
 
-    /** @param dropped what is not sent; the library sends it again, as if it had got lost */
+    /**
+     * Creates an empty outbox.
+     *
+     * @param dropped matches the messages to discard; MicroRaft resends them as if they had been lost
+     */
     Outbox(
             LogTransport transport,
             MessageCodec codec,
@@ -59,13 +64,16 @@ final class Outbox implements Transport {
         node = started;
     }
 
-    /** Nothing leaves any more, also what waits already. */
+    /** Stops sending permanently, and discards the buffered messages. */
     void stop() {
         stopped = true;
         waiting.clear();
     }
 
-    /** Until it is set back to 0: added to the last index of every success that is sent; see {@link RaftCore}. */
+    /**
+     * Sets an offset that is added to the last index of every success response, until it is reset to 0. See
+     * {@link RaftCore} for the reason.
+     */
     void successOffset(long offset) {
         successOffset = offset;
     }
@@ -87,7 +95,7 @@ final class Outbox implements Transport {
         return true;
     }
 
-    /** Encodes and sends everything. */
+    /** Encodes and sends all buffered messages. */
     void flush() {
         if (waiting.isEmpty()) {
             return;
@@ -98,7 +106,7 @@ final class Outbox implements Transport {
             try {
                 codec.write(frame, complete(outgoing.target(), outgoing.message()), segments.lastIndex());
             } catch (RuntimeException | OutOfMemoryError e) {
-                frame.release(); // an entry cannot be read back, or only a new process helps
+                frame.release(); // An entry is unreadable, or the process is out of memory and must restart.
                 onFailure.accept(e);
                 return;
             }
@@ -109,8 +117,10 @@ final class Outbox implements Transport {
     }
 
     /**
-     * The request with all entries that the log holds by now. A node whose removal is one of them gets no more: with
-     * it, it would refuse to vote for those who lack it, and may be needed for that.
+     * Extends an append request with the entries that have been added to the log since it was created.
+     *
+     * <p>A request to a node that is being removed is not extended. If that node received its removal entry, it would
+     * refuse to vote for nodes that lack the entry, although its vote may still be needed.
      */
     private RaftMessage complete(NodeId target, RaftMessage message) {
         RaftNodeImpl raft = node;

@@ -3,7 +3,7 @@ package io.shareddb.log.raft;
 import io.shareddb.log.segment.SegmentLog;
 import java.util.ArrayDeque;
 
-/** Decides which entries' bytes stay in memory: the newest, up to a limit. Log's thread only. */
+/** Keeps the payloads of the newest entries in memory, up to a size limit. Log thread only. */
 final class PayloadCache {
     private final long maxBytes;
     private final SegmentLog segments;
@@ -15,7 +15,10 @@ final class PayloadCache {
         this.segments = segments;
     }
 
-    /** Takes note of a new entry and forgets the oldest ones' bytes, as far as they can be read from disk. */
+    /**
+     * Adds an entry, and evicts the oldest payloads while the cache is over its limit. A payload is evicted only after
+     * it has been written to disk.
+     */
     void add(EntryData entry) {
         fresh.add(entry);
         bytes += entry.length();

@@ -7,11 +7,11 @@ import io.shareddb.log.LogStart;
 import io.shareddb.log.Position;
 import java.nio.ByteBuffer;
 
-/** Where a log can begin that needs nothing of before now. Stateless; log's thread only. */
+/** Takes a snapshot from which a new log can start without any earlier entries. Stateless; log thread only. */
 final class PresentStart {
     private PresentStart() {}
 
-    /** Behind the last entry that {@code listener} was told. */
+    /** Returns a snapshot at the last entry delivered to {@code listener}. */
     static LogStart of(RaftState state, LogListener listener) {
         long index = state.lastApplied();
         ByteBuffer marker = listener.takeMarker();
@@ -22,7 +22,7 @@ final class PresentStart {
                 payload.asReadOnlyBuffer());
     }
 
-    /** Of an entry that is in memory, or is the newest marker's. */
+    /** Returns the term of an entry that is in memory or is the last entry of the latest snapshot. */
     static int termOf(RaftLog memory, long index) {
         if (index == 0) {
             return 0;

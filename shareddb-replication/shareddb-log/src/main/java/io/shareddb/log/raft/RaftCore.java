@@ -56,43 +56,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the library's node. Log's thread only.
+ * Drives the MicroRaft node. Log thread only.
  *
- * <p>The library (MicroRaft 0.7) is driven around these faults of its, each found by reading it or by the simulation:
+ * <p>This package works around the following defects of MicroRaft 0.7, which were found by code review or by
+ * simulation:
  *
  * <ul>
- *   <li>It takes answers of an earlier term, delayed until this node leads again, as answers to what it sends now, and
- *       would count entries that a follower does not have: such answers are dropped ({@link FollowerAnswers}).
- *   <li>A follower cannot verify an append whose previous entry is its newest marker's, or lies before, when entries
- *       follow the marker; leader and follower then repeat themselves for ever: such an append is cut to begin after
- *       the marker ({@link ReceivedAppends}).
- *   <li>It keeps a follower's entries behind an installed snapshot, even if they conflict, and votes by them: snapshots
- *       are never installed, missing entries are fetched and appended ({@link CatchUp}).
- *   <li>A follower whose pre-vote came to nothing, because the leader was heard of again, never starts another one in
- *       that term: it is reminded ({@link Elections}).
- *   <li>A follower that has voted, and has not heard of the new leader yet, asks for a pre-vote with its next
- *       heartbeat, which a leader that just handed over grants; the election that follows ends the new leader's term:
- *       it does not ask so soon ({@link Elections#voteUnderWay}).
- *   <li>A candidate whose votes took too long asks again, and is refused until the last leader has been silent for long
- *       enough, also by those who voted for it: who knows of no leader has none to stand up for ({@link #raft}).
- *   <li>The time limit of a candidate may be the one of an earlier candidacy: {@link RaftThread}.
- *   <li>Queries join a round that began before they came: {@link ReadBarriers}.
- *   <li>An entry appended while a heartbeat with a query is in flight waits for the next heartbeat: it is sent when the
- *       answer comes ({@link FollowerAnswers}).
- *   <li>A leader finds where a follower's log ends by going back entry by entry, one message each: the follower says
- *       where it ends ({@link FollowerAnswers}).
- *   <li>A follower goes back with what it knows to be committed when an append that later ones overtook says that more
- *       is committed than it carries: that part of it is dropped ({@link ReceivedAppends}).
- *   <li>A follower that gets a second change of members before it knows that the first one is committed mixes them up;
- *       that the second one is there proves it, so it is told ({@link ReceivedAppends}).
- *   <li>A node that does not vote, by the members that it knows, counts its own vote all the same, and a learner asks
- *       for votes when it starts: votes for such a node are dropped ({@link #raft}).
- *   <li>A leader takes an answer of a learner for one of a voter when it finds out whether a majority still hears it:
- *       {@link Elections}.
- *   <li>It allows two learners at most, and changes of members while leadership is handed over: {@link MemberChanges}
- *       checks for itself.
- *   <li>An exception in its tasks is logged and forgotten, also when the disk failed: {@link #fail} stops everything
- *       first.
+ *   <li>A re-elected leader accepts delayed responses from an earlier term, and would count entries that a follower
+ *       does not have. {@link FollowerAnswers} drops such responses.
+ *   <li>A follower with entries after its latest snapshot cannot verify an append whose previous entry is at or before
+ *       that snapshot, so leader and follower retry forever. {@link ReceivedAppends} trims the append to start after
+ *       the snapshot.
+ *   <li>A follower keeps its entries after an installed snapshot even if they conflict, and votes based on them.
+ *       Snapshots are therefore never installed; {@link CatchUp} fetches and appends the missing entries.
+ *   <li>A follower whose pre-vote failed because the leader reappeared never starts another one in that term.
+ *       {@link Elections} resets the pre-vote.
+ *   <li>A follower that has voted but has no message from the new leader yet requests a pre-vote at its next heartbeat.
+ *       A leader that has just transferred its leadership grants it, and the resulting election deposes the new leader.
+ *       Such early requests are dropped ({@link Elections#voteUnderWay}).
+ *   <li>A candidate that retries after a timeout is refused until the previous leader has timed out, even by nodes that
+ *       voted for it. {@link #raft} ignores leader stickiness while this node knows no leader.
+ *   <li>The election timeout of an earlier candidacy can fire during a later one. {@link RaftThread} ignores it.
+ *   <li>A query can join a round that started before the query arrived. {@link ReadBarriers} runs one round at a time.
+ *   <li>An entry appended while a heartbeat with a query is in flight waits for the next heartbeat.
+ *       {@link FollowerAnswers} sends the entry when the response arrives.
+ *   <li>A leader searches backward for the end of a follower's log, with one message per entry. Here the follower
+ *       reports its last index ({@link FollowerAnswers}).
+ *   <li>A follower lowers its commit index when a reordered append has a commit index beyond the entries that it
+ *       carries. {@link ReceivedAppends} ignores that commit index.
+ *   <li>A follower confuses two membership changes if it receives the second before it knows that the first is
+ *       committed. The second change proves that commit, so {@link ReceivedAppends} reports it.
+ *   <li>A node that is not a voter in its own membership still counts its own vote, and a learner requests votes at
+ *       startup. {@link #raft} drops votes for such a node.
+ *   <li>A leader counts responses from learners when it checks whether it still has a quorum. {@link Elections} counts
+ *       voters only.
+ *   <li>MicroRaft allows at most two learners, and allows membership changes during a leadership transfer.
+ *       {@link MemberChanges} performs its own checks.
+ *   <li>MicroRaft only logs exceptions from its tasks, even after a disk failure. {@link #fail} stops the log first.
  * </ul>
  */
 final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, Deliverer.Progress {
@@ -100,7 +100,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private static final int BATCH_ENTRIES = 2_000;
     private static final int NEVER_SECONDS = 1_000_000;
 
-    /** What the core is made of. */
+    /** The dependencies of the core. */
     record Parts(
             LogSettings settings,
             LogTransport transport,
@@ -143,7 +143,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private @Nullable Object knownCommittedMembers;
     private boolean closing;
     private long writtenNanos;
-    private long busyNanos; // since when this thread was writing last
+    private long busyNanos; // The time at which the latest write started.
 
     RaftCore(Parts parts, SegmentRaftStore store, RestoredRaftState restored) {
         this.parts = parts;
@@ -203,7 +203,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         return raftThread.inline(call);
     }
 
-    /** Starts the library; messages and calls may come from now on. */
+    /** Starts the MicroRaft node. The core accepts messages and calls from then on. */
     void start() {
         CompletableFuture<Ordered<Object>> started = inlineCall(node::start);
         if (started.isCompletedExceptionally()) {
@@ -211,7 +211,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                     "the Raft log of " + parts.settings().self() + " could not start", cause(started));
         }
         if (node.state().role() == LEARNER) {
-            node.toFollower(node.state().term()); // forgets the pre-vote that it has begun
+            node.toFollower(node.state().term()); // Cancels the pre-vote that the learner has started.
         }
         publishMembers();
         afterTask();
@@ -223,7 +223,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    // --- messages
+    // --- Messages
 
     @Override
     public void onFrame(NodeId from, ByteBuf frame) {
@@ -281,13 +281,14 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         return message instanceof PreVoteRequest && elections.voteUnderWay();
     }
 
-    /** By the newest members in its log. */
+    /** Returns whether this node is a voter in the latest membership in its log. */
     private boolean votes() {
         return node.state().isVotingMember(node.getLocalEndpoint());
     }
 
     /**
-     * Answered like a heartbeat, so that the leader knows that we live and where we are; then the entries are fetched.
+     * Responds as to a heartbeat, so that the leader learns that this node is alive and how far its log extends. Then
+     * starts to fetch the missing entries.
      */
     private void behind(NodeId from, Inbound.Behind behind) {
         long commitIndex = node.state().commitIndex();
@@ -317,9 +318,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         transport.thread().schedule(this::watch, parts.settings().heartbeat());
     }
 
-    // --- calls
+    // --- Calls from the application
 
-    /** Hands appends to the library, in order. */
+    /** Passes an append to MicroRaft. Entries are appended in the order of the calls. */
     void append(Append append) {
         if (stopped) {
             append.fail(Reason.CLOSED, "the Raft log is closed or its disk failed");
@@ -410,7 +411,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         afterTask();
     }
 
-    /** Appends a change of members. */
+    /** Appends a membership change. */
     void change(MemberChange change, CompletableFuture<Members> future) {
         if (stopped) {
             future.completeExceptionally(closed());
@@ -420,7 +421,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         afterTask();
     }
 
-    /** Where the log of a new member can begin. */
+    /** Takes a snapshot from which a new member's log can start. */
     void presentStart(CompletableFuture<LogStart> future) {
         try {
             future.complete(PresentStart.of(node.state(), listener));
@@ -439,7 +440,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    // --- what the library tells
+    // --- Callbacks from MicroRaft
 
     @Override
     public boolean isStopped() {
@@ -484,7 +485,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         long stalled = transport.thread().nanoTime()
                 - busyNanos
                 - parts.settings().heartbeat().toNanos();
-        if (stalled > 0) { // what the others said meanwhile is yet to be read
+        if (stalled > 0) { // Messages received during the stall are still unread, so it must not count as silence.
             clock.putBack(Duration.ofNanos(stalled));
         }
         if (node.state().leaderState() != null) {
@@ -492,7 +493,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    /** After everything that was done outside of a batch of frames. */
+    /** Publishes state changes and flushes the outbox. Called after all work outside a batch of frames. */
     void afterTask() {
         if (!stopped) {
             observe();
@@ -501,7 +502,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    /** Tells the listener what changed of roles. */
+    /** Publishes changes of the role, leader and membership, and notifies the listener. */
     private void observe() {
         if (stopped) {
             return;
@@ -562,7 +563,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 MemberChanges.members(state.committedGroupMembers()));
     }
 
-    /** It has the entry that says so, committed. */
+    /** Stops the log because this node's removal has been committed. */
     private void removed() {
         RemovedException cause = new RemovedException(parts.settings().self());
         log.info("the Raft log of {} is stopping: {}", parts.settings().self(), cause.getMessage());
@@ -594,12 +595,15 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    /** Old entries cannot be read: nothing that this node does for the others depends on them. Any thread. */
+    /**
+     * Notifies the listener that old entries are unreadable. The log keeps running, because replication does not depend
+     * on them. Any thread may call this method.
+     */
     void damaged(LogCorruptException cause) {
         transport.thread().execute(() -> listen(() -> listener.onDamaged(cause)));
     }
 
-    /** The end: from here on this node sends, acknowledges and delivers nothing. */
+    /** Stops the log after a fatal error. From then on, this node sends, acknowledges and delivers nothing. */
     @Override
     public void fail(Throwable cause) {
         if (stopped) {
@@ -620,7 +624,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    /** Stops in good order. */
+    /** Stops the log gracefully. */
     void close() {
         if (!stopped) {
             closing = true;

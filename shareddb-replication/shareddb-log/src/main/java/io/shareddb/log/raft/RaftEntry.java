@@ -6,7 +6,7 @@ import io.microraft.model.log.LogEntry.LogEntryBuilder;
 import io.shareddb.log.raft.internal.EntryKind;
 import java.nio.ByteBuffer;
 
-/** The library's log entry: position and operation, which is an {@link EntryData} or a change of members. */
+/** A MicroRaft log entry. Its operation is either an {@link EntryData} or a membership change. */
 final class RaftEntry implements LogEntry, LogEntryBuilder {
     private static final long serialVersionUID = 1;
 

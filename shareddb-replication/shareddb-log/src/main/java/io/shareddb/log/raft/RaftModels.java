@@ -3,7 +3,7 @@ package io.shareddb.log.raft;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry.LogEntryBuilder;
 
-/** The library's own messages, our log entries. */
+/** A model factory that uses MicroRaft's default messages, but {@link RaftEntry} for log entries. */
 final class RaftModels extends DefaultRaftModelFactory {
     @Override
     public LogEntryBuilder createLogEntryBuilder() {

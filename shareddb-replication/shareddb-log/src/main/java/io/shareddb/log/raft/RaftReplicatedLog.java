@@ -46,10 +46,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicated log on MicroRaft's core, our segment files and our transport. Thread-safe.
+ * A replicated log that combines MicroRaft's consensus with this module's segment files and transport. Thread-safe.
  *
- * <p>An append is on a majority's disks when it completes. With an even number of voters half of them is enough, as a
- * leader then needs one more than half of the votes: 2 of 4.
+ * <p>An append completes when the entry is on the disks of a quorum. With an even number of voters, half of them
+ * suffice (2 of 4), because an election requires more than half of the votes.
  */
 public final class RaftReplicatedLog implements ReplicatedLog {
     private static final Logger log = LoggerFactory.getLogger(RaftReplicatedLog.class);
@@ -72,9 +72,10 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private boolean existing;
 
     /**
-     * A log on a real disk. The directory is locked until {@link #close}, which is also due if {@link #start} fails.
+     * Opens a log in {@code directory}, which stays locked until {@link #close}. The caller must close the log even if
+     * {@link #start} fails.
      *
-     * @param transport is closed with the log, and if this fails
+     * @param transport closed together with the log, or immediately if this method fails
      */
     public static RaftReplicatedLog open(LogSettings settings, Path directory, LogTransport transport)
             throws IOException {
@@ -93,7 +94,10 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return new RaftReplicatedLog(settings, disk, transport, files, new Random(), files);
     }
 
-    /** A log of given parts, which all but {@code background} and {@code random} are closed with it. */
+    /**
+     * Creates a log from the given components. Closing the log closes {@code disk} and {@code transport}, but not
+     * {@code background}.
+     */
     public RaftReplicatedLog(
             LogSettings settings, Disk disk, LogTransport transport, Executor background, Random random) {
         this(settings, disk, transport, background, random, null);
@@ -116,25 +120,26 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     /**
-     * Makes a log begin after {@code position}, because the database was copied from another node there: before
-     * {@link #start}, with no log open on {@code disk}. The node keeps its term and vote.
+     * Resets a log to start after {@code position}, because the database has been reseeded from another node at that
+     * position. The node keeps its term and vote. Must be called before {@link #start}, while no log is open on
+     * {@code disk}.
      *
-     * @param members committed ones of the other node, of that time or later
-     * @param payload what {@link LogListener#takeMarker} gave on the other node there
+     * @param members the other node's committed membership, at that position or later
+     * @param payload the result of {@link LogListener#takeMarker} on the other node at that position
      */
     public static void reset(Disk disk, Position position, Members members, ByteBuffer payload) throws IOException {
         MarkerStore.open(disk)
                 .save(new Marker(
                         position,
                         true,
-                        // what the log decides behind the marker comes again from there
+                        // Membership changes after the snapshot are replayed from the log.
                         Math.min(members.index(), position.index()),
                         members.all(),
                         members.voters(),
                         payload));
     }
 
-    /** {@link #reset(Disk, Position, Members, ByteBuffer)} in a directory, which is made if it is missing. */
+    /** Calls {@link #reset(Disk, Position, Members, ByteBuffer)} for a directory, which is created if it is missing. */
     public static void reset(Path directory, Position position, Members members, ByteBuffer payload)
             throws IOException {
         try (Disk disk = DirectoryDisk.open(directory)) {
@@ -143,16 +148,19 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     /**
-     * Makes the files of a log that has none, so that its owner can note that there is one before it takes part: before
-     * {@link #start}. Does nothing to a log that is there.
+     * Creates the files of a new log, so that the owner can record the log's existence before it joins the cluster.
+     * Does nothing if the log already exists. Must be called before {@link #start}.
      *
-     * @throws LogCorruptException if part of one is there
+     * @throws LogCorruptException if only part of a log exists
      */
     public void begin() throws IOException {
         var unused = RecoveredLog.identity(disk, settings, TermStore.open(disk), MarkerStore.open(disk), existing);
     }
 
-    /** There was a log before: finding none is a loss, not a beginning. Before {@link #start}. */
+    /**
+     * Declares that the log existed before, so that missing files mean data loss instead of a new log. Must be called
+     * before {@link #start}.
+     */
     public void mustExist() {
         existing = true;
     }
@@ -174,7 +182,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         }
     }
 
-    /** Runs a step of the start on the log's thread and waits for it. */
+    /** Runs a startup step on the log thread and waits for it. */
     private void onThread(Runnable step) throws IOException {
         if (transport.thread().isCurrent()) {
             step.run();
@@ -233,7 +241,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         core = started;
     }
 
-    /** Breaks the circle between the store, which tells the core, and the core, which needs the store. */
+    /** Breaks the dependency cycle between the store, which notifies the core, and the core, which needs the store. */
     private static final class DeferredObserver implements SegmentRaftStore.SyncObserver {
         @Nullable
         RaftCore core;
@@ -365,7 +373,10 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return timings;
     }
 
-    /** Leaves at once: the others notice. Hand leadership over first where that matters. */
+    /**
+     * Closes the log immediately, and leaves the other nodes to detect the loss. To avoid a failover, transfer the
+     * leadership first.
+     */
     @Override
     public void close() {
         closed.set(true);

@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the library's tasks on the log's thread, in order, with its seconds scaled to our heartbeats.
+ * Runs MicroRaft's tasks in order on the log thread, and scales time so that one MicroRaft second equals one heartbeat.
  *
- * <p>The library hands every message and every call to its executor as a task. {@link #inline} runs that task at once
- * instead, so that what is checked before it still holds when it runs, and saves a trip through the queue. What the
- * task itself hands over is queued as usual: the flush of a leader must come after all that was queued before.
+ * <p>MicroRaft submits every message and call to its executor as a task. {@link #inline} runs that task immediately, so
+ * that conditions checked before the call still hold and the queue is bypassed. Tasks that this task submits are queued
+ * as usual, because a leader's flush must run after everything queued before it.
  *
- * <p>The end of a candidacy comes to nothing when its term is over; the library would take it for the end of the
- * present one.
+ * <p>An election timeout is ignored if the term has changed since it was scheduled. MicroRaft would otherwise apply it
+ * to the current candidacy.
  */
 final class RaftThread implements RaftNodeExecutor {
     private final LogThread thread;
@@ -29,8 +29,10 @@ final class RaftThread implements RaftNodeExecutor {
     private boolean stopped;
 
     /**
-     * @param term the library's present one
-     * @param afterTask runs after every task that came through the queue
+     * Creates the executor.
+     *
+     * @param term supplies MicroRaft's current term
+     * @param afterTask runs after every queued task
      */
     RaftThread(LogThread thread, Duration heartbeat, IntSupplier term, Runnable afterTask) {
         this.thread = thread;
@@ -39,12 +41,12 @@ final class RaftThread implements RaftNodeExecutor {
         this.afterTask = afterTask;
     }
 
-    /** Nothing runs any more, also what is queued already. */
+    /** Stops running tasks, including those that are already queued. */
     void stop() {
         stopped = true;
     }
 
-    /** Makes {@code call}, which hands one task over, and runs that task before this returns. */
+    /** Invokes {@code call}, which submits one task, and runs that task before returning. */
     <T> T inline(Supplier<T> call) {
         inlineNext = true;
         T result;

@@ -12,11 +12,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads. Log's thread only.
+ * Provides read indexes for linearizable reads. Log thread only.
  *
- * <p>The library lets a query join the round of an earlier one whose heartbeats have been answered in part already,
- * though those answers say nothing about the time after the second query came: a new leader may have been elected and
- * have committed since. So only one round runs at a time here, and what comes meanwhile waits for the next.
+ * <p>MicroRaft lets a query join an earlier query's round even if some heartbeats of that round have already been
+ * acknowledged. Those acknowledgements prove nothing about the time after the second query arrived: a new leader may
+ * have been elected and committed entries since. This class therefore runs one round at a time, and barriers that
+ * arrive during a round wait for the next one.
  */
 final class ReadBarriers {
     private final LogThread thread;
@@ -26,7 +27,7 @@ final class ReadBarriers {
     private boolean leading;
     private boolean ready;
 
-    /** {@code query} starts one round. */
+    /** Creates an instance that calls {@code query} to start each round. */
     ReadBarriers(LogThread thread, Supplier<CompletableFuture<Ordered<Object>>> query) {
         this.thread = thread;
         this.query = query;
@@ -41,7 +42,10 @@ final class ReadBarriers {
         }
     }
 
-    /** A leader is ready once it has committed an entry of its own term; barriers wait for that. */
+    /**
+     * Updates this node's role. Barriers wait until the leader is ready, which means that it has committed an entry of
+     * its own term.
+     */
     void role(boolean nowLeading, boolean nowReady) {
         leading = nowLeading;
         ready = nowReady;
@@ -52,7 +56,7 @@ final class ReadBarriers {
         }
     }
 
-    /** The log stops: no round will be finished. */
+    /** Fails all barriers, because the log is stopping and no round will complete. */
     void stop(AppendException cause) {
         leading = false;
         running.forEach(barrier -> barrier.completeExceptionally(cause));
@@ -65,7 +69,10 @@ final class ReadBarriers {
         failed.forEach(barrier -> barrier.completeExceptionally(cause));
     }
 
-    /** Not at once: we may have been called by the library, in the midst of finishing a round. */
+    /**
+     * Schedules the next round. It must not start immediately, because MicroRaft may be calling this class while it
+     * completes a round.
+     */
     private void later() {
         if (!waiting.isEmpty()) {
             thread.execute(this::next);

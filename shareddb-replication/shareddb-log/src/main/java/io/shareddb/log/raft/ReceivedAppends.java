@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** What a follower makes of a leader's appends before the library sees them. Log's thread only. */
+/** Corrects the leader's append requests on a follower before MicroRaft handles them. Log thread only. */
 final class ReceivedAppends {
     private final RaftNodeImpl node;
     private final MessageCodec codec;
@@ -22,11 +22,11 @@ final class ReceivedAppends {
     private final Consumer<Throwable> fail;
 
     /**
-     * Makes one.
+     * Creates the filter.
      *
-     * @param library takes a message at once
-     * @param stopped whether nothing may happen any more
-     * @param fail stops everything
+     * @param library passes a message to MicroRaft synchronously
+     * @param stopped returns whether the log has stopped
+     * @param fail stops the log after a fatal error
      */
     ReceivedAppends(
             RaftNodeImpl node,
@@ -65,9 +65,9 @@ final class ReceivedAppends {
                             + memory.snapshotEntry().getTerm()));
             return;
         }
-        // Up to the marker everything is committed, so it is the same here and there. The library is told that the
-        // entries behind
-        // it come first of all, which it does not verify; the answer is put right on its way out.
+        // All entries up to the snapshot are committed, so they match the leader's. The later entries are passed with a
+        // previous index of 0, which MicroRaft does not verify. The outbox then corrects the last index in the
+        // response.
         List<LogEntry> behind = new ArrayList<>();
         for (LogEntry entry : untilSecondChange(request.getLogEntries(), 0)) {
             if (entry.getIndex() > marker) {
@@ -89,14 +89,18 @@ final class ReceivedAppends {
     }
 
     /**
-     * After a restart, the library takes entries for present that were before the marker then: their places are empty.
+     * Returns whether the entry is really in memory. After a restart, MicroRaft reports entries before the snapshot as
+     * present although their slots are empty.
      */
     private static boolean holds(RaftLog memory, long index) {
         return memory.containsLogEntry(index)
                 && memory.getLogEntriesBetween(index, index).get(0) != null;
     }
 
-    /** The rest of {@link #append}: what was appended behind the marker may be committed already. */
+    /**
+     * Advances the commit index after {@link #append} has trimmed a request, because the entries appended after the
+     * snapshot may already be committed.
+     */
     private void commitBehindMarker(AppendEntriesRequest request, List<LogEntry> behind) {
         RaftState state = node.state();
         if (stopped.getAsBoolean() || behind.isEmpty() || state.term() != request.getTerm()) {
@@ -119,9 +123,13 @@ final class ReceivedAppends {
     }
 
     /**
-     * As the library can take it. A change of members is only appended when the one before it is committed: so what is
-     * committed can be told from the log. And an append that was overtaken by later ones ends before what is known to
-     * be committed: the library would go back to its end if the leader had committed more meanwhile.
+     * Adjusts a request so that MicroRaft handles it correctly.
+     *
+     * <p>A leader appends a membership change only after the previous one is committed, so a new change raises the
+     * commit index to the previous change.
+     *
+     * <p>A reordered request may end before this node's commit index. If it also carries a higher commit index,
+     * MicroRaft would lower the local one to the end of the request, so the local commit index is used instead.
      */
     private AppendEntriesRequest corrected(AppendEntriesRequest request) {
         List<LogEntry> entries = untilSecondChange(request.getLogEntries(), request.getCommitIndex());
@@ -151,7 +159,8 @@ final class ReceivedAppends {
     }
 
     /**
-     * The rest comes again, as the leader is told how far this node got. Changes up to {@code committed} do not count.
+     * Returns the entries before the second membership change, not counting changes up to {@code committed}. The leader
+     * resends the rest, because the response reports this node's last index.
      */
     private static List<LogEntry> untilSecondChange(List<LogEntry> entries, long committed) {
         boolean changed = false;
@@ -170,7 +179,7 @@ final class ReceivedAppends {
         return entry.getOperation() instanceof UpdateRaftGroupMembersOp;
     }
 
-    /** An append whose answer says that this node has {@code offset} entries more than the library knows of. */
+    /** Passes a request to MicroRaft, and adds {@code offset} to the last index in its response. */
     void withOffset(long offset, AppendEntriesRequest request) {
         outbox.successOffset(offset);
         try {

@@ -27,23 +27,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a log has on disk when it starts. Log thread or whoever starts it.
+ * The state that a log recovers from disk at startup. Used by the log thread or by the thread that starts the log.
  *
- * @param terms its term and vote
- * @param state what {@code terms} holds
- * @param markers where it begins
- * @param segments its entries
- * @param entries those of {@code segments}, without their payloads
+ * @param terms the store for the term and vote
+ * @param state the content of {@code terms}
+ * @param markers the store for the snapshot at which the log starts
+ * @param segments the segment files
+ * @param entries the entries of {@code segments}, without their payloads
  */
 record RecoveredLog(
         TermStore terms, TermStore.State state, MarkerStore markers, SegmentLog segments, List<LogEntry> entries) {
     private static final Logger log = LoggerFactory.getLogger(RecoveredLog.class);
 
     /**
-     * Reads what is on {@code disk}.
+     * Recovers the log from {@code disk}.
      *
-     * @param existing there was a log before: finding none is a loss, not a beginning
-     * @throws LogCorruptException if part of it is missing or damaged
+     * @param existing whether the log existed before, so that missing files mean data loss instead of a new log
+     * @throws LogCorruptException if part of the log is missing or damaged
      */
     static RecoveredLog of(Disk disk, LogSettings settings, Executor background, boolean existing) throws IOException {
         TermStore terms = TermStore.open(disk);
@@ -81,7 +81,10 @@ record RecoveredLog(
         return new RecoveredLog(terms, state, markers, opened, entries);
     }
 
-    /** What the log says of its node; a log that is there must be this node's, and one that is not there is begun. */
+    /**
+     * Returns the stored identity, term and vote. An existing log must belong to this node. If there is no log, this
+     * method initializes one.
+     */
     static TermStore.State identity(
             Disk disk, LogSettings settings, TermStore terms, MarkerStore markers, boolean existing)
             throws IOException {
@@ -112,12 +115,12 @@ record RecoveredLog(
         return state;
     }
 
-    /** The same in the library's words. */
+    /** Converts the recovered state to MicroRaft's representation. */
     RestoredRaftState restored() {
         RaftModels models = new RaftModels();
         Optional<Marker> marker = markers.marker();
-        // Where the log begins for the library; the changes that follow in the log are applied by it, also to what this
-        // node is.
+        // This is the membership at the start of the log. MicroRaft applies later changes from the log, including
+        // changes to this node's voting status.
         List<NodeId> members = marker.map(Marker::members).orElse(state.members());
         List<NodeId> voters = marker.map(Marker::voters).orElse(state.voters());
         return new RestoredRaftState(

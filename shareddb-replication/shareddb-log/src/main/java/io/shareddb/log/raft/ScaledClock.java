@@ -8,12 +8,12 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * The library's clock: monotonic, and faster than ours, because the library counts heartbeats in whole seconds: one of
- * its seconds is one of our heartbeats. Log's thread only.
+ * A monotonic clock for MicroRaft that runs faster than real time. MicroRaft counts heartbeats in whole seconds, so one
+ * second on this clock equals one configured heartbeat interval. Log thread only.
  *
- * <p>It can be put forward, which makes what was heard of the leader look old, and back. The library compares times
- * only to decide when to give up a leader (reads go through a quorum, not through a lease), so a wrong clock may cost a
- * vote, never an entry.
+ * <p>The clock can be advanced, which makes the leader's last heartbeat look old, and it can be rewound. MicroRaft
+ * compares times only to detect a leader timeout, because reads use a quorum and not a lease. A wrong clock can
+ * therefore cause an election, but it cannot lose an entry.
  */
 final class ScaledClock extends Clock {
     private static final long START_MILLIS = 1_000_000;
@@ -29,7 +29,7 @@ final class ScaledClock extends Clock {
         this.startNanos = thread.nanoTime();
     }
 
-    /** Time in which the thread could hear nobody, though they may have spoken, does not count. */
+    /** Rewinds the clock to exclude a period in which the log thread could not receive messages. */
     void putBack(Duration ours) {
         putForward(ours.negated());
     }

@@ -23,10 +23,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The library's memory on disk. Log's thread only.
+ * Stores MicroRaft's persistent state on disk. Log thread only.
  *
- * <p>After an {@link IOException} nothing is known about what is on disk: {@code onFailure} is told, which stops the
- * node before it can acknowledge anything, and every later call fails as well.
+ * <p>After an {@link IOException}, the state on disk is unknown. The store then calls {@code onFailure}, which stops
+ * the node before it can acknowledge anything. Every later call fails too.
  */
 final class SegmentRaftStore implements RaftStore {
     private interface Step {
@@ -43,15 +43,18 @@ final class SegmentRaftStore implements RaftStore {
     private long memoryFrom;
     private boolean failed;
 
-    /** Gets a word in around each sync. */
+    /** Callbacks before the write, after the write and after fsync. */
     interface SyncObserver {
-        /** The records are about to be written: what was sent must leave now, so that others sync at the same time. */
+        /**
+         * Called before the records are written. Outgoing messages must be flushed now, so that the followers sync in
+         * parallel with this node.
+         */
         void beforeWrite();
 
-        /** The records were handed to the file system. */
+        /** Called after the records have been written to the file system. */
         void afterWrite();
 
-        /** They are on disk. */
+        /** Called after the records have become durable. */
         void afterSync();
     }
 
@@ -107,7 +110,7 @@ final class SegmentRaftStore implements RaftStore {
                 Optional.ofNullable(vote).map(Endpoint::id)));
     }
 
-    /** The newest marker. */
+    /** Returns the latest stored snapshot, if there is one. */
     Optional<LogStart> newestStart() {
         return markers.marker()
                 .map(marker -> new LogStart(
@@ -134,7 +137,7 @@ final class SegmentRaftStore implements RaftStore {
         });
     }
 
-    /** A marker is one chunk; it is durable when this returns. */
+    /** Durably saves the snapshot metadata, which always fits in one chunk. */
     @Override
     public void persistSnapshotChunk(SnapshotChunk chunk) throws IOException {
         guard(() -> {
@@ -155,7 +158,10 @@ final class SegmentRaftStore implements RaftStore {
         guard(() -> segments.truncateFrom(index));
     }
 
-    /** The library forgets these; the files keep them until the application releases them. */
+    /**
+     * Records that MicroRaft has dropped these entries from memory. The files keep them until the application allows
+     * compaction.
+     */
     @Override
     public void truncateLogEntriesUntil(long index) throws IOException {
         memoryFrom = index + 1;
@@ -178,13 +184,19 @@ final class SegmentRaftStore implements RaftStore {
         });
     }
 
-    /** Files that end at or before {@code index} are no longer needed, as far as the application is concerned. */
+    /**
+     * Records that the application no longer needs the segments that end at or before {@code index}, and deletes those
+     * that it safely can.
+     */
     void release(long index) throws IOException {
         releasedUpTo = Math.max(releasedUpTo, index);
         guard(this::deleteReleased);
     }
 
-    /** Never what memory holds handles for, nor what a restart begins at. */
+    /**
+     * Deletes obsolete segments. Keeps the entries that are still referenced from memory and those that a restart must
+     * replay.
+     */
     private void deleteReleased() throws IOException {
         long marker = markers.marker().map(m -> m.position().index()).orElse(0L);
         segments.deleteUpTo(Math.min(releasedUpTo, Math.min(marker, memoryFrom - 1)));
@@ -196,7 +208,7 @@ final class SegmentRaftStore implements RaftStore {
         }
         try {
             step.run();
-        } catch (IOException | RuntimeException | Error e) { // also when memory for a buffer is missing
+        } catch (IOException | RuntimeException | Error e) { // An Error can be a failed buffer allocation.
             failed = true;
             onFailure.accept(e);
             throw e;

@@ -29,15 +29,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a log that does not run: to be looked at, and to be given other members when more than half of its
- * voters are lost. Holds the directory as a running log does. One thread.
+ * Gives access to the files of a Raft log that is not running, to inspect them or to force a new membership after a
+ * permanent loss of quorum. Locks the directory, like a running log. Not thread-safe.
  *
- * <p>What gives it members is an entry like that of any change of members, behind everything that the log holds.
- * Whoever reads the log later, from whatever point, comes to the same members, and a leader elected by them commits
- * what is before.
+ * <p>The new membership is appended to the log as an ordinary membership entry. Every later reader therefore arrives at
+ * the same members, wherever it starts, and a leader that these members elect commits all earlier entries.
  */
 public final class StoppedLog implements AutoCloseable {
-    /** As {@link LogSettings#of} has it. */
+    /** The same segment size as in {@link LogSettings#of}. */
     private static final int SEGMENT_BYTES = 64 << 20;
 
     private final Disk disk;
@@ -58,10 +57,10 @@ public final class StoppedLog implements AutoCloseable {
     }
 
     /**
-     * Takes the directory.
+     * Locks the directory and opens the log in it.
      *
-     * @throws IOException if it cannot be read or a log runs there; {@link LogCorruptException} if there is none that
-     *     could be used
+     * @throws IOException if the directory cannot be read or a running log uses it
+     * @throws LogCorruptException if the directory contains no usable log
      */
     public static StoppedLog open(Path directory) throws IOException {
         Disk disk = DirectoryDisk.open(directory);
@@ -73,22 +72,25 @@ public final class StoppedLog implements AutoCloseable {
         }
     }
 
-    /** The cluster that it belongs to. */
+    /** Returns the name of the cluster that the log belongs to. */
     public String cluster() {
         return terms.state().orElse(state).cluster();
     }
 
-    /** Whose log it is. */
+    /** Returns the id of the node that owns the log. */
     public NodeId self() {
         return state.self();
     }
 
-    /** The newest term that it has seen. */
+    /** Returns the highest term that the node has seen. */
     public long term() {
         return terms.state().orElse(state).term();
     }
 
-    /** The newest marker: what is before it is committed. Empty while the log is short. */
+    /**
+     * Returns the latest snapshot, or empty if the log is too short to have one. All entries before the snapshot are
+     * committed.
+     */
     public Optional<LogStart> start() {
         return markers.marker()
                 .map(marker -> new LogStart(
@@ -98,9 +100,10 @@ public final class StoppedLog implements AutoCloseable {
     }
 
     /**
-     * Reads everything behind the marker, committed or not, and cuts a torn tail as a start would. Once.
+     * Reads all entries after the snapshot, committed or not, and truncates a torn tail as a normal start would. Call
+     * this method only once.
      *
-     * @param entries gets them in order
+     * @param entries receives the entries in index order
      */
     public void read(Consumer<LogEntry> entries) throws IOException {
         Position base = start().map(LogStart::position).orElse(Position.START);
@@ -123,17 +126,17 @@ public final class StoppedLog implements AutoCloseable {
         return endpoints.stream().map(Endpoint::id).toList();
     }
 
-    /** The newest members in what was read, committed or not. */
+    /** Returns the latest membership that has been read, committed or not. */
     public Members members() {
         return members;
     }
 
-    /** The first entry that is kept; after {@link #read}. */
+    /** Returns the index of the first retained entry. Call {@link #read} first. */
     public long firstIndex() {
         return opened().firstIndex();
     }
 
-    /** The last entry; after {@link #read}. */
+    /** Returns the position of the last entry. Call {@link #read} first. */
     public Position last() {
         return new Position(opened().lastTerm(), opened().lastIndex());
     }
@@ -147,15 +150,15 @@ public final class StoppedLog implements AutoCloseable {
     }
 
     /**
-     * Appends that {@code voters} are its members from now on, whoever they were before; on disk when this returns, and
-     * then without effect. After {@link #read}.
+     * Durably appends an entry that makes {@code voters} the only members, regardless of the previous membership.
+     * Repeating the call has no effect. Call {@link #read} first.
      *
-     * @param term above all that any of the voters has seen
+     * @param term higher than any term that one of the voters has seen
      */
     public void decideMembers(long term, List<NodeId> voters) throws IOException {
         SegmentLog log = opened();
         if (log.lastTerm() >= term) {
-            return; // decided already
+            return; // The entry was already appended.
         }
         List<RaftEndpoint> kept =
                 voters.stream().<RaftEndpoint>map(Endpoint::new).toList();
@@ -177,9 +180,9 @@ public final class StoppedLog implements AutoCloseable {
     }
 
     /**
-     * Makes it a log of another cluster; on disk when this returns. Can be repeated.
+     * Durably reassigns the log to another cluster. Idempotent.
      *
-     * @param term not below its own; it has not voted in that
+     * @param term at least the log's current term; the node must not have voted in it
      */
     public void moveTo(String cluster, long term) throws IOException {
         TermStore.State now = terms.state().orElse(state);

@@ -7,20 +7,17 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that is replaced as a whole: after a crash it holds the old content or the new, never a mix. One thread
- * at a time.
+ * A small file that is replaced atomically. After a crash, it holds either the old or the new content. Not thread-safe.
  *
- * <p>The content goes into {@code name.temporary}, which is synced and then renamed; the directory is synced after
- * that.
+ * <p>The content is written to {@code name.temporary}, which is synced and renamed. Then the directory is synced.
  *
  * <pre>
  * int&lt;4&gt; magic 'SDBA' | int&lt;4&gt; CRC32C of all that follows | int&lt;4&gt; length of the content | content
  * </pre>
- *
  * All numbers are big endian.
  */
 public final class AtomicFile {
-    /** What {@link SegmentLog} and this class clean up at start. */
+    /** The suffix of temporary files, which {@link SegmentLog} deletes when it opens. */
     static final String TEMPORARY = ".temporary";
 
     private static final int MAGIC = 0x53444241;
@@ -36,9 +33,9 @@ public final class AtomicFile {
     }
 
     /**
-     * The content as last written, if ever.
+     * Returns the content, or empty if the file does not exist.
      *
-     * @throws LogCorruptException if the file holds something else
+     * @throws LogCorruptException if the file is corrupt
      */
     public Optional<ByteBuffer> read() throws IOException {
         if (!disk.list().contains(name)) {
@@ -66,7 +63,7 @@ public final class AtomicFile {
         }
     }
 
-    /** Replaces the content; durable when this returns. {@code content} stays as it is. */
+    /** Durably replaces the content. Does not modify {@code content}. */
     public void write(ByteBuffer content) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.remaining());
         bytes.putInt(MAGIC).putInt(0).putInt(content.remaining()).put(content.duplicate());
@@ -81,7 +78,7 @@ public final class AtomicFile {
         disk.syncNames();
     }
 
-    /** Removes the file; durable when this returns. */
+    /** Durably deletes the file. */
     public void delete() throws IOException {
         disk.delete(name);
         disk.syncNames();

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** A file of the real file system. An interrupt of a reading thread closes it: readers have a file of their own. */
+/**
+ * A file in the real file system. Interrupting a reading thread closes the channel, so readers must not share the
+ * writer's instance.
+ */
 final class ChannelFile implements LogFile {
     private final FileChannel channel;
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of the real file system, held under an exclusive lock while open. Thread-safe. */
+/** A directory in the real file system, exclusively locked while it is open. Thread-safe. */
 public final class DirectoryDisk implements Disk {
     private static final String LOCK = "lock";
     private static final int ZEROS = 1 << 20;
@@ -30,9 +30,10 @@ public final class DirectoryDisk implements Disk {
     }
 
     /**
-     * Opens the directory, which is made if it does not exist.
+     * Opens and locks the directory, and creates it if necessary.
      *
-     * @throws IOException if it cannot be used or another process or log uses it; the message names it
+     * @throws IOException if the directory is unusable, or another process or log has locked it; the message names the
+     *     directory
      */
     public static DirectoryDisk open(Path directory) throws IOException {
         Files.createDirectories(directory);
@@ -51,7 +52,7 @@ public final class DirectoryDisk implements Disk {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // held by this very process
+            return null; // This process already holds the lock.
         }
     }
 
@@ -82,7 +83,7 @@ public final class DirectoryDisk implements Disk {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING);
         try {
-            // Written, not only reserved: so that fdatasync of later writes has no metadata to commit.
+            // Write zeros instead of only reserving space, so that a later fdatasync has no metadata to commit.
             ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS, Math.max(size, 1)));
             for (long offset = 0; offset < size; ) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), size - offset));

@@ -4,36 +4,36 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One directory of a file system, with what a crash may do to it spelled out. Thread-safe.
+ * A directory of a file system, with explicit crash semantics. Thread-safe.
  *
- * <p>What was written is safe from a crash after {@link LogFile#sync}; names (created, renamed, deleted files) after
- * {@link #syncNames}. Until then a crash may keep it, lose it, or keep a part of what was written.
+ * <p>Written data is durable after {@link LogFile#sync}. The creation, renaming or deletion of a file is durable after
+ * {@link #syncNames}. Until then, a crash can keep a change, lose it, or keep only part of a write.
  */
 public interface Disk extends AutoCloseable {
-    /** Names of all files, sorted. */
+    /** Returns the sorted names of all files. */
     List<String> list() throws IOException;
 
     /** Opens an existing file for reading and writing. */
     LogFile open(String name) throws IOException;
 
-    /** Makes a new file of {@code size} zero bytes, which occupy the disk already; replaces one of that name. */
+    /** Creates a file that is preallocated with {@code size} zero bytes. Replaces an existing file of that name. */
     LogFile create(String name, long size) throws IOException;
 
     /**
-     * Renames; an existing {@code to} is replaced; either the old or the new file is found under {@code to} after a
-     * crash.
+     * Atomically renames a file and replaces any existing target. After a crash, {@code to} refers to either the old or
+     * the new file.
      */
     void rename(String from, String to) throws IOException;
 
     void delete(String name) throws IOException;
 
-    /** Makes created, renamed and deleted names durable. */
+    /** Makes all earlier creations, renames and deletions durable. */
     void syncNames() throws IOException;
 
-    /** Where it is, for messages. */
+    /** Returns the location of the directory, for use in messages. */
     String describe();
 
-    /** Gives the directory back to other users. */
+    /** Releases the directory, so that another process or log can open it. */
     @Override
     void close() throws IOException;
 }

@@ -3,20 +3,24 @@ package io.shareddb.log.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** One file. Reads are thread-safe and may run beside the one thread that writes. */
+/** An open file on a {@link Disk}. Reads are thread-safe and can run concurrently with the single writer thread. */
 public interface LogFile extends AutoCloseable {
     long size() throws IOException;
 
-    /** Reads up to {@code target.remaining()} bytes at {@code offset}; fewer only at the end of the file, -1 there. */
+    /**
+     * Fills {@code target} with the bytes at {@code offset}, or reads fewer if the file ends first.
+     *
+     * @return the number of bytes read, or -1 at the end of the file
+     */
     int read(ByteBuffer target, long offset) throws IOException;
 
     /** Writes all of {@code source} at {@code offset}; the file grows as needed. */
     void write(ByteBuffer source, long offset) throws IOException;
 
-    /** Cuts the file; happens wholly or not at all in a crash. */
+    /** Truncates the file. The change is atomic with respect to a crash. */
     void truncate(long size) throws IOException;
 
-    /** Makes contents durable ({@code fdatasync}). After an exception nothing is known about what is on disk. */
+    /** Makes the content durable ({@code fdatasync}). After an exception, the state on disk is unknown. */
     void sync() throws IOException;
 
     @Override

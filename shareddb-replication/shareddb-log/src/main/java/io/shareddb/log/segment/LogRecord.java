@@ -3,11 +3,11 @@ package io.shareddb.log.segment;
 import java.nio.ByteBuffer;
 
 /**
- * One record as it lies in a segment file.
+ * A record in a segment file.
  *
- * @param index from 1 without gaps
- * @param term never lower than that of the record before
- * @param kind the writer's own, 0 to 255
+ * @param index starts at 1 and has no gaps
+ * @param term at least the term of the previous record
+ * @param kind a type that the writer defines, 0 to 255
  * @param payload read-only
  */
 public record LogRecord(long index, long term, int kind, ByteBuffer payload) {}

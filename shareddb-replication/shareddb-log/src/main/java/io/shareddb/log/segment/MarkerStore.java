@@ -10,30 +10,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a restart begins: a position, who the members were there, and the application's few bytes. One thread.
+ * Stores the metadata of the latest snapshot, from which a restart begins: a log position, the membership at that
+ * position, and a small application payload. Not thread-safe.
+ *
+ * <p>The metadata is kept in an {@link AtomicFile} with this layout:
  *
  * <pre>
- * int&lt;2&gt; version, 1 | int&lt;8&gt; term | int&lt;8&gt; index | int&lt;1&gt; 1 if the database was copied there from another node
- * | int&lt;8&gt; index at which the members were decided | members | voters | int&lt;4&gt; length, the application's bytes
+ * int&lt;2&gt; version, 1 | int&lt;8&gt; term | int&lt;8&gt; index | int&lt;1&gt; 1 if reseeded from another node
+ * | int&lt;8&gt; index of the membership entry | members | voters | int&lt;4&gt; length, application payload
  * </pre>
- *
- * in an {@link AtomicFile}.
  */
 public final class MarkerStore {
-    /** File name. */
     static final String NAME = "marker";
 
     private static final short VERSION = 1;
 
     /**
-     * The content.
+     * The metadata of one snapshot.
      *
-     * @param position the last entry that the marker covers
-     * @param replaced whether the entries up to there were never here: the database was copied from another node
-     * @param membersIndex index of the entry that decided the members, 0 for those at formation
+     * @param position the last entry that the snapshot covers
+     * @param replaced whether the database was reseeded from another node, so that this log never held the covered
+     *     entries
+     * @param membersIndex the index of the membership entry, or 0 for the initial membership
      * @param members all members
-     * @param voters those of them that vote
-     * @param payload the application's bytes; read-only
+     * @param voters the voting members
+     * @param payload the application's data, read-only
      */
     public record Marker(
             Position position,
@@ -52,9 +53,9 @@ public final class MarkerStore {
     }
 
     /**
-     * Reads what is there.
+     * Loads the stored metadata, if there is any.
      *
-     * @throws LogCorruptException if the file is damaged
+     * @throws LogCorruptException if the file is corrupt
      */
     public static MarkerStore open(Disk disk) throws IOException {
         AtomicFile file = new AtomicFile(disk, NAME);
@@ -65,12 +66,12 @@ public final class MarkerStore {
         }
     }
 
-    /** The newest marker, if there is one. */
+    /** Returns the latest snapshot metadata, if there is any. */
     public Optional<Marker> marker() {
         return marker;
     }
 
-    /** Replaces the marker; durable when this returns. What it covers must be durable already. */
+    /** Durably replaces the metadata. The entries that it covers must already be durable. */
     public void save(Marker changed) throws IOException {
         file.write(encode(changed));
         marker = Optional.of(changed);

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Node ids as bytes: {@code int<1> length | ASCII}; a list of them: {@code int<2> count | ids}. */
+/** Encodes and decodes node ids. An id is {@code int<1> length | ASCII}, and a list is {@code int<2> count | ids}. */
 final class Names {
     private Names() {}
 

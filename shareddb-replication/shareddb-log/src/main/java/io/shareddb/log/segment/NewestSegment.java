@@ -6,27 +6,27 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Which segment file is the newest, and how long it is at least: records that were on disk must not vanish unnoticed
- * with the file, or the part of a file, that held them. One thread.
+ * Records which segment file is the newest and its minimum length. Recovery uses this to detect that durable records
+ * were lost with a missing or shortened file. Not thread-safe.
+ *
+ * <p>The state is saved after a segment is created and before one is deleted or truncated. It is kept in an
+ * {@link AtomicFile} with this layout:
  *
  * <pre>
- * int&lt;2&gt; version, 1 | int&lt;8&gt; index of its first record, 0: there is none | int&lt;8&gt; bytes
+ * int&lt;2&gt; version, 1 | int&lt;8&gt; first index of the segment, or 0 if there is none | int&lt;8&gt; bytes
  * </pre>
- *
- * in an {@link AtomicFile}, written behind the making of a file and ahead of the deleting and cutting of one.
  */
 final class NewestSegment {
-    /** File name. */
     static final String NAME = "newest";
 
     private static final short VERSION = 1;
     private static final int BYTES = 18;
 
     /**
-     * The content.
+     * The stored state.
      *
-     * @param firstIndex index of its first record; 0: there is no segment
-     * @param bytes its length at least
+     * @param firstIndex the index of the segment's first record, or 0 if there is no segment
+     * @param bytes the minimum length of the file
      */
     record State(long firstIndex, long bytes) {
         static final State NONE = new State(0, 0);
@@ -41,9 +41,9 @@ final class NewestSegment {
     }
 
     /**
-     * Reads what is there.
+     * Loads the stored state, if there is any.
      *
-     * @throws LogCorruptException if the file is damaged
+     * @throws LogCorruptException if the file is corrupt
      */
     static NewestSegment open(Disk disk) throws IOException {
         AtomicFile file = new AtomicFile(disk, NAME);
@@ -55,12 +55,12 @@ final class NewestSegment {
         return new NewestSegment(file, content.map(in -> new State(in.getLong(2), in.getLong(10))));
     }
 
-    /** What was saved last, if ever. */
+    /** Returns the last saved state, if there is any. */
     Optional<State> state() {
         return state;
     }
 
-    /** Saves; durable when this returns. Does nothing if nothing changed. */
+    /** Durably saves the state, unless it is unchanged. */
     void save(State changed) throws IOException {
         if (state.filter(changed::equals).isPresent()) {
             return;

@@ -9,15 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Open files for reading, the least recently used ones closed beyond {@value #MAX_OPEN}. Thread-safe. Apart from the
- * writer's file, because an interrupted reader closes its channel.
+ * An LRU cache of at most {@value #MAX_OPEN} files that are open for reading. Thread-safe.
+ *
+ * <p>Readers do not share the writer's file, because interrupting a reader closes its channel.
  */
 final class ReadHandles implements AutoCloseable {
     private static final int MAX_OPEN = 32;
 
     private final Disk disk;
 
-    /** By name, least recently used first; the lock keeps the order, reads run outside of it. */
+    /**
+     * The open files by name, least recently used first. The map's lock protects that order. Reads run outside the
+     * lock.
+     */
     private final Map<String, LogFile> open = new LinkedHashMap<>(16, 0.75f, true);
 
     ReadHandles(Disk disk) {
@@ -31,7 +35,8 @@ final class ReadHandles implements AutoCloseable {
             try {
                 return file.read(target, offset);
             } catch (ClosedChannelException e) {
-                // Closed by the interrupt of another reader, or evicted just now; our own interrupt goes to the caller.
+                // Retry if the file was just evicted, or closed because another reader was interrupted. An interrupt of
+                // this thread is reported to the caller.
                 drop(name, file);
                 target.position(start);
                 if (attempt == 3 || Thread.currentThread().isInterrupted()) {

@@ -5,7 +5,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one record; all numbers big endian.
+ * The binary format of a record. All numbers are big endian.
  *
  * <pre>
  *  0 int&lt;4&gt; magic 'SDBR'
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * 12 int&lt;4&gt; kind, 0 to 255
  * 16 int&lt;8&gt; index
  * 24 int&lt;8&gt; term
- * 32 int&lt;8&gt; the last index known to be on disk when this was written: nothing up to there can be a torn write
- * 40 int&lt;4&gt; checksum of the record before, so that leftovers of a cut tail never follow a new record
+ * 32 int&lt;8&gt; last durable index at the time of writing; damage up to that index is not a torn write
+ * 40 int&lt;4&gt; checksum of the previous record, so that remains of a truncated tail cannot follow a new one
  * 44 int&lt;4&gt; zero
- * 48 payload, then zeros up to a multiple of 8
+ * 48 payload, padded with zeros to a multiple of 8
  * </pre>
  */
 final class RecordFormat {
@@ -34,7 +34,7 @@ final class RecordFormat {
     private static final int DURABLE = 32;
     private static final int PREVIOUS = 40;
 
-    /** The numbers of a record's header. */
+    /** The decoded header of a record. */
     record Header(int checksum, int length, int kind, long index, long term, long durableIndex, int previousChecksum) {
         int totalBytes() {
             return RecordFormat.totalBytes(length);
@@ -47,7 +47,10 @@ final class RecordFormat {
         return HEADER_BYTES + (payloadBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 
-    /** Appends a record to {@code out}, which has room for it. {@code payload} stays as it is. Returns its checksum. */
+    /**
+     * Appends a record to {@code out}, which must have room for it, and returns the record's checksum. Does not modify
+     * {@code payload}.
+     */
     static int write(
             ByteBuffer out,
             long index,
@@ -70,7 +73,10 @@ final class RecordFormat {
         return checksum;
     }
 
-    /** Reads the header at {@code offset}, which is all there; null if no record begins there. Checks no checksum. */
+    /**
+     * Decodes the header at {@code offset}, or returns null if no record starts there. The buffer must contain the
+     * complete header. Does not verify the checksum.
+     */
     static @Nullable Header header(ByteBuffer bytes, int offset) {
         int length = bytes.getInt(offset + LENGTH);
         int kind = bytes.getInt(offset + KIND);
@@ -92,7 +98,10 @@ final class RecordFormat {
                 bytes.getInt(offset + PREVIOUS));
     }
 
-    /** Whether the checksum of the record at {@code offset}, whose bytes are all there, is right. */
+    /**
+     * Returns whether the checksum of the record at {@code offset} is valid. The buffer must contain the complete
+     * record.
+     */
     static boolean intact(ByteBuffer bytes, int offset, Header header) {
         int end = offset + HEADER_BYTES + header.length();
         return checksum(bytes.duplicate().limit(end).position(offset + LENGTH)) == header.checksum();

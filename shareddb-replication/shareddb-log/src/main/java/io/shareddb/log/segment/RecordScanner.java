@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the records of one segment file, in chunks. One thread. */
+/** Iterates over the records of one segment file, which it reads in chunks. Not thread-safe. */
 final class RecordScanner {
     /** Reads from the file that is scanned. */
     interface Source {
@@ -16,7 +16,7 @@ final class RecordScanner {
     private long chunkOffset;
     private long offset;
 
-    /** {@code chunkBytes} at a time; more for a record that is larger. */
+    /** Creates a scanner that reads {@code chunkBytes} at a time, or more if a record is larger. */
     RecordScanner(Source source, long offset, int chunkBytes) {
         this.source = source;
         this.offset = offset;
@@ -25,7 +25,7 @@ final class RecordScanner {
         this.chunkOffset = offset;
     }
 
-    /** Where the next record begins. */
+    /** Returns the file offset of the next record. */
     long offset() {
         return offset;
     }
@@ -34,7 +34,10 @@ final class RecordScanner {
         offset = to;
     }
 
-    /** The header at {@link #offset} if an intact record lies there and ends at or before {@code end}; else null. */
+    /**
+     * Returns the header at {@link #offset}, or null unless an intact record starts there and ends at or before
+     * {@code end}.
+     */
     RecordFormat.@Nullable Header peek(long end) throws IOException {
         if (!load(RecordFormat.HEADER_BYTES, end)) {
             return null;
@@ -46,14 +49,14 @@ final class RecordScanner {
         return RecordFormat.intact(chunk, at(), header) ? header : null;
     }
 
-    /** The payload of the record whose header was just peeked at: a copy. */
+    /** Returns a copy of the payload of the record that {@link #peek} just returned. */
     ByteBuffer payload(RecordFormat.Header header) {
         byte[] bytes = new byte[header.length()];
         chunk.get(at() + RecordFormat.HEADER_BYTES, bytes);
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     }
 
-    /** Goes on behind the record whose header was just peeked at. */
+    /** Advances past the record that {@link #peek} just returned. */
     void skip(RecordFormat.Header header) {
         offset += header.totalBytes();
     }
@@ -62,7 +65,10 @@ final class RecordScanner {
         return (int) (offset - chunkOffset);
     }
 
-    /** Makes sure that {@code bytes} from the offset on are in the chunk; nothing behind {@code end} is kept. */
+    /**
+     * Loads the next {@code bytes} bytes into the chunk, and returns false if they are not available. Never buffers
+     * data beyond {@code end}.
+     */
     private boolean load(int bytes, long end) throws IOException {
         if (offset + bytes > end) {
             return false;

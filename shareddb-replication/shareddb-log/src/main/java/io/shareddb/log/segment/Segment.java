@@ -4,17 +4,20 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** One segment file. Changed by the log's thread; {@link #writtenEnd} and {@link #sparse} are for readers too. */
+/**
+ * One segment file. Only the log thread modifies it. Reader threads also access {@link #writtenEnd} and
+ * {@link #sparse}.
+ */
 final class Segment {
     private static final String SUFFIX = ".segment";
 
     final SegmentHeader header;
     final String name;
 
-    /** End of what readers may read. */
+    /** The offset up to which readers may read the file. */
     volatile int writtenEnd;
 
-    /** Null until somebody needs it: built by reading the file. */
+    /** Null until first use, when it is built by scanning the file. */
     volatile @Nullable SparseIndex sparse;
 
     Segment(SegmentHeader header, int writtenEnd, @Nullable SparseIndex sparse) {
@@ -32,7 +35,7 @@ final class Segment {
         return String.format(Locale.ROOT, "%020d%s", firstIndex, SUFFIX);
     }
 
-    /** First index of the segment with that file name; empty if it is not one. */
+    /** Parses the first index from a file name. Returns empty if the name is not that of a segment. */
     static OptionalLong firstIndex(String name) {
         if (name.length() != 20 + SUFFIX.length() || !name.endsWith(SUFFIX)) {
             return OptionalLong.empty();

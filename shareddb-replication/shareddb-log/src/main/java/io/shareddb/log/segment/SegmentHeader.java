@@ -5,21 +5,21 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The first bytes of a segment file; all numbers big endian.
+ * The header of a segment file. All numbers are big endian.
  *
  * <pre>
  *  0 bytes&lt;8&gt; "SDBSEGMT"
  *  8 int&lt;4&gt; version, 1
  * 12 int&lt;4&gt; CRC32C of bytes 16 to 63
  * 16 int&lt;8&gt; index of the first record
- * 24 int&lt;8&gt; term of the record before it, 0 if there is none
- * 32 int&lt;4&gt; checksum of the record before it, 0 if there is none
+ * 24 int&lt;8&gt; term of the preceding record, 0 if there is none
+ * 32 int&lt;4&gt; checksum of the preceding record, 0 if there is none
  * 36 zeros up to 64
  * </pre>
  *
- * @param firstIndex index of the first record
- * @param previousTerm term of the record before it
- * @param previousChecksum checksum of the record before it
+ * @param firstIndex the index of the first record
+ * @param previousTerm the term of the record that precedes the segment
+ * @param previousChecksum the checksum of the record that precedes the segment
  */
 record SegmentHeader(long firstIndex, long previousTerm, int previousChecksum) {
     static final int BYTES = 64;
@@ -37,7 +37,7 @@ record SegmentHeader(long firstIndex, long previousTerm, int previousChecksum) {
         return bytes;
     }
 
-    /** Empty if the bytes are not a segment's header. */
+    /** Decodes a header, or returns empty if the bytes are not a valid segment header. */
     static Optional<SegmentHeader> read(ByteBuffer bytes) {
         if (bytes.remaining() < BYTES
                 || bytes.getLong(0) != MAGIC

@@ -12,22 +12,22 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records with consecutive indexes in segment files: appended at the end, cut from the end, deleted from the start by
- * whole files.
+ * Stores records with consecutive indexes in segment files. Records are appended and truncated at the end, and whole
+ * files are deleted from the start.
  *
- * <p>One thread (the log's) changes it; reading is thread-safe and sees what {@link #write} has handed to the file
- * system. Appended records wait in a buffer, so that a batch costs one write and one sync. Layouts:
- * {@link SegmentHeader}, {@link RecordFormat}; what a crash can do and how it is recovered: {@link SegmentRecovery}.
+ * <p>Only the log thread modifies the log. Reads are thread-safe and see the records that {@link #write} has passed to
+ * the file system. Appended records are buffered, so that a batch costs one write and one sync. {@link SegmentHeader}
+ * and {@link RecordFormat} describe the file format, and {@link SegmentRecovery} describes crash recovery.
  *
- * <p>After an {@link IOException} of any changing method nothing is known about what is on disk, so all later ones fail
- * too.
+ * <p>After a modifying method throws an {@link IOException}, the state on disk is unknown, so all later modifications
+ * fail too.
  */
 public final class SegmentLog implements AutoCloseable {
     private static final int MAX_INITIAL_BUFFER_BYTES = 256 << 10;
 
     /**
-     * While writes usually have this many bytes, no files are made ahead: they save a part of each sync, and double
-     * what is written.
+     * The average write size from which segments are no longer preallocated. Preallocation makes each sync cheaper, but
+     * it doubles the amount of data written.
      */
     private static final int LARGE_WRITE_BYTES = 128 << 10;
 
@@ -37,15 +37,15 @@ public final class SegmentLog implements AutoCloseable {
     private final NewestSegment newest;
     private final int segmentBytes;
 
-    /** By first index, without gaps between them; readers look up here. */
+    /** The contiguous segments by first index. Reader threads also use this map. */
     private final ConcurrentSkipListMap<Long, Segment> segments;
 
     private Segment active;
     private LogFile activeFile;
     private ByteBuffer buffer;
     private int bufferOffset;
-    private boolean madeAhead; // the active file
-    private int usualWriteBytes; // of the last few writes
+    private boolean madeAhead; // Whether the active file was preallocated.
+    private int usualWriteBytes; // A moving average of the last few writes.
     private long lastTerm;
     private int lastChecksum;
     private boolean failed;
@@ -74,13 +74,14 @@ public final class SegmentLog implements AutoCloseable {
     }
 
     /**
-     * Opens the log, cuts a torn tail, and tells {@code visitor} every record after {@code base}.
+     * Opens the log, truncates a torn tail, and passes every record after {@code base} to {@code visitor}.
      *
-     * @param segmentBytes size of a file, 1 KB to 1 GB; a larger record gets a file of its own
-     * @param background makes the next file ahead of its use
-     * @param base the newest position that is known to be on disk; an empty log begins after it
-     * @param replaced whether {@code base} came from elsewhere: files that end before it are of no use and deleted
-     * @throws LogCorruptException if anything but a torn tail is wrong
+     * @param segmentBytes the size of a segment file, 1 KB to 1 GB; a larger record gets its own file
+     * @param background preallocates the next segment file
+     * @param base the latest position that is known to be durable; an empty log starts after it
+     * @param replaced whether {@code base} comes from a reseed; if so, a log that ends before it is obsolete and is
+     *     deleted
+     * @throws LogCorruptException if the log has any damage other than a torn tail
      */
     public static SegmentLog open(
             Disk disk, int segmentBytes, Executor background, Position base, boolean replaced, RecordVisitor visitor)
@@ -94,11 +95,11 @@ public final class SegmentLog implements AutoCloseable {
     }
 
     /**
-     * Appends a record; it is in memory until {@link #write} or {@link #sync}.
+     * Appends a record, which stays in memory until {@link #write} or {@link #sync}.
      *
      * @param index {@link #lastIndex} + 1
      * @param term at least {@link #lastTerm}
-     * @param payload at most 4 MB; stays as it is
+     * @param payload at most 4 MB; not modified
      */
     public Location append(long index, long term, int kind, ByteBuffer payload) throws IOException {
         checkUsable();
@@ -134,7 +135,7 @@ public final class SegmentLog implements AutoCloseable {
         }
     }
 
-    /** Hands what was appended to the file system, with one call; a crash of the machine may still lose it. */
+    /** Writes the buffered records to the file system in one call. A machine crash can still lose them. */
     public void write() throws IOException {
         checkUsable();
         if (buffer.position() == 0) {
@@ -158,7 +159,7 @@ public final class SegmentLog implements AutoCloseable {
         }
     }
 
-    /** Makes everything that was appended durable. */
+    /** Makes all appended records durable. */
     public void sync() throws IOException {
         write();
         if (durableIndex == lastIndex) {
@@ -195,7 +196,7 @@ public final class SegmentLog implements AutoCloseable {
     }
 
     /**
-     * Removes the records from {@code index} on; durable when this returns.
+     * Durably removes the record at {@code index} and all later ones.
      *
      * @param index from {@link #firstIndex} to {@link #lastIndex}
      */
@@ -213,7 +214,7 @@ public final class SegmentLog implements AutoCloseable {
         }
     }
 
-    /** From the end, step by step durable: a crash leaves a prefix of what there was. */
+    /** Truncates from the end and makes each step durable, so that a crash leaves a prefix of the old log. */
     private void cut(long index) throws IOException {
         activeFile.close();
         durableIndex = Math.min(durableIndex, index - 1);
@@ -237,7 +238,7 @@ public final class SegmentLog implements AutoCloseable {
         }
         lastIndex = index - 1;
         writtenIndex = lastIndex;
-        // A file of its own again: the rest of the cut one is no longer on disk ahead of its use.
+        // Start a new segment, because the truncated file has lost its preallocated space.
         startSegment(new SegmentHeader(index, lastTerm, lastChecksum));
     }
 
@@ -263,7 +264,7 @@ public final class SegmentLog implements AutoCloseable {
         lastChecksum = before.checksum();
     }
 
-    /** Deletes whole files whose records all are at or before {@code index}; the newest file stays. */
+    /** Deletes the segments that contain no record after {@code index}. Always keeps the newest segment. */
     public void deleteUpTo(long index) throws IOException {
         checkUsable();
         boolean deleted = false;
@@ -283,50 +284,51 @@ public final class SegmentLog implements AutoCloseable {
         }
     }
 
-    /** First index that can be read; {@link #lastIndex} + 1 if there is none. */
+    /** Returns the first readable index, or {@link #lastIndex} + 1 if the log is empty. */
     public long firstIndex() {
         Map.Entry<Long, Segment> first = segments.firstEntry();
-        return first == null ? lastIndex + 1 : first.getKey(); // none for an instant, while all of it is cut
+        // The map is briefly empty while the whole log is truncated.
+        return first == null ? lastIndex + 1 : first.getKey();
     }
 
-    /** Last index appended; {@link #firstIndex} - 1 if there is none. */
+    /** Returns the last appended index, or {@link #firstIndex} - 1 if the log is empty. */
     public long lastIndex() {
         return lastIndex;
     }
 
-    /** Last index that can be read. */
+    /** Returns the last readable index. */
     public long writtenIndex() {
         return writtenIndex;
     }
 
-    /** Last index that survives a crash. */
+    /** Returns the last index that is guaranteed to survive a crash. */
     public long durableIndex() {
         return durableIndex;
     }
 
-    /** Term of the last record. */
+    /** Returns the term of the last record. */
     public long lastTerm() {
         return lastTerm;
     }
 
-    /** All files, oldest first; thread-safe. */
+    /** Returns all segments, oldest first. Thread-safe. */
     public List<LogSegment> files() {
         return segments.values().stream()
                 .map(segment -> new LogSegment(segment.firstIndex(), segment.writtenEnd))
                 .toList();
     }
 
-    /** First index of each file, oldest first; thread-safe. */
+    /** Returns the first index of each segment, oldest first. Thread-safe. */
     public List<Long> firstIndexes() {
         return List.copyOf(segments.keySet());
     }
 
-    /** Reads from {@code fromIndex} on. Thread-safe to ask for. */
+    /** Returns a reader that starts at {@code fromIndex}. This method is thread-safe, but the reader is not. */
     public SegmentReader reader(long fromIndex) {
         return new SegmentReader(this, fromIndex, false);
     }
 
-    /** Reads one record, which must be written and not deleted; thread-safe. */
+    /** Reads one record, which must have been written and not yet deleted. Thread-safe. */
     public LogRecord read(long index) throws IOException {
         LogRecord entry = new SegmentReader(this, index, true).next();
         if (entry == null) {
@@ -336,9 +338,9 @@ public final class SegmentLog implements AutoCloseable {
     }
 
     /**
-     * Reads a payload by its handle; thread-safe.
+     * Reads the payload at {@code location}. Thread-safe.
      *
-     * @throws LogCorruptException if something else lies there
+     * @throws LogCorruptException if the expected record is not at that location
      */
     public ByteBuffer read(Location location, long index, long term) throws IOException {
         String name = Segment.name(location.segment());
@@ -385,7 +387,7 @@ public final class SegmentLog implements AutoCloseable {
                 (target, at) -> handles.read(segment.name, target, at), offset, Math.min(segmentBytes, 256 << 10));
     }
 
-    /** The segment's sparse index; built now, by reading all of the file, if it was not needed before. */
+    /** Returns the segment's sparse index. The first call builds the index by scanning the whole file. */
     SparseIndex sparse(Segment segment) throws IOException {
         SparseIndex known = segment.sparse;
         if (known != null) {
@@ -407,7 +409,7 @@ public final class SegmentLog implements AutoCloseable {
         return built;
     }
 
-    /** Closes the files; what was not synced may be lost. */
+    /** Closes the files. Records that were not synced may be lost. */
     @Override
     public void close() throws IOException {
         handles.close();

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes segment files ahead of their use, full of zeros that are on disk, so that syncing a record writes nothing but
- * the record. Thread-safe: the log's thread asks and takes, the background executor makes.
+ * Preallocates segment files by filling them with zeros, so that syncing a record writes only the record. Thread-safe:
+ * the log thread requests and takes the files, and the background executor creates them.
  */
 final class SegmentPreparer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SegmentPreparer.class);
@@ -24,7 +24,8 @@ final class SegmentPreparer implements AutoCloseable {
     private final AtomicInteger counter = new AtomicInteger();
     private @Nullable Prepared ready;
     private boolean busy;
-    private boolean noRoom; // at the last try for the file that is written now: no further one takes what is left
+    // The last attempt failed. Do not retry before the next segment, to leave the free space to records.
+    private boolean noRoom;
     private boolean closed;
 
     SegmentPreparer(Disk disk, int segmentBytes, Executor background) {
@@ -33,12 +34,12 @@ final class SegmentPreparer implements AutoCloseable {
         this.background = background;
     }
 
-    /** How much of a file to read at once. */
+    /** Returns the number of bytes to read from a file at a time. */
     int chunkBytes() {
         return Math.min(segmentBytes, 1 << 20);
     }
 
-    /** Sees to it that a file is ready, or soon will be. */
+    /** Starts to preallocate a file, unless one is ready or in progress. */
     void prepare() {
         synchronized (this) {
             if (ready != null || busy || noRoom || closed) {
@@ -55,7 +56,7 @@ final class SegmentPreparer implements AutoCloseable {
         }
     }
 
-    /** Whether the next segment will be in a file that was made ahead. */
+    /** Returns whether a preallocated file is available for the next segment. */
     synchronized boolean isReady() {
         return ready != null;
     }
@@ -65,7 +66,8 @@ final class SegmentPreparer implements AutoCloseable {
         try {
             made = create(segmentBytes);
         } catch (IOException e) {
-            // Only an optimisation failed; when the file is needed it is made again, and that failure counts.
+            // Preallocation is only an optimization. The file is created again when it is needed, and a failure is
+            // reported then.
             log.warn("cannot create a segment file in advance in {}: {}", disk.describe(), FailureText.of(e));
         }
         synchronized (this) {
@@ -81,7 +83,7 @@ final class SegmentPreparer implements AutoCloseable {
         }
     }
 
-    /** What cannot be made whole must not take the room that records need. */
+    /** Creates a temporary file. Deletes it on failure, so that a partial file does not use space that records need. */
     private Prepared create(int size) throws IOException {
         String name = "next-" + counter.incrementAndGet() + AtomicFile.TEMPORARY;
         try {
@@ -106,10 +108,10 @@ final class SegmentPreparer implements AutoCloseable {
     }
 
     /**
-     * A new segment file with that header; it and its name are durable. The caller owns it.
+     * Creates a segment file with the given header, and makes the file and its name durable. The caller owns the file.
      *
-     * @param fill whether to fill it now if none is ready and there is room: takes some 100 ms, so only at start. Else
-     *     it grows as it is written, at some cost per sync
+     * @param fill whether to preallocate the file now if none is ready and there is space. This takes about 100 ms, so
+     *     use it only at startup. Otherwise the file grows with each write, which makes each sync slower.
      */
     LogFile start(SegmentHeader header, boolean fill) throws IOException {
         Prepared prepared;
@@ -155,7 +157,7 @@ final class SegmentPreparer implements AutoCloseable {
         try {
             disk.delete(name);
         } catch (IOException e) {
-            log.debug("cannot delete an unused segment file", e); // the next start does
+            log.debug("cannot delete an unused segment file", e); // The next start deletes the file.
         }
     }
 

@@ -8,7 +8,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads records in order, while others are written. One thread at a time. */
+/** Reads records in order, concurrently with the writer. Not thread-safe. */
 public final class SegmentReader {
     private static final int CHUNK_BYTES = 256 << 10;
 
@@ -24,16 +24,16 @@ public final class SegmentReader {
         this.chunkBytes = single ? 4 << 10 : Math.min(CHUNK_BYTES, log.segmentBytes());
     }
 
-    /** Index of the record that {@link #next} returns next. */
+    /** Returns the index of the record that {@link #next} will return. */
     public long nextIndex() {
         return nextIndex;
     }
 
     /**
-     * The next record, if it was written already.
+     * Returns the next record, or null if it has not been written yet.
      *
-     * @throws IllegalStateException if it was deleted
-     * @throws LogCorruptException if its file is damaged
+     * @throws IllegalStateException if the record was deleted
+     * @throws LogCorruptException if the record's file is corrupt
      */
     public @Nullable LogRecord next() throws IOException {
         if (nextIndex > log.writtenIndex()) {
@@ -42,14 +42,14 @@ public final class SegmentReader {
         try {
             return readNext();
         } catch (ClosedChannelException e) {
-            throw e; // the log is closed
+            throw e; // The log is closed.
         } catch (IOException e) {
             Segment current = log.segmentOf(nextIndex);
             if (current == null) {
-                throw deleted(e); // just now
+                throw deleted(e); // The segment was deleted during the read.
             }
             if (!(e instanceof NoSuchFileException || e instanceof EOFException)) {
-                throw e; // too many open files, for example, says nothing about the content
+                throw e; // An error such as "too many open files" does not indicate corruption.
             }
             throw new LogCorruptException(
                     "cannot read entry " + nextIndex + " in " + log.describe(current) + ": " + FailureText.of(e), e);

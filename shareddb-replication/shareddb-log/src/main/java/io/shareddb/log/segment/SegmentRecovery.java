@@ -16,20 +16,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens segment files after a clean stop or a crash. Used once.
+ * Opens the segment files after a clean shutdown or a crash. Each instance is used once.
  *
- * <p>A file is synced before the next one is made, so only the newest can have a torn tail: records that were written
- * and not synced, of which a crash may keep any part. Everything from the first record that is not intact is cut,
- * unless something shows that more was on disk: an intact record further on that was written when the missing one was
- * known to be durable, an intact record out of sequence, or a known position (a marker's) beyond. Then the disk lost
- * what it had promised to keep, and the log is corrupt.
+ * <p>A segment is synced before the next one is created, so only the newest segment can have a torn tail. A torn tail
+ * consists of records that were written but not synced, and a crash can keep any part of them. Recovery truncates the
+ * log at the first record that is not intact.
  *
- * <p>Files before the one that holds the first wanted record are not read; they are checked when somebody reads them.
+ * <p>The log is reported as corrupt instead if there is evidence that the disk lost durable data. Such evidence is a
+ * later intact record that was written when the missing one was already durable, an intact record out of sequence, or a
+ * snapshot position beyond the end of the log.
+ *
+ * <p>Segments before the one that holds the first required record are not scanned. They are verified when they are
+ * read.
  */
 final class SegmentRecovery {
     private static final Logger log = LoggerFactory.getLogger(SegmentRecovery.class);
 
-    /** What the log goes on with. */
+    /** The recovered state from which the log continues. */
     record Recovered(
             NewestSegment newest,
             ReadHandles handles,
@@ -66,8 +69,7 @@ final class SegmentRecovery {
     }
 
     Recovered recover() throws IOException {
-        // A killed process leaves names and bytes that a crash of the machine could still take back: make them durable
-        // first.
+        // A killed process can leave unsynced changes that a machine crash would still lose. Make them durable first.
         disk.syncNames();
         List<Long> firsts = new ArrayList<>();
         for (String name : disk.list()) {
@@ -103,7 +105,7 @@ final class SegmentRecovery {
         return new Recovered(newest, handles, segments, fresh, file, lastIndex, lastTerm, lastChecksum);
     }
 
-    /** The newest file was there, whole, when it was last written down. */
+    /** Verifies that the segment last recorded as the newest exists and has at least the recorded length. */
     private void checkNewest(List<Long> firsts) throws IOException {
         NewestSegment.State known = newest.state().orElse(NewestSegment.State.NONE);
         if (known.firstIndex() == 0) {
@@ -120,7 +122,10 @@ final class SegmentRecovery {
         }
     }
 
-    /** The database was copied from another node at {@code base}: what lies here ends before that. */
+    /**
+     * Deletes all segments. They are obsolete, because they end before {@code base}, at which the database was
+     * reseeded.
+     */
     private void erase() throws IOException {
         newest.save(NewestSegment.State.NONE);
         log.info(
@@ -139,7 +144,10 @@ final class SegmentRecovery {
         lastChecksum = 0;
     }
 
-    /** Reads from the segment of the first wanted record on. Returns whether the newest one can be appended to. */
+    /**
+     * Scans the segments, starting with the one that holds the first required record. Returns whether the newest
+     * segment can be appended to.
+     */
     private boolean read(List<Long> firsts) throws IOException {
         int from = 0;
         for (int i = 0; i < firsts.size(); i++) {
@@ -171,7 +179,10 @@ final class SegmentRecovery {
         return clean;
     }
 
-    /** Reads one segment, up to before {@code next} or, in the newest one, as far as it goes. */
+    /**
+     * Scans one segment up to, but excluding, index {@code next}. The newest segment is scanned to its last intact
+     * record.
+     */
     private boolean readSegment(SegmentHeader header, @Nullable Long next) throws IOException {
         lastIndex = header.firstIndex() - 1;
         lastTerm = header.previousTerm();
@@ -212,7 +223,10 @@ final class SegmentRecovery {
         return next != null || cutTornTail(segment, size);
     }
 
-    /** Returns whether the segment can be appended to: nothing but zeros behind its last record. */
+    /**
+     * Truncates a torn tail, if there is one. Returns true if only zeros follow the last record, so that the segment
+     * can be appended to.
+     */
     private boolean cutTornTail(Segment segment, long size) throws IOException {
         long end = segment.writtenEnd;
         long dirty = firstNonZero(segment, end, size);
@@ -297,12 +311,12 @@ final class SegmentRecovery {
         }
     }
 
-    /** What the disk does not give back is as good as damaged. */
+    /** Reads from a segment, and treats a read error as corruption. */
     private int read(String name, ByteBuffer target, long offset) throws IOException {
         try {
             return handles.read(name, target, offset);
         } catch (ClosedChannelException e) {
-            throw e; // this node is stopped
+            throw e; // The node is shutting down.
         } catch (IOException e) {
             throw unreadable(name, offset, e);
         }

@@ -2,7 +2,10 @@ package io.shareddb.log.segment;
 
 import java.util.Arrays;
 
-/** Offsets of about every 64 KB of one segment, by index. Thread-safe: one thread adds while others look up. */
+/**
+ * Maps record indexes to offsets in one segment, with an entry about every 64 KB. Thread-safe: one thread adds entries
+ * while other threads look them up.
+ */
 final class SparseIndex {
     private static final int STRIDE_BYTES = 64 << 10;
 
@@ -10,7 +13,7 @@ final class SparseIndex {
     private int[] offsets = new int[16];
     private int size;
 
-    /** Takes note of a record behind all earlier ones, if the last one noted is far enough away. */
+    /** Adds a record if it is far enough from the last indexed one. Records must be added in order. */
     synchronized void add(long index, int offset) {
         if (size > 0 && offset - offsets[size - 1] < STRIDE_BYTES) {
             return;
@@ -23,14 +26,17 @@ final class SparseIndex {
         offsets[size++] = offset;
     }
 
-    /** Offset of the last noted record at or before {@code index}; the first record's if there is none. */
+    /**
+     * Returns the offset of the last indexed record at or before {@code index}, or the offset of the first record if
+     * there is none.
+     */
     synchronized int floor(long index) {
         int at = Arrays.binarySearch(indexes, 0, size, index);
         int floor = at >= 0 ? at : -at - 2;
         return floor < 0 ? SegmentHeader.BYTES : offsets[floor];
     }
 
-    /** Forgets records from {@code index} on. */
+    /** Removes the entries for {@code index} and all later records. */
     synchronized void cut(long index) {
         while (size > 0 && indexes[size - 1] >= index) {
             size--;

@@ -10,31 +10,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node must never forget: who it is, the first members of its cluster, its term and its vote in it. One thread.
+ * Stores the Raft state that a node must never lose: its identity, the initial members of its cluster, the current term
+ * and its vote in that term. Not thread-safe.
+ *
+ * <p>The state is kept in an {@link AtomicFile} with this layout:
  *
  * <pre>
- * int&lt;2&gt; version, 1 | int&lt;2&gt; length, cluster name as UTF-8 | own id | int&lt;1&gt; 1 if it votes
- * | first members | first voters | int&lt;8&gt; term | int&lt;1&gt; 1 if it voted in that term, then the id it voted for
+ * int&lt;2&gt; version, 1 | int&lt;2&gt; length, cluster name as UTF-8 | own id | int&lt;1&gt; 1 if a voter
+ * | initial members | initial voters | int&lt;8&gt; term | int&lt;1&gt; 1 if it voted, then the candidate's id
  * </pre>
- *
- * in an {@link AtomicFile}.
  */
 public final class TermStore {
-    /** File name. */
     static final String NAME = "term";
 
     private static final short VERSION = 1;
 
     /**
-     * The content.
+     * The stored state.
      *
-     * @param cluster name of the cluster, at most 200 characters
-     * @param self the node's own id
-     * @param voting whether it votes
-     * @param members the members at formation
-     * @param voters those of them that vote
+     * @param cluster the name of the cluster, at most 200 characters
+     * @param self the id of this node
+     * @param voting whether this node is a voter
+     * @param members the initial members
+     * @param voters the initial voters
      * @param term the current term, from 0
-     * @param vote whom it voted for in that term
+     * @param vote the candidate that this node voted for in the current term
      */
     public record State(
             String cluster,
@@ -54,9 +54,9 @@ public final class TermStore {
     }
 
     /**
-     * Reads what is there.
+     * Loads the stored state, if there is any.
      *
-     * @throws LogCorruptException if the file is damaged: the node must come back under another id
+     * @throws LogCorruptException if the file is corrupt, in which case the node must rejoin with a new id
      */
     public static TermStore open(Disk disk) throws IOException {
         AtomicFile file = new AtomicFile(disk, NAME);
@@ -67,12 +67,12 @@ public final class TermStore {
         }
     }
 
-    /** What was saved last, if ever. */
+    /** Returns the last saved state, if there is any. */
     public Optional<State> state() {
         return state;
     }
 
-    /** Saves; durable when this returns. Does nothing if nothing changed. */
+    /** Durably saves the state, unless it is unchanged. */
     public void save(State changed) throws IOException {
         if (state.isPresent() && state.get().equals(changed)) {
             return;

@@ -1,6 +1,6 @@
 /**
- * Append-only, checksummed segment files and small files that are replaced atomically; the disk is an interface, so
- * that tests can crash it. Start at {@link io.shareddb.log.segment.SegmentLog}.
+ * Append-only, checksummed segment files, and small files that are replaced atomically. The disk is an interface, so
+ * that tests can simulate crashes. Start at {@link io.shareddb.log.segment.SegmentLog}.
  */
 @NullMarked
 package io.shareddb.log.segment;

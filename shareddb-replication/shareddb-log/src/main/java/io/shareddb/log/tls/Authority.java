@@ -24,17 +24,17 @@ import org.bouncycastle.jce.spec.ECNamedCurveParameterSpec;
 import org.bouncycastle.jce.spec.ECNamedCurveSpec;
 
 /**
- * Vouches for the nodes of a cluster. Its keys follow from a secret, so every node that knows the secret has the same
- * authority, and whoever shows a certificate of it knows the secret. Immutable, thread-safe.
+ * The certificate authority of a cluster. Its keys are derived from a secret, so all nodes that know the secret have
+ * the same CA, and a certificate from this CA proves knowledge of the secret. Immutable and thread-safe.
  */
 final class Authority {
     private static final String CURVE = "secp256r1";
     private static final ECNamedCurveParameterSpec P256 = ECNamedCurveTable.getParameterSpec(CURVE);
     private static final int NAME_BYTES = 4;
 
-    // Keys of nodes live as long as their process, so that dates would only make clocks matter.
+    // A node's key lives only as long as its process, so a validity period would only add a dependency on clocks.
     private static final Instant FROM = Instant.parse("2000-01-01T00:00:00Z");
-    private static final Instant UNTIL = Instant.parse("9999-12-31T23:59:59Z"); // RFC 5280: no end
+    private static final Instant UNTIL = Instant.parse("9999-12-31T23:59:59Z"); // RFC 5280: no expiration date
 
     private final X500Principal name;
     private final PrivateKey privateKey;
@@ -46,7 +46,7 @@ final class Authority {
         this.publicKey = publicKey;
     }
 
-    /** The authority of those who know {@code secret}: at least 16 bytes that nobody can guess. */
+    /** Derives the CA from {@code secret}, which must be at least 16 unguessable bytes. */
     static Authority of(byte[] secret) {
         try {
             BigInteger number = privateNumber(secret);
@@ -68,7 +68,10 @@ final class Authority {
         }
     }
 
-    /** Even over 1 to n - 1: the first candidate in range (FIPS 186-5, A.2.2). */
+    /**
+     * Derives a private key that is uniform in 1 to n - 1 by taking the first candidate in that range (FIPS 186-5,
+     * A.2.2).
+     */
     private static BigInteger privateNumber(byte[] secret) throws GeneralSecurityException {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(secret, "HmacSHA256"));
@@ -83,7 +86,7 @@ final class Authority {
         }
     }
 
-    /** A certificate for {@code keys}, whose owner is called {@code node}. */
+    /** Issues a certificate for {@code keys} with {@code node} as its common name. */
     X509Certificate vouch(String node, KeyPair keys) {
         var content = new CertificateMaker.Content(node, List.of(), FROM, UNTIL);
         return CertificateMaker.issue(name, privateKey, keys.getPublic(), content);

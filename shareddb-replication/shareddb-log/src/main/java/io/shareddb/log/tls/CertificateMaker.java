@@ -27,7 +27,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Makes keys on the curve P-256 and X.509 certificates for them. Stateless, thread-safe. */
+/** Generates P-256 key pairs and issues X.509 certificates for them. Stateless and thread-safe. */
 public final class CertificateMaker {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
@@ -36,12 +36,12 @@ public final class CertificateMaker {
     private CertificateMaker() {}
 
     /**
-     * What a certificate says.
+     * The subject and validity period of a certificate.
      *
-     * @param name common name of its owner, at most 64 characters
-     * @param hosts names and addresses of its owner, for clients that compare them; may be empty
-     * @param from before that it is refused
-     * @param until after that it is refused
+     * @param name the common name of the subject, at most 64 characters
+     * @param hosts the subject's host names and addresses, for clients that verify them; may be empty
+     * @param from the start of the validity period
+     * @param until the end of the validity period
      */
     public record Content(String name, List<String> hosts, Instant from, Instant until) {
         public Content {
@@ -49,7 +49,7 @@ public final class CertificateMaker {
         }
     }
 
-    /** A new key pair. */
+    /** Generates a key pair. */
     public static KeyPair newKeys() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -60,17 +60,17 @@ public final class CertificateMaker {
         }
     }
 
-    /** A certificate that nobody but its owner vouches for. */
+    /** Issues a self-signed certificate. */
     public static X509Certificate selfSigned(KeyPair keys, Content content) {
         X500Name name = name(content.name());
         return sign(name, keys.getPrivate(), name, keys.getPublic(), content);
     }
 
     /**
-     * A certificate for {@code key}.
+     * Issues a certificate for {@code key}.
      *
-     * @param issuer who vouches, as named in his own certificate
-     * @param issuerKey proves it
+     * @param issuer the subject name in the issuer's own certificate
+     * @param issuerKey the key that signs the certificate
      */
     static X509Certificate issue(X500Principal issuer, PrivateKey issuerKey, PublicKey key, Content content) {
         return sign(X500Name.getInstance(issuer.getEncoded()), issuerKey, name(content.name()), key, content);

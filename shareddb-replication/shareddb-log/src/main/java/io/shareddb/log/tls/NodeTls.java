@@ -26,11 +26,11 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS between nodes: version 1.3, both sides show a certificate, and nothing of a peer is looked at before its
- * certificate is found to be good. Immutable, thread-safe.
+ * Mutual TLS 1.3 between nodes. Both sides present a certificate, and no data from a peer is processed before its
+ * certificate has been verified. Immutable and thread-safe.
  *
- * <p>{@link #ofSecret} needs no more than a secret that all nodes know: each makes its own key and vouches for it with
- * the authority that follows from the secret. {@link #ofFiles} takes certificates that somebody else made.
+ * <p>{@link #ofSecret} needs only a secret that all nodes share. Each node generates its own key and certifies it with
+ * a CA that is derived from the secret. {@link #ofFiles} uses externally issued certificates.
  */
 public final class NodeTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -49,11 +49,11 @@ public final class NodeTls {
     }
 
     /**
-     * For nodes that know a secret.
+     * Creates the TLS configuration from a shared secret.
      *
-     * @param node how other nodes' logs name this one, at most 64 characters
-     * @param secret at least 16 bytes that nobody can guess
-     * @param alsoTrusted another secret whose holders are trusted as well, while it is changed
+     * @param node the name of this node in the logs of other nodes, at most 64 characters
+     * @param secret at least 16 unguessable bytes
+     * @param alsoTrusted a second secret that is also trusted during a secret rotation
      */
     public static NodeTls ofSecret(String node, byte[] secret, Optional<byte[]> alsoTrusted) {
         Authority authority = Authority.of(secret);
@@ -69,12 +69,13 @@ public final class NodeTls {
     }
 
     /**
-     * For nodes with certificates of their own.
+     * Creates the TLS configuration from certificate files.
      *
-     * @param certificate this node's in PEM, then those between it and the authority, if any
-     * @param key its private key in PEM, without a password
-     * @param authorities in PEM; whoever has a certificate of one of them is a node
-     * @throws IOException if a file cannot be read or they do not belong together, naming it
+     * @param certificate this node's certificate in PEM format, followed by any intermediate certificates
+     * @param key the unencrypted private key in PEM format
+     * @param authorities the CA certificates in PEM format; any holder of a certificate from one of them is trusted as
+     *     a node
+     * @throws IOException if a file cannot be read or the files do not match; the message names the file
      */
     public static NodeTls ofFiles(Path certificate, Path key, Path authorities) throws IOException {
         List<X509Certificate> own = PemFiles.certificates(certificate);
@@ -140,29 +141,35 @@ public final class NodeTls {
         }
     }
 
-    /** This node's certificate, for servers that show it to nodes and another one to others. */
+    /**
+     * Returns the key manager with this node's certificate, for servers that present different certificates to nodes
+     * and to other clients.
+     */
     public X509ExtendedKeyManager keys() {
         return keys;
     }
 
-    /** For clients that make their engines themselves, together with {@link #parameters}. */
+    /**
+     * Returns the context, for clients that create their own {@link SSLEngine}. Use it together with
+     * {@link #parameters}.
+     */
     public SSLContext context() {
         return context;
     }
 
-    /** What every engine of {@link #context} must be set to; a fresh copy. */
+    /** Returns a new copy of the parameters that must be set on every engine created from {@link #context}. */
     public SSLParameters parameters() {
         SSLParameters parameters = new SSLParameters(CIPHERS, PROTOCOLS);
         parameters.setNeedClientAuth(true);
         return parameters;
     }
 
-    /** Our end of a connection that we opened. */
+    /** Creates the engine for an outbound connection. */
     public SSLEngine client(String host, int port) {
         return set(context.createSSLEngine(host, port), true);
     }
 
-    /** Our end of a connection that somebody else opened, who must show a certificate. */
+    /** Creates the engine for an inbound connection. The peer must present a certificate. */
     public SSLEngine server() {
         return set(context.createSSLEngine(), false);
     }
@@ -173,15 +180,16 @@ public final class NodeTls {
         return engine;
     }
 
-    /** After that other nodes refuse this one's certificate. */
+    /** Returns the time at which this node's certificate expires. */
     public Instant expires() {
         return expires;
     }
 
     /**
-     * Why a connection failed, as of the peer, with what to look at; empty if it did not fail for TLS.
+     * Explains a connection failure and suggests what to check. In the text, "it" refers to the peer.
      *
-     * @param failure of an engine, or with one of its exceptions as a cause
+     * @param failure an exception from an {@link SSLEngine}, or one that has such an exception as a cause
+     * @return the explanation, or empty if the failure is unrelated to TLS
      */
     public Optional<String> explain(Throwable failure) {
         SSLException tls = null;
@@ -210,7 +218,7 @@ public final class NodeTls {
         return "TLS failed: " + message;
     }
 
-    /** Why there is no connection with a peer that refuses this node's certificate, as of the peer. */
+    /** Explains that the peer rejects this node's certificate. In the text, "it" refers to the peer. */
     public String refusesUs(String how) {
         return "it rejects this node's certificate (" + how + "): " + advice;
     }
@@ -221,7 +229,7 @@ public final class NodeTls {
                 + " node's certificate: " + advice;
     }
 
-    /** All that a message may name of this: nothing of keys. */
+    /** Returns a description that contains no key material. */
     @Override
     public String toString() {
         return "NodeTls[until " + expires + "]";

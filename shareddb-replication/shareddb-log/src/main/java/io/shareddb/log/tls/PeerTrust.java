@@ -21,11 +21,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts whom an authority vouches for, clients and servers alike. Names and addresses in certificates are of no
- * interest: nodes move, and who is who among those that are trusted is for the protocols above. Immutable, thread-safe.
+ * Trusts any client or server whose certificate was issued by a trusted CA. Host names and addresses in certificates
+ * are ignored, because nodes can move and higher-level protocols identify the trusted peers. Immutable and thread-safe.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
-    /** A peer's certificate was looked at and refused; the message says why, as of "it". */
+    /** Signals that a peer's certificate was rejected. The message gives the reason and refers to the peer as "it". */
     static final class RefusedException extends CertificateException {
         private static final long serialVersionUID = 1;
 
@@ -49,7 +49,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
             throw new RefusedException("it has no certificate", null);
         }
         List<X509Certificate> path = new ArrayList<>(Arrays.asList(chain));
-        path.subList(1, path.size()).removeIf(known::contains); // an authority sent along is none of the path
+        // A trust anchor that the peer included is not part of the path.
+        path.subList(1, path.size()).removeIf(known::contains);
         try {
             PKIXParameters parameters = new PKIXParameters(anchors);
             parameters.setRevocationEnabled(false);
@@ -118,8 +119,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * None: a peer that is told whom we trust would keep a wrong certificate to itself, and we could not say what is
-     * wrong.
+     * Returns no issuers. A peer that knew the trusted issuers would withhold a certificate from any other issuer, and
+     * this node could then not report what is wrong.
      */
     @Override
     public X509Certificate[] getAcceptedIssuers() {

@@ -15,14 +15,14 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
-/** Keys and certificates in the text form that other tools write. Stateless. */
+/** Reads keys and certificates from PEM files. Stateless. */
 public final class PemFiles {
     private PemFiles() {}
 
     /**
-     * All certificates of a file, in its order.
+     * Reads all certificates of a file, in file order.
      *
-     * @throws IOException if it cannot be read or holds none, naming it
+     * @throws IOException if the file cannot be read or contains no certificate; the message names the file
      */
     public static List<X509Certificate> certificates(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
@@ -39,9 +39,9 @@ public final class PemFiles {
     }
 
     /**
-     * The first private key of a file, without a password: PKCS #8, or as OpenSSL wrote them before.
+     * Reads the first unencrypted private key of a file, in PKCS #8 or the traditional OpenSSL format.
      *
-     * @throws IOException if it cannot be read or holds none, naming it
+     * @throws IOException if the file cannot be read or contains no such key; the message names the file
      */
     public static PrivateKey key(Path file) throws IOException {
         try (Reader reader = Files.newBufferedReader(file);

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Says what was wrong with a peer once in a while: peers try again every second, and strangers must not fill the log.
- * Thread-safe; bounded.
+ * A rate-limited log of rejected connections. Peers retry every second, and unknown clients must not be able to flood
+ * the log. Thread-safe, with bounded memory use.
  */
 public final class RefusalLog {
     private static final Duration AGAIN = Duration.ofMinutes(1);
@@ -19,9 +19,9 @@ public final class RefusalLog {
     private final Map<String, Long> said = new HashMap<>(); // guarded by this
 
     /**
-     * Nothing is said yet.
+     * Creates a rate-limited view of {@code log}.
      *
-     * @param nanoTime monotonic, nanoseconds
+     * @param nanoTime a monotonic clock in nanoseconds
      */
     public RefusalLog(Logger log, LongSupplier nanoTime) {
         this.log = log;
@@ -29,12 +29,12 @@ public final class RefusalLog {
     }
 
     /**
-     * Warns unless it did so within the last minute.
+     * Logs a warning, unless the same host and reason were logged within the last minute.
      *
-     * @param self this node
-     * @param host of the peer, without the port that changes with each connection
-     * @param peer all that is known of it
-     * @param why as of the peer
+     * @param self the name of this node
+     * @param host the peer's host, without the port, which changes with each connection
+     * @param peer a full description of the peer
+     * @param why the reason, in which "it" refers to the peer
      */
     public void refused(String self, String host, String peer, String why) {
         if (isDue(host + " " + why)) {

@@ -1,7 +1,7 @@
 /**
- * Who is a node of this cluster, proved by certificates. Start at {@link io.shareddb.log.tls.NodeTls};
- * certificates are made by {@link io.shareddb.log.tls.CertificateMaker}, and files that others made are read by
- * {@link io.shareddb.log.tls.PemFiles}.
+ * Authenticates the nodes of a cluster with certificates. Start at {@link io.shareddb.log.tls.NodeTls}.
+ * {@link io.shareddb.log.tls.CertificateMaker} issues certificates, and {@link io.shareddb.log.tls.PemFiles} reads
+ * externally issued ones.
  */
 @NullMarked
 package io.shareddb.log.tls;

@@ -7,10 +7,16 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Our end of a connection that we dialled: Hello sent → answered → ours to send on. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which is heard of
+/**
+ * Handles an outbound connection. It sends the {@link Hello} and, once the peer has responded, makes the channel
+ * available for sending. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and the close future reports that.
 final class Dialler extends SimpleChannelInboundHandler<ByteBuf> {
-    /** The peer's machine may die after it has acknowledged the greeting, and TCP would never notice that. */
+    /**
+     * Limits the wait for the response. TCP would never notice a peer's machine that dies after it has acknowledged the
+     * greeting.
+     */
     private static final int HANDSHAKE_SECONDS = 5;
 
     private final Hello greeting;
@@ -32,7 +38,7 @@ final class Dialler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        // With TLS it waits there until the peer's certificate is found to be good.
+        // With TLS, the write is buffered until the peer's certificate has been verified.
         context.writeAndFlush(greeting.frame());
         context.executor()
                 .schedule(

@@ -6,7 +6,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.TooLongFrameException;
 import java.util.List;
 
-/** Cuts the stream into frames: {@code int<4> length | frame}. The next handler owns each frame. Event loop only. */
+/** Splits the stream into frames: {@code int<4> length | frame}. The next handler owns each frame. Event loop only. */
 final class FrameDecoder extends ByteToMessageDecoder {
     static final int LENGTH_BYTES = 4;
 
@@ -17,7 +17,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         setCumulator(MERGE_CUMULATOR);
     }
 
-    /** The peer proved who it is: it may send larger frames. */
+    /** Raises the frame size limit after the peer has been authenticated. */
     void allow(int bytes) {
         maxBytes = bytes;
     }
@@ -28,7 +28,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
             return;
         }
         int length = in.getInt(in.readerIndex());
-        if (length < 0 || length > maxBytes) { // before waiting for the bytes: a liar must not make us buffer them
+        if (length < 0 || length > maxBytes) { // Check before buffering, so that a forged length cannot exhaust memory.
             in.skipBytes(in.readableBytes());
             throw new TooLongFrameException("frame of " + length + " bytes (expected: at most " + maxBytes + ")");
         }

@@ -7,18 +7,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * First frame of a connection, from the node that dialled.
+ * The first frame of a connection, sent by the connecting node.
  *
  * <pre>
- * int&lt;4&gt; magic 'SDBL' | int&lt;2&gt; version, 2 | int&lt;1&gt; length, cluster name | int&lt;1&gt; length, own id
- * | int&lt;1&gt; length, id of the node it wants
+ * int&lt;4&gt; magic 'SDBL' | int&lt;2&gt; version, 2 | int&lt;1&gt; length, cluster name
+ * | int&lt;1&gt; length, sender's id | int&lt;1&gt; length, recipient's id
  * </pre>
+ * The accepting node responds with {@code int<4> magic}. After that, only the connecting node sends frames, so each
+ * node opens its own connection to every other node.
  *
- * The listener answers {@code int<4> magic}. Then frames follow, from the dialler only. Each node dials each other one.
- *
- * @param cluster name of the cluster, 1 to 200 bytes of UTF-8
- * @param from the dialler
- * @param to whom it wants
+ * @param cluster the name of the cluster, 1 to 200 bytes of UTF-8
+ * @param from the connecting node
+ * @param to the node that the connecting node expects to reach
  */
 record Hello(String cluster, NodeId from, NodeId to) {
     static final int MAX_BYTES = 512;
@@ -26,7 +26,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
     private static final int MAGIC = 0x5344424c;
     private static final short VERSION = 2;
 
-    /** The frame with its length; owned by the caller. */
+    /** Encodes this message with its length prefix. The caller owns the buffer. */
     ByteBuf frame() {
         ByteBuf out = Unpooled.buffer(MAX_BYTES).writeInt(0).writeInt(MAGIC).writeShort(VERSION);
         put(out, cluster);
@@ -41,9 +41,9 @@ record Hello(String cluster, NodeId from, NodeId to) {
     }
 
     /**
-     * Reads a first frame, which is whatever the peer sent. {@code frame} stays the caller's.
+     * Decodes the first frame of a connection, which is untrusted input. The caller keeps ownership of {@code frame}.
      *
-     * @throws IllegalArgumentException if it is not such a frame
+     * @throws IllegalArgumentException if the frame is malformed
      */
     static Hello read(ByteBuf frame) {
         ByteBuffer in = frame.nioBuffer();
@@ -71,7 +71,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** The answer with its length; owned by the caller. */
+    /** Encodes the response with its length prefix. The caller owns the buffer. */
     static ByteBuf answer() {
         return Unpooled.buffer().writeInt(Integer.BYTES).writeInt(MAGIC);
     }

@@ -8,8 +8,11 @@ import io.shareddb.log.NodeId;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Our end of a connection that a peer dialled: Hello → Frames. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which is heard of
+/**
+ * Handles an inbound connection. It validates the {@link Hello} and passes all later frames to the receiver. Event loop
+ * only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and the close future reports that.
 final class Listener extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int HANDSHAKE_SECONDS = 3;
 

@@ -2,17 +2,17 @@ package io.shareddb.log.transport;
 
 import java.time.Duration;
 
-/** The one thread that a node's log runs on, and its time. Thread-safe. */
+/** The single thread on which a node's Raft log runs, together with its clock. Thread-safe. */
 public interface LogThread {
-    /** Runs {@code task} on the thread, after everything that was handed over before. */
+    /** Runs {@code task} on the thread, after all previously submitted tasks. */
     void execute(Runnable task);
 
     /** Runs {@code task} on the thread after {@code delay}. */
     void schedule(Runnable task, Duration delay);
 
-    /** Whether the caller runs on the thread. */
+    /** Returns whether the caller is running on this thread. */
     boolean isCurrent();
 
-    /** Monotonic time of arbitrary origin. */
+    /** Returns a monotonic time in nanoseconds, with an arbitrary origin. */
     long nanoTime();
 }

@@ -5,50 +5,58 @@ import io.shareddb.log.NodeId;
 import java.io.IOException;
 
 /**
- * Carries frames between the nodes of one log. A frame arrives whole or not at all; frames may be lost, and between
- * reconnects doubled or out of order: Raft copes. Peers are authenticated before any frame of theirs is seen.
+ * Carries frames between the nodes of a Raft log. A frame arrives completely or not at all. Frames can be lost, and
+ * across reconnects they can be duplicated or reordered, which Raft tolerates. A peer is authenticated before any of
+ * its frames are delivered.
  *
- * <p>The log runs on the transport's own thread: what arrives is handled, and what is sent leaves, without a change of
- * threads.
+ * <p>The log runs on the transport's thread, so receiving and sending need no thread switch.
  */
 public interface LogTransport extends AutoCloseable {
-    /** Largest frame. */
+    /** The maximum size of a frame. */
     int MAX_FRAME_BYTES = 8 << 20;
 
-    /** What the log does with what arrives; all calls on {@link #thread()}. */
+    /** Receives frames and connection events. All methods are called on {@link #thread()}. */
     interface Receiver {
         /**
-         * A frame of an authenticated peer. {@code frame} stays the transport's.
+         * Handles a frame from an authenticated peer. The transport keeps ownership of {@code frame}.
          *
-         * @throws IllegalArgumentException if it is malformed: the connection is closed
+         * @throws IllegalArgumentException if the frame is malformed, which closes the connection
          */
         void onFrame(NodeId from, ByteBuf frame);
 
-        /** Nothing more is there to read for the moment: what was sent meanwhile may be flushed. */
+        /**
+         * Called when no more input is available for now. The receiver may flush the frames that it has sent in the
+         * meantime.
+         */
         void onBatchEnd();
 
-        /** The connection to {@code peer} broke and its host refuses a new one: most likely its process is gone. */
+        /**
+         * Called when the connection to {@code peer} was lost and its host refuses a new one. The peer's process has
+         * most likely died.
+         */
         void onRefused(NodeId peer);
     }
 
     LogThread thread();
 
-    /** Listens and connects from now on. Once; may block, so not on the log's thread. */
+    /**
+     * Starts to accept and open connections. Call this method once, and not on the log thread, because it may block.
+     */
     void start(Receiver receiver) throws IOException;
 
-    /** An empty frame to write one message into and to {@link #send}; the caller's until then. */
+    /** Allocates an empty frame for one message. The caller owns the frame until it passes it to {@link #send}. */
     ByteBuf frame(int expectedBytes);
 
-    /** Sends a frame, which is owned by this method; drops it if the peer cannot take it now. Log's thread only. */
+    /** Sends a frame and takes ownership of it. Drops the frame if the peer cannot accept it now. Log thread only. */
     void send(NodeId to, ByteBuf frame);
 
-    /** What was sent leaves now. Log's thread only. */
+    /** Flushes all frames that were sent. Log thread only. */
     void flush();
 
-    /** Closes all connections and makes no more; the thread stays. Log's thread only. */
+    /** Closes all connections and opens no new ones. The thread keeps running. Log thread only. */
     void disconnect();
 
-    /** Disconnects and ends the thread. */
+    /** Disconnects and stops the thread. */
     @Override
     void close();
 }

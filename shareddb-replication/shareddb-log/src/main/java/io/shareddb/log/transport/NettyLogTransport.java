@@ -40,11 +40,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mutual TLS between the nodes, on one event loop, which is also the log's thread; each connection begins with a
- * {@link Hello}. Without TLS anybody who reaches the port may speak: for tests, and for nodes that only their own
- * machine reaches.
+ * Connects the nodes with mutual TLS on one event loop, which is also the log thread. Each connection starts with a
+ * {@link Hello}.
+ *
+ * <p>Without TLS, any client that reaches the port is trusted. That mode is meant for tests and for nodes that are
+ * reachable only from their own machine.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what comes of a channel is heard of through its close future
+@SuppressWarnings("FutureReturnValueIgnored") // The close future of a channel reports its failures.
 public final class NettyLogTransport implements LogTransport {
     private static final Logger log = LoggerFactory.getLogger(NettyLogTransport.class);
     private static final int CONNECT_MILLIS = 1_000;
@@ -54,14 +56,15 @@ public final class NettyLogTransport implements LogTransport {
     private static final int MAX_LOOKUPS = 16;
 
     /**
-     * Who and where.
+     * The identity and addresses that the transport uses.
      *
-     * @param cluster name of the cluster, 1 to 200 bytes of UTF-8, the same on all nodes
-     * @param self this node
-     * @param bind where to listen; port 0 takes a free one, see {@link #address}
-     * @param addresses where a node is now, asked before each connection on the log's thread, so it must not block;
-     *     unresolved addresses are looked up elsewhere; empty: not known yet
-     * @param tls proves who is a node
+     * @param cluster the name of the cluster, 1 to 200 bytes of UTF-8, identical on all nodes
+     * @param self the id of this node
+     * @param bind the address to listen on; port 0 selects a free port, see {@link #address}
+     * @param addresses returns the current address of a node, or empty if it is not known yet. It is called on the log
+     *     thread before each connection attempt and must not block. Unresolved addresses are resolved on another
+     *     thread.
+     * @param tls authenticates the nodes
      */
     public record Settings(
             String cluster,
@@ -76,7 +79,7 @@ public final class NettyLogTransport implements LogTransport {
     private final EventLoop loop;
     private final LoopThread thread;
     private final ThreadPoolExecutor handshakes;
-    private final ThreadPoolExecutor lookups; // each may wait for a resolver that does not answer
+    private final ThreadPoolExecutor lookups; // Each lookup can block on an unresponsive resolver.
     private final RefusalLog refusals = new RefusalLog(log, System::nanoTime);
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private final Map<NodeId, Channel> accepted = new HashMap<>();
@@ -94,7 +97,7 @@ public final class NettyLogTransport implements LogTransport {
     /**
      * Creates a transport that may share its port. Either all nodes of a cluster share their ports, or none does.
      *
-     * @param port replaces {@link Settings#bind}, and stays the caller's
+     * @param port replaces {@link Settings#bind}; the caller keeps ownership
      */
     public NettyLogTransport(Settings settings, Optional<SharedPort> port) {
         this.port = port;
@@ -102,7 +105,7 @@ public final class NettyLogTransport implements LogTransport {
         this.group = LogEventLoop.newGroup("shareddb-log-" + settings.self());
         this.loop = group.next();
         this.thread = new LoopThread(loop);
-        // Strangers who knock make work for this thread, not for the log's.
+        // TLS handshakes run on their own thread, so that unauthenticated clients cannot slow down the log thread.
         this.handshakes = new ThreadPoolExecutor(
                 1,
                 1,
@@ -152,7 +155,7 @@ public final class NettyLogTransport implements LogTransport {
         server = bound.channel();
     }
 
-    /** Where this node listens, once started. */
+    /** Returns the address on which this node listens. The transport must have been started. */
     public InetSocketAddress address() {
         if (port.isPresent()) {
             return port.get().address();
@@ -188,7 +191,7 @@ public final class NettyLogTransport implements LogTransport {
         channel.pipeline().addLast(handler);
     }
 
-    /** A connection cannot go on; {@code peer} is who is believed to be there. */
+    /** Logs the failure of a connection. {@code peer} describes the presumed remote node. */
     private void broke(Channel channel, String peer, Throwable failure) {
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
@@ -198,7 +201,7 @@ public final class NettyLogTransport implements LogTransport {
             return;
         }
         String text = why.orElseGet(cause::toString);
-        // There is no address left when the peer was very quick.
+        // The address is unavailable if the peer disconnected very quickly.
         String host = channel.remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
         refusals.refused(self().value(), host, peer + " at " + channel.remoteAddress(), text);
     }
@@ -210,7 +213,7 @@ public final class NettyLogTransport implements LogTransport {
         } else if (address.get().isUnresolved()) {
             String host = address.get().getHostString();
             int port = address.get().getPort();
-            // The JDK's look-up blocks, so never on the log's thread.
+            // The JDK's DNS lookup blocks, so it must not run on the log thread.
             try {
                 CompletableFuture.supplyAsync(() -> new InetSocketAddress(host, port), lookups)
                         .thenAcceptAsync(resolved -> connect(peer, resolved), loop)
@@ -218,7 +221,7 @@ public final class NettyLogTransport implements LogTransport {
                             log.debug("cannot look up {}", host, e);
                             return null;
                         });
-            } catch (RejectedExecutionException e) { // the resolver answers nobody: later again
+            } catch (RejectedExecutionException e) { // All lookup threads are blocked. Retry later.
                 peer.disconnected(false);
             }
         } else {
@@ -337,8 +340,8 @@ public final class NettyLogTransport implements LogTransport {
     }
 
     /**
-     * The log's thread as an event loop: what hands over to the log and hears back from it with every commit saves two
-     * changes of threads by living on it. Handlers on it must be short: elections wait for them. Ends with
+     * Returns the event loop that is the log thread. Code that exchanges data with the log on every commit saves two
+     * thread switches by running on it. Handlers must return quickly, because they delay elections. The loop stops on
      * {@link #close}.
      */
     public EventLoop loop() {

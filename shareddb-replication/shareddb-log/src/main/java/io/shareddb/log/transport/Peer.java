@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connection that we send on to one other node; dials again when it breaks. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which is heard of
+/** The outbound connection to one other node. Reconnects when the connection is lost. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and the close future reports that.
 final class Peer {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
 
     /**
-     * What waits for a connection; beyond that the newest is dropped. Votes fit in; of entries there may be a megabyte
-     * in each frame.
+     * Limits the frames that are queued while there is no connection. New frames beyond the limit are dropped. Votes
+     * fit within it, whereas a single frame of entries can hold a megabyte.
      */
     private static final int MAX_WAITING_BYTES = 64 << 10;
 
@@ -60,7 +60,7 @@ final class Peer {
         return id;
     }
 
-    /** Owned by this method. */
+    /** Sends, queues or drops a frame, and takes ownership of it. */
     void send(ByteBuf frame) {
         Channel open = channel;
         if (open != null && open.isWritable()) {
@@ -72,7 +72,7 @@ final class Peer {
             waiting.add(frame);
             waitingBytes += frame.capacity();
         } else {
-            frame.release(); // Raft sends it again
+            frame.release(); // Raft retransmits dropped messages.
         }
         if (open == null) {
             dial();
@@ -95,7 +95,7 @@ final class Peer {
         connector.connect(this);
     }
 
-    /** Both sides have proved who they are. */
+    /** Starts to use a connection on which both sides have been authenticated. */
     void connected(Channel opened) {
         log.info("{} connected to {} at {}", self, id, opened.remoteAddress());
         channel = opened;
@@ -109,7 +109,7 @@ final class Peer {
         opened.flush();
     }
 
-    /** The dialled connection is gone, or never came about. */
+    /** Schedules a reconnect after the connection was lost or could not be established. */
     void disconnected(boolean refused) {
         boolean had = channel != null;
         channel = null;
@@ -122,7 +122,8 @@ final class Peer {
         }
         refusals = refused ? refusals + 1 : 0;
         if (refusals == 2 && wasConnected) {
-            // Broken and then refused twice: not a full queue or a hiccup, nobody listens there.
+            // A lost connection and two refusals mean that the peer has stopped listening. A full backlog or a
+            // transient error is unlikely.
             wasConnected = false;
             onRefused.run();
         }

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @see <a href="https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt">The PROXY protocol, version 1</a>
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed operation closes its channel, and with it the other channel
+// A failed operation closes its channel, which also closes the paired channel.
+@SuppressWarnings("FutureReturnValueIgnored")
 public final class SharedPort implements AutoCloseable {
     static final byte LOG_MARKER = 0;
 
@@ -98,7 +99,10 @@ public final class SharedPort implements AutoCloseable {
         return (InetSocketAddress) server.localAddress();
     }
 
-    /** Sets the receiver of the log's connections, which arrive without an event loop. Null closes them. */
+    /**
+     * Sets the receiver of the log's connections, which arrive deregistered from any event loop. If the receiver is
+     * null, such connections are closed.
+     */
     void deliverTo(@Nullable Consumer<Channel> receiver) {
         log = receiver;
     }

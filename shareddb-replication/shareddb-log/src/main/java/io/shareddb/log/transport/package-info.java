@@ -1,5 +1,5 @@
 /**
- * How the nodes of one log reach each other: authenticated, ordered, lossy. Start at
+ * The authenticated, ordered and lossy transport between the nodes of a Raft log. Start at
  * {@link io.shareddb.log.transport.LogTransport}.
  */
 @NullMarked

@@ -18,16 +18,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The least that a majority's disks cost: batches of as many entries as are under way, sent to two followers over
- * blocking sockets, written and synced on all three, done when one follower has answered. No log, no leader, no
- * recovery: only a measure.
+ * Measures the minimum cost of writing to the disks of a quorum, as a baseline without a log, elections or recovery.
+ *
+ * <p>Each batch holds all outstanding entries. It is sent to two followers over blocking sockets, and is written and
+ * synced on all three nodes. The batch completes when one follower has acknowledged it.
  */
 final class BareQuorum {
     private static final int FILE_BYTES = 64 << 20;
 
     private BareQuorum() {}
 
-    /** A file that is written round and round. */
+    /** A preallocated file that is written as a ring buffer. */
     private static final class SyncedFile {
         private final FileChannel channel;
         private long offset;
@@ -52,7 +53,7 @@ final class BareQuorum {
         }
     }
 
-    /** Serves one leader after the other. */
+    /** Runs a follower that serves one leader connection at a time. */
     static void follow(int port, Path directory) throws IOException {
         SyncedFile file = new SyncedFile(directory.resolve("bare"));
         ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
@@ -61,7 +62,7 @@ final class BareQuorum {
                 try (Socket socket = server.accept()) {
                     follow(socket, file, buffer);
                 } catch (EOFException | SocketException e) {
-                    buffer.clear(); // the leader is done
+                    buffer.clear(); // The leader has disconnected.
                 }
             }
         }
@@ -80,7 +81,7 @@ final class BareQuorum {
         }
     }
 
-    /** Measures with that many entries under way, as rounds of so many. */
+    /** Runs the leader, and measures batches of {@code outstanding} entries each. */
     static Load.Result lead(List<Integer> ports, Path directory, int outstanding, int entryBytes, int seconds)
             throws IOException, InterruptedException {
         SyncedFile file = new SyncedFile(directory.resolve("bare"));
@@ -131,7 +132,7 @@ final class BareQuorum {
                 LockSupport.unpark(leader);
             }
         } catch (IOException e) {
-            // The round is over.
+            // The measurement has finished and closed the socket.
         }
     }
 }

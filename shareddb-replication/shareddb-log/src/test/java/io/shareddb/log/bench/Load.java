@@ -5,15 +5,15 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** One thread that keeps a number of operations under way and notes how long each took. */
+/** Keeps a fixed number of operations in flight from one thread, and records their latencies. */
 final class Load {
     /** Starts one operation. */
     interface Operation {
-        /** {@code done} is to be called once, on any thread. */
+        /** Starts the operation, which must run {@code done} exactly once, on any thread. */
         void start(Runnable done);
     }
 
-    /** What came of it; latencies in microseconds. */
+    /** The measured throughput and latencies. Latencies are in microseconds. */
     record Result(double perSecond, Histogram latency) {}
 
     private Load() {}

@@ -29,20 +29,20 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
- * One of three processes: {@code <number 1 to 3> <directory> <first port> <seconds> <entry bytes> <tls or plain>}.
- * Number 1 leads, measures, prints and ends; the others run until they are killed.
+ * Runs one of the three processes of the log benchmark. Process 1 becomes the leader, measures, prints the results and
+ * exits. The other processes run until they are killed.
  */
 public final class LogBenchmark implements LogListener {
     private static final int NODES = 3;
     private static final byte[] SECRET = "known to all nodes".getBytes(StandardCharsets.UTF_8);
     private static final int[] OUTSTANDING = {1, 16, 64};
 
-    /** Pieces of a large transaction: what counts is how many bytes pass in a second. */
+    /** Entries of this size model the chunks of a large transaction, and are measured in bytes per second. */
     private static final int LARGE_ENTRY_BYTES = 64 << 10;
 
     private static final int[] OUTSTANDING_LARGE = {1, 4, 16};
 
-    /** A machine that others use as well must not cost the leader its place. */
+    /** The timeout is long so that other load on the machine does not cause an election. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeId self;
@@ -52,7 +52,10 @@ public final class LogBenchmark implements LogListener {
         this.self = self;
     }
 
-    /** See the class. */
+    /**
+     * Runs one process. The arguments are {@code <number 1 to 3> <directory> <first port> <seconds> <entry bytes> <tls
+     * or plain>}.
+     */
     public static void main(String[] arguments) throws Exception {
         int number = Integer.parseInt(arguments[0]);
         Path directory = Path.of(arguments[1]);
@@ -117,7 +120,7 @@ public final class LogBenchmark implements LogListener {
         Load.Operation append = done -> {
             var unused = leader.append(term, ByteBuffer.allocate(entryBytes)).whenComplete((position, failure) -> {
                 if (failure != null) {
-                    failure.printStackTrace(); // leadership was lost, on a machine that is too busy
+                    failure.printStackTrace(); // Leadership was lost because the machine is overloaded.
                     Runtime.getRuntime().halt(1);
                 }
                 done.run();
@@ -221,7 +224,7 @@ public final class LogBenchmark implements LogListener {
 
     @Override
     public void onMarker(Position position, ByteBuffer marker, long firstIndex) {
-        // Nothing is kept.
+        // The benchmark has no state to restore.
     }
 
     @Override
@@ -233,12 +236,12 @@ public final class LogBenchmark implements LogListener {
 
     @Override
     public void onNotLeader(long term) {
-        // Appends fail then, and the benchmark with them.
+        // The next append fails and aborts the benchmark.
     }
 
     @Override
     public void onLeaderChanged(Optional<NodeId> leader, long term) {
-        // Not of interest.
+        // The benchmark does not track the leader.
     }
 
     @Override

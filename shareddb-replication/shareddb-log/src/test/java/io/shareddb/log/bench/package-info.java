@@ -1,4 +1,4 @@
-/** Benchmark of the log alone; started by {@code bench/log.sh}. */
+/** A benchmark of the log without a database, started by {@code bench/log.sh}. */
 @NullMarked
 package io.shareddb.log.bench;
 

@@ -22,7 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** The replicated log on its own: a counter on three nodes. */
+/** An example that uses the replicated log without a database, to replicate a counter on three nodes. */
 public final class LogAlone implements LogListener {
     private static final byte[] SECRET = "known to all nodes".getBytes(StandardCharsets.UTF_8);
 
@@ -31,7 +31,7 @@ public final class LogAlone implements LogListener {
     private long appliedIndex;
     private long counter;
 
-    /** Opens one node; {@code addresses} says where all of them listen. */
+    /** Opens and starts one node. {@code addresses} contains the listen addresses of all nodes. */
     public RaftReplicatedLog open(NodeId self, Map<NodeId, InetSocketAddress> addresses, Path directory)
             throws IOException {
         NettyLogTransport transport = new NettyLogTransport(new NettyLogTransport.Settings(
@@ -46,22 +46,25 @@ public final class LogAlone implements LogListener {
         return log;
     }
 
-    /** The term, once this node leads: {@code log.append(term, add(5))} then adds 5 everywhere. */
+    /**
+     * Returns a future that completes with the term when this node becomes the leader. After that,
+     * {@code log.append(term, add(5))} adds 5 on every node.
+     */
     public CompletableFuture<Long> leading() {
         return leading;
     }
 
-    /** The counter's values, as they come. */
+    /** Returns a queue that receives each new value of the counter. */
     public BlockingQueue<Long> values() {
         return values;
     }
 
-    /** An entry that adds a number. */
+    /** Returns the payload of an entry that adds {@code number} to the counter. */
     public static ByteBuffer add(long number) {
         return ByteBuffer.wrap(Long.toString(number).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Where the example listens: nodes n1 to n3 on consecutive ports of the loopback interface. */
+    /** Returns the addresses of the nodes n1 to n3, which are consecutive ports on the loopback interface. */
     public static Map<NodeId, InetSocketAddress> addresses(int firstPort) {
         InetAddress host = InetAddress.getLoopbackAddress();
         return Map.of(
@@ -103,7 +106,7 @@ public final class LogAlone implements LogListener {
 
     @Override
     public void onLeaderChanged(Optional<NodeId> leader, long term) {
-        // Where to send clients.
+        // A real application would redirect its clients to the new leader.
     }
 
     @Override

@@ -57,13 +57,16 @@ class LogAloneTest {
 
     private static void append(Collection<ReplicatedLog> logs, long number) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!appended(logs, number)) { // an election goes on
+        while (!appended(logs, number)) { // An election is in progress.
             assertThat(System.nanoTime()).isLessThan(deadline);
             LockSupport.parkNanos(1_000_000);
         }
     }
 
-    /** @return false if nobody leads, or did when it was asked: then nothing happened */
+    /**
+     * Appends on the leader. Returns false, with nothing appended, if there is no leader or it has just lost its
+     * leadership.
+     */
     private static boolean appended(Collection<ReplicatedLog> logs, long number) throws Exception {
         for (ReplicatedLog log : logs) {
             LogState state = log.state();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FailureTextTest {
     @Test
     void refusedConnectionIsNamed() throws IOException {
-        try (Socket reserved = new Socket()) { // holds a port without listening on it
+        try (Socket reserved = new Socket()) { // Reserves a port without listening on it.
             reserved.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + reserved.getLocalPort()))
                     .build();

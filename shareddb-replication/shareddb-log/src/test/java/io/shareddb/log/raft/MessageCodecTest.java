@@ -73,8 +73,8 @@ class MessageCodecTest {
                         "02" // success
                                 + "00000003" // term
                                 + "0000000000000009" // last index
-                                + "0000000000000005" // query
-                                + "0000000000000004"); // flow
+                                + "0000000000000005" // query sequence number
+                                + "0000000000000004"); // flow control sequence number
         assertThat(((Inbound.Plain) codec.read(SENDER, frame)).message())
                 .isInstanceOfSatisfying(AppendEntriesSuccessResponse.class, read -> assertThat(read.getLastLogIndex())
                         .isEqualTo(9));
@@ -147,7 +147,7 @@ class MessageCodecTest {
             try {
                 codec.read(SENDER, Unpooled.wrappedBuffer(bytes));
             } catch (IllegalArgumentException | LogCorruptException e) {
-                // As it should be.
+                // Malformed input is expected to be rejected.
             }
         }
     }

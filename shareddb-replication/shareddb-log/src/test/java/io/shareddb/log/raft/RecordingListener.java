@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Remembers what it was told; thread-safe. */
+/** Records the entries and events that the log delivers. Thread-safe. */
 class RecordingListener implements LogListener {
     private final List<String> entries = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
@@ -75,7 +75,7 @@ class RecordingListener implements LogListener {
         events.add("fatal " + cause);
     }
 
-    /** 0 while the node does not lead. */
+    /** Returns the term in which the node is the leader, or 0 if it is not the leader. */
     synchronized long leadingTerm() {
         return leadingTerm;
     }

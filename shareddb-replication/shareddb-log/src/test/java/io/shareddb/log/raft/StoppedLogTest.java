@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logs that do not run get other members, and go on with everything that they hold. */
+/** Tests that offline logs accept a forced membership and keep all their entries. */
 class StoppedLogTest {
     private static final byte[] SECRET = "known to all nodes".getBytes(StandardCharsets.UTF_8);
 
@@ -104,7 +104,7 @@ class StoppedLogTest {
             long term = Math.max(ahead.term(), behind.term()) + 1;
             last = new Position(term, ahead.last().index() + 1);
             ahead.decideMembers(term, survivors);
-            ahead.decideMembers(term, survivors); // again, after a crash say
+            ahead.decideMembers(term, survivors); // Repeat the call, as after a crash.
             assertThat(ahead.last()).isEqualTo(last);
             for (StoppedLog log : List.of(ahead, behind)) {
                 log.moveTo("next", term);

@@ -21,7 +21,7 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
-/** Nodes of one log in this process, on real files and TCP over loopback. */
+/** An in-process Raft cluster that uses real files and loopback TCP. */
 final class TcpCluster implements AutoCloseable {
     /** One running node. */
     record Node(NodeId id, RaftReplicatedLog log, RecordingListener listener, StallingDisk disk) {}
@@ -89,7 +89,8 @@ final class TcpCluster implements AutoCloseable {
     }
 
     /**
-     * The leader, once all agree: on a busy machine the first one may meet another one's election that began before.
+     * Waits until all nodes agree on a leader, and returns it. On a busy machine, the first leader can be deposed by an
+     * election that another node has already started.
      */
     Node leader() {
         await("a leader of all", () -> agreed().isPresent());

@@ -217,8 +217,8 @@ class TcpClusterTest {
     }
 
     /**
-     * As when the nodes share one that is flooded: each of them hears nobody for longer than it would wait for a
-     * leader.
+     * Simulates an overloaded disk that all nodes share. Each node stops receiving messages for longer than the
+     * election timeout.
      */
     @Test
     void disksThatStallCostNoLeader() throws Exception {

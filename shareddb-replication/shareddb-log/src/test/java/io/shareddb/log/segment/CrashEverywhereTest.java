@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * One history of appends, syncs, truncations, terms, markers and new segments, ended at each of its operations on the
- * disk, at each byte of each write, by a crash that keeps nothing, a part or everything of what was not synced. Then
- * what was promised must be there, and nothing that was not written.
+ * Crashes a fixed workload of appends, syncs, truncations, term changes, snapshots and segment rolls at every disk
+ * operation and at every byte of every write. Each crash keeps none, some or all of the unsynced data. Recovery must
+ * find all durable data, and nothing that was never written.
  */
 class CrashEverywhereTest {
     private static final List<NodeId> MEMBERS = List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
     private static final int SEGMENT_BYTES = 1024;
 
-    /** What the history has promised when it ended, and what it was about to do. */
+    /** The state that the workload had made durable when it stopped, and the changes that were in progress. */
     private static final class Promises {
         final List<String> written = new ArrayList<>();
         int durable;
@@ -33,7 +33,7 @@ class CrashEverywhereTest {
         long marker;
         long nextMarker;
 
-        /** While a truncation is under way: what is left after it. */
+        /** The number of records that remain after the truncation in progress, or -1 if there is none. */
         int truncatingTo = -1;
     }
 
@@ -79,7 +79,8 @@ class CrashEverywhereTest {
             String text = "entry " + (log.lastIndex() + 1) + " of term " + term + "-".repeat(i * 7 % 40);
             promises.written.add(text);
             log.append(log.lastIndex() + 1, term, 1, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
-            promises.durable = Math.max(promises.durable, (int) log.durableIndex()); // a new segment syncs the old one
+            // Starting a new segment syncs the previous one.
+            promises.durable = Math.max(promises.durable, (int) log.durableIndex());
         }
     }
 
@@ -122,7 +123,7 @@ class CrashEverywhereTest {
         assertThat(checked).isGreaterThan(10_000);
     }
 
-    /** Returns the size of the write that was cut short. */
+    /** Crashes the workload at one point and verifies recovery. Returns the size of the interrupted write. */
     private static int crash(long operation, int bytes, Tearing tearing) throws IOException {
         String where = "crash at operation " + operation + ", byte " + bytes + ", " + tearing;
         MemoryDisk disk = new MemoryDisk("disk");
@@ -131,7 +132,7 @@ class CrashEverywhereTest {
         try {
             history(disk, promises);
         } catch (MemoryDisk.Fault e) {
-            // As it should be.
+            // The injected fault is expected.
         }
         disk.crash(new Random(operation * 31 + bytes), tearing);
         try {
@@ -157,7 +158,7 @@ class CrashEverywhereTest {
             String text = StandardCharsets.UTF_8.decode(entry.payload()).toString();
             assertThat(text).as(where).isEqualTo(promises.written.get((int) entry.index() - 1));
         }
-        // And it goes on from there.
+        // The recovered log must accept new records.
         long next = log.lastIndex() + 1;
         log.append(next, 9, 1, ByteBuffer.allocate(10));
         log.sync();

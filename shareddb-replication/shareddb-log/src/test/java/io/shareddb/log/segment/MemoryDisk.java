@@ -10,25 +10,25 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A directory in memory which forgets in a crash what was not synced, wholly or in parts. One thread.
+ * An in-memory directory that loses some or all unsynced data in a simulated crash. Not thread-safe.
  *
- * <p>{@link #kill} is the end of a process: everything written can still be read, but is as little synced as before.
- * {@link #crash} is the end of the machine.
+ * <p>{@link #kill} simulates the death of the process: all written data stays readable, but unsynced data stays
+ * unsynced. {@link #crash} simulates a machine crash.
  */
 public final class MemoryDisk implements Disk {
-    /** How much of what was not synced survives a crash. */
+    /** Selects how much unsynced data survives a crash. */
     public enum Tearing {
-        /** Nothing. */
+        /** No unsynced data survives. */
         LOSE_ALL,
-        /** The writes of each file up to some byte. */
+        /** A prefix of the writes to each file survives. */
         PREFIX,
-        /** Any of its sectors of 512 bytes, also later ones without earlier ones. */
+        /** A random subset of the 512-byte sectors survives, regardless of their order. */
         SECTORS,
-        /** Everything. */
+        /** All unsynced data survives. */
         KEEP_ALL
     }
 
-    /** The fault that {@link #failAfter} makes. */
+    /** The exception that {@link #failAfter} injects. */
     public static final class Fault extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -43,7 +43,7 @@ public final class MemoryDisk implements Disk {
     private TreeMap<String, Content> names = new TreeMap<>();
     private TreeMap<String, Content> durableNames = new TreeMap<>();
 
-    /** Directory as it was after each change since the last sync of names. */
+    /** The state of the directory after each change since the last directory sync. */
     private final List<TreeMap<String, Content>> unsyncedNames = new ArrayList<>();
 
     private long operations;
@@ -56,7 +56,7 @@ public final class MemoryDisk implements Disk {
         this.name = name;
     }
 
-    /** A write, or a cut if {@code bytes} is empty. */
+    /** A write or a truncation. A truncation has no bytes. */
     private static final class Change {
         final long offset;
         final byte[] bytes;
@@ -81,7 +81,7 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    /** One file's bytes. */
+    /** The content of one file. */
     private static final class Content {
         byte[] bytes = new byte[0];
         int size;
@@ -130,7 +130,7 @@ public final class MemoryDisk implements Disk {
             } else if (tearing == Tearing.SECTORS) {
                 for (Change change : changes) {
                     if (change.cut()) {
-                        return; // metadata of later changes depends on it
+                        return; // The metadata of later changes depends on the truncation.
                     }
                     for (int from = 0; from < change.bytes().length; ) {
                         int to = (int)
@@ -146,12 +146,12 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    /** The process ends: nothing is lost, nothing is synced. */
+    /** Simulates the death of the process, which neither loses nor syncs any data. */
     public void kill() {
         failAt = Long.MAX_VALUE;
     }
 
-    /** The machine ends. */
+    /** Simulates a machine crash. */
     public void crash(Random random, Tearing tearing) {
         failAt = Long.MAX_VALUE;
         if (!unsyncedNames.isEmpty() && tearing != Tearing.LOSE_ALL) {
@@ -165,26 +165,28 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    /** Changes so far: writes, cuts, syncs, and changes and syncs of names. */
+    /** Returns the number of writes, truncations, syncs, directory changes and directory syncs so far. */
     public long operations() {
         return operations;
     }
 
     /**
-     * Lets {@code count} more changes pass; of the next one, if it is a write, {@code bytes} are written; then
-     * everything fails.
+     * Lets {@code count} more operations succeed and fails all later ones. If the first failing operation is a write,
+     * it still writes {@code bytes} bytes.
      */
     public void failAfter(long count, int bytes) {
         failAt = operations + count;
         failBytes = bytes;
     }
 
-    /** From now on a file that is made larger than that fails, when so much of it is there. */
+    /** Makes the creation of any larger file fail after {@code bytes} bytes have been allocated. */
     void limitNewFiles(long bytes) {
         largestNewFile = bytes;
     }
 
-    /** Size of the write that {@link #failAfter} made fail; 0 if it was another change. */
+    /**
+     * Returns the size of the write that {@link #failAfter} interrupted, or 0 if the failed operation was not a write.
+     */
     public int failedWriteBytes() {
         return failedWriteBytes;
     }
@@ -269,10 +271,10 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void close() {
-        // Nothing to give back.
+        // There is no lock to release.
     }
 
-    /** Changes one byte of a file, on disk and in memory. */
+    /** Flips one bit of a file, in both its durable and its cached content. */
     public void flip(String file, int offset) throws IOException {
         Content content = names.get(file);
         if (content == null) {
@@ -282,7 +284,7 @@ public final class MemoryDisk implements Disk {
         content.sync();
     }
 
-    /** All bytes of a file. */
+    /** Returns the complete content of a file. */
     public byte[] bytes(String file) throws IOException {
         Content content = names.get(file);
         if (content == null) {
@@ -345,7 +347,7 @@ public final class MemoryDisk implements Disk {
 
         @Override
         public void close() {
-            // Nothing is open.
+            // There is nothing to close.
         }
     }
 }

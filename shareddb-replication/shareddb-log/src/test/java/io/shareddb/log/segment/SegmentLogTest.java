@@ -298,7 +298,7 @@ class SegmentLogTest {
             append(log, 1, 1);
             disk.failAfter(1, 0);
             assertThatThrownBy(log::sync).isInstanceOf(IOException.class);
-            disk.kill(); // the disk works again, but what it did with the last write is unknown
+            disk.kill(); // The disk works again, but the outcome of the last write is unknown.
             assertThat(log.durableIndex()).isZero();
             assertThatThrownBy(log::sync).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> append(log, 1, 1)).isInstanceOf(IOException.class);
@@ -311,7 +311,7 @@ class SegmentLogTest {
                 SegmentLog log = open(real)) {
             append(log, 1, 100);
             log.sync();
-            for (String name : real.list()) { // no directory can be opened as a file
+            for (String name : real.list()) { // Opening a directory as a file always fails.
                 Files.move(directory.resolve(name), directory.resolve(name + ".saved"));
                 Files.createDirectory(directory.resolve(name));
             }

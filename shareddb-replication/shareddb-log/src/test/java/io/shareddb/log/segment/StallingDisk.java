@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** A disk whose next sync takes as long as it is told. */
+/** A disk that can delay its next sync. */
 public final class StallingDisk implements Disk {
     private final Disk disk;
     private final AtomicLong nextNanos = new AtomicLong();
@@ -16,12 +16,12 @@ public final class StallingDisk implements Disk {
         this.disk = disk;
     }
 
-    /** The next sync, whenever it comes, takes {@code duration} longer. */
+    /** Delays the next sync by {@code duration}. */
     public void stallOnce(Duration duration) {
         nextNanos.set(duration.toNanos());
     }
 
-    /** Whether that has begun. */
+    /** Returns whether the requested stall has started. */
     public boolean stalled() {
         return nextNanos.get() == 0;
     }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The library logs what goes wrong in its tasks and goes on: here it is collected, by thread and those that it started.
- * Everything else that is logged is dropped.
+ * Collects the errors that MicroRaft only logs when one of its tasks fails. Each thread has its own list, which it
+ * shares with the threads that it starts. All other log output is discarded.
  */
 public final class LibraryErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    /** A hand-over of leadership that was to be repeated has been decided meanwhile. */
+    /** A harmless error: a leadership transfer finished before its scheduled retry. */
     private static final String LATE_RETRY = "no leadership transfer state for target endpoint";
 
     private static final ThreadLocal<List<String>> ERRORS = new InheritableThreadLocal<>() {
@@ -65,7 +65,7 @@ public final class LibraryErrors extends AppenderBase<ILoggingEvent> implements 
         return false;
     }
 
-    /** What was logged on this thread since the last call. */
+    /** Returns and clears the errors that were logged on this thread since the last call. */
     public List<String> take() {
         List<String> taken = List.copyOf(ERRORS.get());
         ERRORS.get().clear();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/** Delays, loses, doubles and reorders frames, and cuts links in one direction or both. */
+/** A network that delays, drops, duplicates and reorders frames, and cuts links in one or both directions. */
 public final class SimulatedNetwork {
     private record Link(NodeId from, NodeId to) {}
 
@@ -28,7 +28,7 @@ public final class SimulatedNetwork {
         this.random = random;
     }
 
-    /** Probabilities, each for one frame. */
+    /** Sets the probabilities that a frame is dropped, duplicated or given an extra delay. */
     public void trouble(double nowLoss, double nowDoubling, double nowSlowness) {
         loss = nowLoss;
         doubling = nowDoubling;
@@ -75,13 +75,14 @@ public final class SimulatedNetwork {
         });
     }
 
-    /** Whether nothing gets from one node to the other. */
+    /** Returns whether the link from one node to the other is cut. */
     public boolean isCut(NodeId from, NodeId to) {
         return cut.contains(new Link(from, to));
     }
 
     /**
-     * {@code arrival} happens when something that {@code from} sends now is at {@code to}, unless the link is cut then.
+     * Runs {@code arrival} after a simulated network delay, unless the link from {@code from} to {@code to} is cut by
+     * then.
      */
     public void carry(NodeId from, NodeId to, Runnable arrival) {
         long delay = 50 * MICROS + random.nextInt(500) * MICROS;
@@ -89,7 +90,7 @@ public final class SimulatedNetwork {
             delay += switch (random.nextInt(3)) {
                 case 0 -> random.nextInt(20) * MILLIS;
                 case 1 -> random.nextInt(300) * MILLIS;
-                default -> random.nextInt(3_000) * MILLIS; // across several terms
+                default -> random.nextInt(3_000) * MILLIS; // This delay can span several terms.
             };
         }
         time.after(delay, () -> {
@@ -99,7 +100,10 @@ public final class SimulatedNetwork {
         });
     }
 
-    /** {@code peer} is dead; the others may hear of it by a refused connection. */
+    /**
+     * Reports a refused connection to {@code peer} to each other node with the given probability, as if the peer had
+     * died.
+     */
     public void refused(NodeId peer, double probability) {
         for (Map.Entry<NodeId, SimulatedTransport> node : nodes.entrySet()) {
             if (!node.getKey().equals(peer) && random.nextDouble() < probability) {

@@ -20,8 +20,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node through all its lives: its disk stays, its log and its application start anew. The application checks what
- * it is told.
+ * A simulated node that can be restarted. The disk survives a restart, and the log and the application are recreated.
+ * The application verifies every callback from the log.
  */
 final class SimulatedNode implements LogListener {
     private final NodeId id;
@@ -88,7 +88,7 @@ final class SimulatedNode implements LogListener {
         return running;
     }
 
-    /** Begins a life; a disk that is to fail may end it at once. */
+    /** Starts the node. An injected disk fault can make it fail immediately. */
     void start() {
         SimulatedTransport started = new SimulatedTransport(id, network, time, Runnable::run);
         lastIndex = 0;
@@ -117,7 +117,7 @@ final class SimulatedNode implements LogListener {
         return false;
     }
 
-    /** Ends a life: nothing of it runs any more. */
+    /** Stops the node abruptly. None of its pending tasks run afterwards. */
     void die() {
         SimulatedTransport running = transport;
         if (running != null) {
@@ -129,7 +129,7 @@ final class SimulatedNode implements LogListener {
         failed = false;
     }
 
-    /** It has learnt that it is no member any more. */
+    /** Returns whether the node has learned that it was removed from the cluster. */
     boolean wasRemoved() {
         return removed;
     }
@@ -145,7 +145,7 @@ final class SimulatedNode implements LogListener {
         }
     }
 
-    /** Replaces log and application by those of a donor at its last entry; the node is down. */
+    /** Replaces the log and the application state with a snapshot of the donor's last entry. The node must be down. */
     void reseed(SimulatedNode donor) {
         long index = donor.lastIndex();
         wasReset = true;

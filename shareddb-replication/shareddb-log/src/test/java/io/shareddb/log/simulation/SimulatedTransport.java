@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One incarnation of a node's transport and thread in a simulated network. */
+/** The transport and log thread of one run of a node in a simulated network. */
 public final class SimulatedTransport implements LogTransport, LogThread {
     private record Frame(NodeId to, ByteBuffer bytes) {}
 
@@ -25,7 +25,11 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     private boolean connected = true;
     private boolean alive = true;
 
-    /** @param process runs what the log's thread does; may end the process in the middle of it */
+    /**
+     * Creates a transport.
+     *
+     * @param process runs each task of the log thread, and may kill the simulated process during the task
+     */
     public SimulatedTransport(NodeId self, SimulatedNetwork network, VirtualTime time, Consumer<Runnable> process) {
         this.self = self;
         this.network = network;
@@ -33,7 +37,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
         this.process = process;
     }
 
-    /** The process is gone: nothing of it runs any more. */
+    /** Simulates the death of the process. None of its pending tasks run afterwards. */
     public void die() {
         alive = false;
         connected = false;

@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * One schedule: a cluster, a seed that decides everything, some seconds of trouble, then peace and a last entry for
- * all.
+ * One simulation run, fully determined by its seed. A cluster suffers a few seconds of faults. Then the faults stop,
+ * and all members must deliver a final entry.
  */
 final class Simulation {
     private static final long MILLIS = 1_000_000;
@@ -70,8 +70,9 @@ final class Simulation {
     }
 
     /**
-     * Runs everything; throws an {@link AssertionError} if an invariant breaks. Returns the number of acknowledged
-     * appends.
+     * Runs the simulation and returns the number of acknowledged appends.
+     *
+     * @throws AssertionError if an invariant is violated
      */
     int run() {
         nodes.forEach(SimulatedNode::start);
@@ -90,7 +91,7 @@ final class Simulation {
         return truth.acknowledgedCount();
     }
 
-    /** How many changes of members became known to be committed. */
+    /** Returns the number of membership changes that were observed as committed. */
     int memberChanges() {
         return truth.membersCount();
     }
@@ -104,7 +105,7 @@ final class Simulation {
         }
     }
 
-    /** Nodes whose disk failed end there; the machine crashes or the process is killed. */
+    /** Stops removed nodes, crashes nodes whose disk has failed, and reseeds nodes that require it. */
     private void revive() {
         for (SimulatedNode node : nodes) {
             if (node.wasRemoved()) {
@@ -147,10 +148,10 @@ final class Simulation {
         switch (random.nextInt(12)) {
             case 0, 1 -> end(node);
             case 2, 3, 4 -> node.disk().failAfter(random.nextInt(30), random.nextInt(300));
-            case 5 -> nodes.forEach(this::end); // power cut for all
+            case 5 -> nodes.forEach(this::end); // All nodes lose power.
             case 6 -> network.isolate(node.id(), ids);
             case 7 -> network.cut(node.id(), ids.get(random.nextInt(ids.size())));
-            case 8 -> network.refused(node.id(), 0.5); // also when it is not true
+            case 8 -> network.refused(node.id(), 0.5); // The node may in fact be alive.
             case 9 -> release(node);
             case 10 -> transfer(node);
             default -> network.heal();
@@ -175,7 +176,7 @@ final class Simulation {
                 .orElse(0);
     }
 
-    /** Nodes join, get a vote, are removed; asked of whoever leads, or believes to. */
+    /** Asks a node that believes it is the leader to add, promote or remove a member. */
     private void change() {
         if (peace) {
             return;
@@ -240,7 +241,7 @@ final class Simulation {
         }
     }
 
-    /** The database is copied from the node that has applied most. */
+    /** Reseeds the node from the node that has applied the most entries, and starts it. */
     private void reseed(SimulatedNode node) {
         nodes.stream()
                 .filter(donor -> donor != node && donor.isUp() && donor.lastIndex() > 0)
@@ -249,7 +250,7 @@ final class Simulation {
         node.start();
     }
 
-    /** No more trouble: within a minute there is a leader, a last entry, and all have delivered it. */
+    /** Stops injecting faults. Within a minute, a leader must commit a final entry and all members must deliver it. */
     private void peace() {
         peace = true;
         network.heal();
@@ -281,7 +282,10 @@ final class Simulation {
                         .allMatch(node -> node.isUp() && node.lastIndex() == truth.lastIndex());
     }
 
-    /** As far as anybody knows who has delivered everything; others need not hear of the end. */
+    /**
+     * Returns whether any fully caught-up node lists {@code id} as a member. Other nodes need not receive the final
+     * entry.
+     */
     private boolean isMember(NodeId id) {
         return nodes.stream()
                 .filter(node -> node.isUp() && node.lastIndex() == truth.lastIndex())

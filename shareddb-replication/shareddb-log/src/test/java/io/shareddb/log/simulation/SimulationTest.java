@@ -19,11 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Thousands of schedules of crashes, torn writes, cut links, lost, late, doubled and reordered messages; see
- * {@link Simulation} for what happens and {@link Truth} and {@link SimulatedNode} for what must hold at every step.
+ * Runs thousands of schedules with crashes, torn writes, partitions, and lost, delayed, duplicated and reordered
+ * messages. {@link Simulation} generates the faults. {@link Truth} and {@link SimulatedNode} check the invariants at
+ * every step.
  *
- * <p>{@code -Dshareddb.simulation.schedules=100000 -Dshareddb.test.seed=1} run as many from that seed on; a
- * failure names the seed that repeats it.
+ * <p>{@code -Dshareddb.simulation.schedules=100000 -Dshareddb.test.seed=1} sets the number of schedules and the first
+ * seed. A failure reports the seed that reproduces it.
  */
 @Tag(Tags.RANDOM)
 class SimulationTest {
@@ -57,7 +58,7 @@ class SimulationTest {
                                 + " -Dshareddb.test.seed=%s",
                         failures.keySet().stream().findFirst().orElse(SEED))
                 .isEmpty();
-        assertThat(acknowledged).hasValueGreaterThan(SCHEDULES); // it is not that nothing happened
+        assertThat(acknowledged).hasValueGreaterThan(SCHEDULES); // Verify that the simulations made progress.
         assertThat(changes).hasValueGreaterThan(SCHEDULES / 2);
     }
 

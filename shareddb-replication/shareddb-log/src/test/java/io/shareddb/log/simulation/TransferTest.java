@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Leadership goes to and fro between nodes that hear each other well. */
+/** Transfers leadership repeatedly between nodes on a healthy network. */
 @Tag(Tags.RANDOM)
 class TransferTest {
     private static final int TRANSFERS = Depth.rounds("shareddb.transfers", 40, 250, 1_000);
@@ -30,7 +30,10 @@ class TransferTest {
             .map(id -> new SimulatedNode(id, LogSettings.of("transfers", id, ids), network, time, random, truth))
             .toList();
 
-    /** A voter that has not heard of the new leader yet has its next heartbeat in that moment, now and then. */
+    /**
+     * Covers the occasional race in which a voter's heartbeat timer fires before the voter has learned of the new
+     * leader.
+     */
     @Test
     void costsOneTermEach() {
         nodes.forEach(SimulatedNode::start);
@@ -54,7 +57,7 @@ class TransferTest {
     private void run(BooleanSupplier until, Duration limit) {
         long end = time.nanos() + limit.toNanos();
         while (!until.getAsBoolean() && time.step(end)) {
-            // goes on
+            // The loop condition advances the simulation.
         }
     }
 }

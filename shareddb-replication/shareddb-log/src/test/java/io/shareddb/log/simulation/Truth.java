@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What has become known of the log, on any node; contradicting it is an error. */
+/** Records the facts about the log that any node has observed, and fails if a later observation contradicts them. */
 final class Truth {
     private record Committed(long term, String text) {}
 
-    /** At position i - 1: the entry with index i. */
+    /** Element i - 1 is the entry with index i. */
     private final List<Committed> entries = new ArrayList<>();
 
-    /** At position i: a hash of the entries up to index i. */
+    /** Element i is a hash of the entries up to index i. */
     private final List<Long> hashes = new ArrayList<>(List.of(17L));
 
     private final Map<Long, NodeId> leaders = new HashMap<>();
@@ -35,7 +35,7 @@ final class Truth {
                 () -> "two leaders in term " + term + ": " + known + " and " + leader);
     }
 
-    /** Some node was told that this is the entry at that position. */
+    /** Records that a node delivered this entry at this position. */
     void committed(NodeId node, Position position, String text) {
         Committed entry = new Committed(position.term(), text);
         int at = (int) position.index() - 1;
@@ -61,7 +61,7 @@ final class Truth {
         }
     }
 
-    /** Some node knows these to be committed. */
+    /** Records a membership that a node regards as committed. */
     void members(NodeId node, Members now) {
         Members before = members.putIfAbsent(now.index(), now);
         check(
@@ -69,7 +69,7 @@ final class Truth {
                 () -> "members of entry " + now.index() + " were " + before + ", but are " + now + " on " + node);
     }
 
-    /** How many changes of members were seen to be committed. */
+    /** Returns the number of membership changes that were observed as committed. */
     int membersCount() {
         return members.size();
     }

@@ -2,7 +2,10 @@ package io.shareddb.log.simulation;
 
 import java.util.PriorityQueue;
 
-/** Events in the order of their virtual time, and of their making within an instant. */
+/**
+ * Runs events in the order of their virtual time. Events with the same time run in the order in which they were
+ * scheduled.
+ */
 public final class VirtualTime {
     private record Event(long nanos, long sequence, Runnable action) implements Comparable<Event> {
         @Override
@@ -24,7 +27,10 @@ public final class VirtualTime {
         events.add(new Event(nanos + delayNanos, sequence++, action));
     }
 
-    /** Runs the next event; false if it is later than {@code untilNanos}, and then it is that time. */
+    /**
+     * Runs the next event and returns true. If no event is due by {@code untilNanos}, advances to that time and returns
+     * false.
+     */
     public boolean step(long untilNanos) {
         Event next = events.peek();
         if (next == null || next.nanos() > untilNanos) {

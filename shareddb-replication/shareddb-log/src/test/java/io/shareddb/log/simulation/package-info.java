@@ -1,6 +1,6 @@
 /**
- * The whole log in one thread on virtual time: clock, executor, random, transport and disk are simulated, and
- * everything goes wrong that can. Start at {@link io.shareddb.log.simulation.SimulationTest}.
+ * Runs the complete Raft log on one thread in virtual time, with injected faults. The clock, executor, randomness,
+ * transport and disk are simulated. Start at {@link io.shareddb.log.simulation.SimulationTest}.
  */
 @NullMarked
 package io.shareddb.log.simulation;

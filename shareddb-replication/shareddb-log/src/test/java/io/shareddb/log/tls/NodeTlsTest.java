@@ -40,7 +40,7 @@ class NodeTlsTest {
         return NodeTls.ofSecret(name, bytes(secret), Optional.of(bytes(previous)));
     }
 
-    /** What became of a handshake: what each side failed with, if it did. */
+    /** The result of a handshake: the failure of each side, if any. */
     private record Outcome(Optional<Exception> client, Optional<Exception> server) {
         boolean good() {
             return client.isEmpty() && server.isEmpty();
@@ -51,7 +51,7 @@ class NodeTlsTest {
         return connect(client.client("127.0.0.1", 7072), server.server());
     }
 
-    /** One end: what it has to say and what became of it. */
+    /** One side of a handshake, with its pending output and its failure. */
     private static final class End {
         final SSLEngine engine;
         final ByteBuffer out = ByteBuffer.allocate(1 << 16);
@@ -61,7 +61,7 @@ class NodeTlsTest {
             this.engine = engine;
         }
 
-        /** @return whether anything happened */
+        /** Advances the handshake and returns whether it made progress. */
         boolean step(ByteBuffer in) {
             try {
                 for (Runnable task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) {
@@ -147,7 +147,7 @@ class NodeTlsTest {
                 .isEqualTo(two.anchor().getCAPublicKey())
                 .isNotEqualTo(other.anchor().getCAPublicKey());
         assertThat(one.anchor().getCAName())
-                .isEqualTo("CN=shareddb authority f8e00c67") // part of what nodes of different versions agree on
+                .isEqualTo("CN=shareddb authority f8e00c67") // Nodes of different versions must derive the same name.
                 .isNotEqualTo(other.anchor().getCAName());
     }
 
@@ -184,7 +184,7 @@ class NodeTlsTest {
 
     @Test
     void aNodeCannotVouchForOthers() throws Exception {
-        // n2 uses its own key as an authority for somebody who does not know the secret.
+        // n2 uses its own key to issue a certificate to a client that does not know the secret.
         Authority authority = Authority.of(bytes("the secret"));
         KeyPair nodeKeys = CertificateMaker.newKeys();
         X509Certificate node = authority.vouch("n2", nodeKeys);
@@ -269,7 +269,7 @@ class NodeTlsTest {
                 .hasMessageContaining("is not signed by CN=Other CA");
     }
 
-    /** A client that does not mind who the server is. */
+    /** A trust manager that accepts every certificate. */
     private static final class TrustsAll extends javax.net.ssl.X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, java.net.Socket socket) {}

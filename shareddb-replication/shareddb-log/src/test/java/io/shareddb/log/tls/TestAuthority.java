@@ -17,9 +17,9 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** An authority as a company has one. Its files and those of its nodes lie in one directory. */
+/** An external CA, such as a company would run. It writes its own files and those of its nodes to one directory. */
 final class TestAuthority {
-    /** What a node is configured with. */
+    /** The TLS files of one node. */
     record Files(Path certificate, Path key, Path authority) {}
 
     private final KeyPair keys = CertificateMaker.newKeys();
@@ -41,7 +41,7 @@ final class TestAuthority {
                 .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())));
     }
 
-    /** A node's files; its certificate is valid for {@code time} from now. */
+    /** Issues a certificate that is valid for {@code time} from now, and writes the node's files. */
     Files files(String node, Duration time) throws Exception {
         KeyPair own = CertificateMaker.newKeys();
         X509Certificate issued = CertificateMaker.issue(

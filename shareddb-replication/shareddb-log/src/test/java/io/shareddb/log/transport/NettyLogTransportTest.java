@@ -282,7 +282,10 @@ class NettyLogTransportTest {
         assertThat(a.next()).isEqualTo("b: still there");
     }
 
-    /** At once for a length that is too large, else when the time for a handshake is over. */
+    /**
+     * Waits for the server to close the socket. It does so immediately for an oversized length, and otherwise after the
+     * handshake timeout.
+     */
     private static boolean isClosed(Socket socket) {
         try (InputStream in = socket.getInputStream()) {
             return in.read() < 0;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class SharedPortTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-    /** A port that reads one byte at a time needs many minutes for this transfer. */
+    /** This transfer would take many minutes if the port kept reading one byte at a time. */
     @Test
     @Timeout(30)
     void largeTransferReachesTheSecondServer() throws IOException {
@@ -34,7 +34,7 @@ class SharedPortTest {
                 byte[] received = accepted.getInputStream().readAllBytes();
                 sending.join();
 
-                assertThat(received).hasSizeGreaterThan(sent.length); // the PROXY header comes first
+                assertThat(received).hasSizeGreaterThan(sent.length); // The PROXY header comes first.
                 assertThat(Arrays.mismatch(
                                 received, received.length - sent.length, received.length, sent, 0, sent.length))
                         .isEqualTo(-1);
@@ -59,7 +59,8 @@ class SharedPortTest {
                     Socket newer = knock(port);
                     Socket ofNewer = second.accept()) {
                 assertThat(older.getInputStream().read()).isEqualTo(-1);
-                ofOlder.getInputStream().transferTo(OutputStream.nullOutputStream()); // ends when the port closes it
+                // Returns when the port closes the connection.
+                ofOlder.getInputStream().transferTo(OutputStream.nullOutputStream());
 
                 ofNode.getOutputStream().write(1);
                 ofNewer.getOutputStream().write(2);

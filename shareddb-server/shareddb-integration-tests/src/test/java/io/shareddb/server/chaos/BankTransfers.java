@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Money that moves between accounts in transactions of several statements; each client looks at the sum of all now and
- * then.
+ * A workload that transfers money between accounts in multi-statement transactions. Each client regularly checks the
+ * total balance.
  */
 final class BankTransfers implements Workload {
     private static final int ACCOUNTS = 20;
@@ -94,7 +94,7 @@ final class BankTransfers implements Workload {
         return ready(connection);
     }
 
-    /** Rolls back what an error left open. */
+    /** Rolls back any transaction that an error left open, and returns whether the connection is still usable. */
     private static boolean ready(Connection connection) {
         try {
             connection.rollback();

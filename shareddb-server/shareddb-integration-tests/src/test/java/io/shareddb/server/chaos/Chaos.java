@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code bench/chaos.sh}: a run as long as one likes. */
+/** The command behind {@code bench/chaos.sh}, which starts a chaos run of any length. */
 @Command(
         name = "bench/chaos.sh",
         mixinStandardHelpOptions = true,
@@ -77,7 +77,7 @@ final class Chaos implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** The command line. */
+    /** Runs the command and exits with its status. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new Chaos()).execute(arguments));
     }

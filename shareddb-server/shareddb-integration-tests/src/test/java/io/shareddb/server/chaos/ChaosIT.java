@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A chaos run with every kind of fault. {@code bench/chaos.sh} offers more options. */
 @Tag(Tags.SOAK)
-@ExpectedLog(".") // faults of every kind cause errors of every kind
+@ExpectedLog(".") // The faults can cause any kind of error.
 class ChaosIT {
     private static final Path DIRECTORY = Path.of("target", "chaos-it").toAbsolutePath();
 

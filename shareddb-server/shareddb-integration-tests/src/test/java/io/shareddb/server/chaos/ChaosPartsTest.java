@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The harness finds what it is there to find. */
+/** Tests the components of the chaos harness, including its ability to detect violations. */
 class ChaosPartsTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -149,7 +149,7 @@ class ChaosPartsTest {
         socket.getOutputStream().flush();
     }
 
-    /** -1 if nothing comes. */
+    /** Returns the next byte, or -1 if none arrives in time. */
     private static int receive(Socket socket, Duration limit) throws IOException {
         socket.setSoTimeout((int) limit.toMillis());
         try {

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A run: rounds of faults under load. Each round has a database and a history of its own and ends with all faults
- * healed, all nodes in sync, and everything checked. The first round that finds a violation is the last one, and its
- * history and the nodes' files stay.
+ * Runs rounds of faults against a cluster under load. Each round has its own database and history. At its end, all
+ * faults are healed, all nodes catch up, and the data is checked. The run stops after the first round with a violation,
+ * and keeps that round's history and the nodes' files.
  */
 final class ChaosRun {
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(4);
@@ -46,12 +46,13 @@ final class ChaosRun {
     private long endNanos;
 
     /**
-     * What to do.
+     * The parameters of a run.
      *
-     * @param seed of the schedule
-     * @param duration from the formation of the cluster, after which no further fault is begun
-     * @param faultsPerRound after which everything is checked
-     * @param directory for nodes, histories and reports; emptied first, and of nodes when nothing was found
+     * @param seed the seed of the fault schedule
+     * @param duration the time after the cluster has formed during which new faults may start
+     * @param faultsPerRound the number of faults between two checks
+     * @param directory the directory for nodes, histories and reports; it is emptied first, and the nodes' files are
+     *     deleted if the run finds no violation
      */
     record Settings(
             long seed,
@@ -67,7 +68,7 @@ final class ChaosRun {
         this.schedule = new Schedule(settings.seed(), settings.kinds());
     }
 
-    /** Runs it; blocks. */
+    /** Executes a run and blocks until it has finished. */
     static Report run(Settings settings) throws IOException, SQLException, InterruptedException {
         return new ChaosRun(settings).run();
     }
@@ -222,7 +223,7 @@ final class ChaosRun {
         long healed = history.millis();
         Duration recovery = Duration.ofMillis(-1);
         if (fault.awaitRecovery() || fault.kind().takesALog()) {
-            pause(Duration.ofSeconds(1)); // what was done must have been noticed before its end can be seen
+            pause(Duration.ofSeconds(1)); // The cluster must detect the fault before it can recover.
             awaitRecovery(machines, history);
             recovery = Duration.ofMillis(history.millis() - healed);
         }
@@ -272,7 +273,7 @@ final class ChaosRun {
         };
     }
 
-    /** Nobody helps a node; one that does not come back is a violation. */
+    /** Waits for all nodes to recover without help, and records a violation if one does not. */
     private static void awaitRecovery(Machines machines, History history) {
         try {
             Poll.until(() -> "every node is ready again; " + machines.cluster().describe(), RECOVERED, machines::ready);
@@ -281,7 +282,7 @@ final class ChaosRun {
         }
     }
 
-    /** All engines hold the same, and it is what clients were told. */
+    /** Checks that all engines have the same data, and that it matches the outcomes reported to clients. */
     private void check(Machines machines, String database, History history, List<Workload> workloads)
             throws IOException, SQLException, InterruptedException {
         machines.cluster().awaitHealthy(SYNC_TIMEOUT);

@@ -11,14 +11,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients of workloads, spread over the nodes; each goes on at another one now and then, and when it loses its
- * connection.
+ * Runs the clients of the workloads, spread over the nodes. Each client reconnects to a random node periodically, and
+ * whenever it loses its connection.
  */
 final class Clients implements AutoCloseable {
     private static final Duration THINK = Duration.ofMillis(25);
     private static final Duration AFTER_LOSS = Duration.ofMillis(50);
 
-    /** How long a connection is used at most; without, all clients would come together at the node that fails least. */
+    /** The maximum lifetime of a connection. Without it, all clients would end up on the node that fails least. */
     private static final Duration STAY = Duration.ofSeconds(10);
 
     private final TestCluster cluster;
@@ -56,7 +56,7 @@ final class Clients implements AutoCloseable {
                         pause(think);
                     }
                 } catch (SQLException e) {
-                    // nothing was asked for; the next node may do
+                    // No request was pending, so the client tries another node.
                 }
                 node = random.nextInt(cluster.nodes().size());
                 pause(AFTER_LOSS);
@@ -74,7 +74,7 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** Stops them; each finishes what it is at. */
+    /** Stops the clients and waits until each has finished its current step. */
     @Override
     public void close() {
         stopped.countDown();

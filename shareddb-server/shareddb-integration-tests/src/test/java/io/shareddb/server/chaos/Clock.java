@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The time of day as one node's processes see it, through a library that is made of {@code src/test/native/clock.c} and
- * costs a look at the time nothing. What measures how long something takes is not touched, as with a clock that
- * somebody sets. One thread.
+ * Shifts the wall clock that one node's processes see. It preloads a library built from
+ * {@code src/test/native/clock.c}, which adds no cost to reading the time. Monotonic clocks are not affected, just as
+ * when an administrator sets the time. Not thread-safe.
  */
 final class Clock {
     private static final Path SOURCE = Path.of("src", "test", "native", "clock.c");
@@ -28,10 +28,10 @@ final class Clock {
     }
 
     /**
-     * A clock that is right for now.
+     * Creates a clock with an offset of zero.
      *
-     * @param offset a file of its own, which is made
-     * @return empty where there is no C compiler
+     * @param offset the file to create for this clock's offset
+     * @return the clock, or empty if no C compiler is available
      */
     static Optional<Clock> of(Path offset) throws IOException {
         Path library = Path.of("target", "clock.so").toAbsolutePath();
@@ -45,15 +45,15 @@ final class Clock {
         return Optional.of(clock);
     }
 
-    /** For the environment of a process, which hands it on to its own. */
+    /** Returns the environment variables that make a process and its children use this clock. */
     Map<String, String> environment() {
         return Map.of("LD_PRELOAD", library.toString(), "WRONG_CLOCK_FILE", offset.toString());
     }
 
     /**
-     * From now on it is wrong by so much.
+     * Sets the offset from the real time.
      *
-     * @param seconds negative: late
+     * @param seconds the offset; a negative value sets the clock back
      */
     void set(long seconds) {
         try (RandomAccessFile file = new RandomAccessFile(offset.toFile(), "rw")) {

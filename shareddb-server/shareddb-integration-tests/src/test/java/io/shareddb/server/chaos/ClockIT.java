@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The wrong clock of the chaos harness, which needs a C compiler. */
+/** Tests the adjustable clock of the chaos harness, which needs a C compiler. */
 @Tag(Tags.SOAK)
 class ClockIT {
     @TempDir
@@ -28,7 +28,7 @@ class ClockIT {
         assertThat(lateness(clock)).isBetween(-10L, 10L);
     }
 
-    /** Of what a program that is started by another one takes for the time, seconds. */
+    /** Returns the number of seconds by which the clock of a process started through a shell is behind. */
     private static long lateness(Clock clock) throws Exception {
         ProcessBuilder date = new ProcessBuilder("sh", "-c", "date +%s");
         date.environment().putAll(clock.environment());

@@ -7,7 +7,7 @@ import java.sql.Statement;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Counters that are counted up; nothing but their values tells how often it happened. */
+/** A workload that increments counters. Only the final values show how many increments were applied. */
 final class Counters implements Workload {
     private static final int COUNTERS = 8;
 

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Tables that come, change and go. */
+/** A workload that creates, alters and drops tables. */
 final class Definitions implements Workload {
     private final History history;
     private final AtomicInteger next = new AtomicInteger();
     private final Map<String, Boolean> expected =
-            new ConcurrentHashMap<>(); // tables of which it is known whether they exist
+            new ConcurrentHashMap<>(); // This contains only tables whose existence or absence is certain.
 
     Definitions(History history) {
         this.history = history;
@@ -26,7 +26,7 @@ final class Definitions implements Workload {
 
     @Override
     public void prepare(Statement statement) {
-        // nothing is there at first
+        // This workload needs no initial tables.
     }
 
     @Override
@@ -54,7 +54,11 @@ final class Definitions implements Workload {
         };
     }
 
-    /** @return false if it failed */
+    /**
+     * Executes a statement and records its outcome.
+     *
+     * @return false if the statement failed
+     */
     private boolean run(int node, Statement statement, String sql, String table, boolean exists) {
         History.Attempt attempt = history.begin(name(), node, sql);
         try {

@@ -5,17 +5,17 @@ import java.time.Duration;
 /**
  * One fault of a schedule.
  *
- * @param number from 1
- * @param leader whether it is done to the node that leads then, else to one that follows
- * @param hold how long it lasts, where it is something that lasts
- * @param awaitRecovery whether the cluster is let recover before the next one; else the next one comes after
+ * @param number its position in the schedule, from 1
+ * @param leader whether it targets the current leader rather than a follower
+ * @param hold its duration, if this kind of fault has one
+ * @param awaitRecovery whether the cluster may recover before the next fault, which otherwise starts after
  *     {@code pause}
- * @param pause until the next fault
- * @param salt for what is chosen when it is done
+ * @param pause the time until the next fault
+ * @param salt the seed for random choices during the injection
  */
 record Fault(
         int number, FaultKind kind, boolean leader, Duration hold, boolean awaitRecovery, Duration pause, long salt) {
-    /** Faults of this group are compared with each other. */
+    /** Returns the name of the group in which the report compares similar faults. */
     String group() {
         boolean nobody = !kind.leavesMajority() || kind == FaultKind.TRANSFER || kind.followersOnly();
         return kind.id() + (nobody ? "" : leader ? " of the leader" : " of a follower");

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** What can be done to a cluster. */
+/** The kinds of fault that can be injected into a cluster. */
 enum FaultKind {
     KILL_OPERATOR("kill -9 of a node's operator"),
     KILL_ENGINE("kill -9 of a node's engine"),
@@ -52,17 +52,17 @@ enum FaultKind {
         return meaning;
     }
 
-    /** As it is written in a list of faults, for example {@code kill-engine}. */
+    /** Returns the name used in lists of faults, for example {@code kill-engine}. */
     String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether more than half of the nodes live and reach each other all the time, so that writes must go on soon. */
+    /** Returns whether a quorum stays alive and connected throughout the fault, so that writes must resume soon. */
     boolean leavesMajority() {
         return this != KILL_MAJORITY && this != KILL_ALL && this != CUT_POWER_OF_MAJORITY && this != CUT_POWER_OF_ALL;
     }
 
-    /** Whether it can only be done to a node that follows. */
+    /** Returns whether the fault can be injected only into a follower. */
     boolean followersOnly() {
         return this == ERRANT_ROW
                 || this == MISSING_ROW
@@ -71,7 +71,7 @@ enum FaultKind {
                 || this == REMOVE;
     }
 
-    /** Whether each node needs a file system of its own for it. */
+    /** Returns whether the fault needs a separate file system for each node. */
     boolean needsDisk() {
         return this == FILL_DISK
                 || this == FAIL_DISK
@@ -80,12 +80,18 @@ enum FaultKind {
                 || this == CUT_POWER_OF_ALL;
     }
 
-    /** Whether what it does to two nodes at once takes more than a majority can make good. */
+    /**
+     * Returns whether the fault destroys a node's log. A quorum cannot repair this if it happens to two nodes at once.
+     */
     boolean takesALog() {
         return this == DAMAGE_LOG || this == LOSE_LOG || this == REMOVE || this == FAIL_DISK;
     }
 
-    /** @throws IllegalArgumentException if there is none of that name */
+    /**
+     * Returns the kind with the given id.
+     *
+     * @throws IllegalArgumentException if no kind has this id
+     */
     static FaultKind ofId(String id) {
         return Arrays.stream(values())
                 .filter(kind -> kind.id().equals(id))

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does faults to nodes. One thread. */
+/** Injects faults into nodes. Not thread-safe. */
 final class Harm {
     private static final Logger log = LoggerFactory.getLogger(Harm.class);
     private static final Duration ENDS = Duration.ofSeconds(30);
@@ -35,7 +35,7 @@ final class Harm {
     private final TestCluster cluster;
     private final boolean mySql;
 
-    /** Ends what lasts. */
+    /** Ends an ongoing fault. */
     interface Healing {
         Healing NOTHING = () -> {};
 
@@ -49,9 +49,9 @@ final class Harm {
     }
 
     /**
-     * Begins {@code kind} at {@code node}.
+     * Injects a fault of the given kind into {@code node}.
      *
-     * @param database of the present round
+     * @param database the database of the current round
      */
     Healing begin(FaultKind kind, int node, Random random, String database)
             throws IOException, SQLException, InterruptedException {
@@ -171,11 +171,11 @@ final class Harm {
         return network::heal;
     }
 
-    /** As an application does that tries again after each error. */
+    /** Repeats a fatal statement, like an application that retries after each error. */
     private Healing repeatFatalStatement(int node, Random random) {
         FatalStatement fatal = FatalStatement.watch(cluster.nodes());
         String before = random.nextBoolean() ? "DO 0" : "BEGIN";
-        String end = random.nextBoolean() ? "" : " FOR UPDATE"; // the leader's
+        String end = random.nextBoolean() ? "" : " FOR UPDATE"; // A locking read runs on the leader.
         Thread client = new Thread(
                 () -> {
                     for (int i = 0; i < REPETITIONS; i++) {
@@ -223,7 +223,7 @@ final class Harm {
         }
     }
 
-    /** As somebody does who turns the machine off, puts another disk into it, and turns it on. */
+    /** Simulates an administrator who turns the machine off, replaces its disk, and turns it on again. */
     private void replace(int node, SmallDisk disk) {
 
         try {
@@ -255,7 +255,7 @@ final class Harm {
         void to(long pid);
     }
 
-    /** A process that is gone already needs none. */
+    /** Sends a signal, unless the process has already exited. */
     private static void signal(long pid, Signal signal) {
         if (pid > 0) {
             signal.to(pid);
@@ -303,7 +303,7 @@ final class Harm {
         machines.ask(node, "POST", "/v1/nodes/node" + (node + 1) + (on ? "/drain" : "/resume"), "{}");
     }
 
-    /** All that a node has written but for what it told people. */
+    /** Deletes all files of a node except its diagnostic logs. */
     private static void loseAll(NodeLayout layout) throws IOException {
         try (Stream<Path> files = Files.list(layout.directory())) {
             for (Path file : files.toList()) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What clients asked for and were told, one line of JSON each, with faults and violations in between. Times are
+ * Records each client request and its outcome as a line of JSON, together with faults and violations. Times are in
  * milliseconds since the start. Thread-safe.
  */
 final class History implements AutoCloseable {
@@ -24,11 +24,11 @@ final class History implements AutoCloseable {
     private final JsonMapper json = JsonMapper.builder().build();
     private final long startNanos = System.nanoTime();
     private final Path file;
-    private final BufferedWriter out; // guarded by this
-    private final List<Long> acknowledged = new ArrayList<>(); // when, in order; guarded by this
-    private final Map<String, Map<Outcome, Long>> outcomes = new TreeMap<>(); // guarded by this
-    private final Map<String, Long> errors = new TreeMap<>(); // guarded by this
-    private final List<String> violations = new ArrayList<>(); // guarded by this
+    private final BufferedWriter out; // Guarded by this.
+    private final List<Long> acknowledged = new ArrayList<>(); // The commit times, in order. Guarded by this.
+    private final Map<String, Map<Outcome, Long>> outcomes = new TreeMap<>(); // Guarded by this.
+    private final Map<String, Long> errors = new TreeMap<>(); // Guarded by this.
+    private final List<String> violations = new ArrayList<>(); // Guarded by this.
 
     History(Path file) throws IOException {
         this.file = file;
@@ -43,7 +43,7 @@ final class History implements AutoCloseable {
         return (System.nanoTime() - startNanos) / 1_000_000;
     }
 
-    /** Something that a client asked for at {@code node}. */
+    /** One request that a client sent to a node. */
     final class Attempt {
         private final String workload;
         private final int node;
@@ -60,7 +60,7 @@ final class History implements AutoCloseable {
             told(Outcome.COMMITTED, "");
         }
 
-        /** Tells what the error says of the transaction. */
+        /** Records a failure and returns the transaction outcome that the error implies. */
         Outcome failed(java.sql.SQLException e, boolean commitAsked) {
             Outcome outcome = Outcome.of(e, commitAsked);
             told(outcome, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
@@ -96,7 +96,7 @@ final class History implements AutoCloseable {
         return new Attempt(workload, node, what);
     }
 
-    /** Something that was not a client's. */
+    /** Records an event that is not a client request. */
     void note(String kind, Object what) {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("at", millis());
@@ -106,7 +106,7 @@ final class History implements AutoCloseable {
         }
     }
 
-    /** A promise that was broken. */
+    /** Records a violated guarantee. */
     void violation(String what) {
         note("violation", what);
         synchronized (this) {
@@ -128,16 +128,18 @@ final class History implements AutoCloseable {
 
     private static String kindOf(String error) {
         String line = error.lines().findFirst().orElse("");
-        int text = line.indexOf(')') + 1; // number and SQLSTATE are kept
+        int text = line.indexOf(')') + 1; // The error number and SQLSTATE are kept.
         return line.substring(0, text) + line.substring(text).replaceAll("\\d+", "N");
     }
 
-    /** How often each error was seen, numbers in its text left out. */
+    /** Returns how often each error occurred, ignoring the numbers in its message. */
     synchronized Map<String, Long> errors() {
         return new TreeMap<>(errors);
     }
 
-    /** The longest time within two instants, both in {@link #millis}, in which nothing was acknowledged to anybody. */
+    /**
+     * Returns the longest period without an acknowledged commit between two instants, both given as {@link #millis}.
+     */
     synchronized Duration longestSilence(long from, long to) {
         int first = acknowledged.size();
         while (first > 0 && acknowledged.get(first - 1) >= from) {

@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A rollback of rows and definitions in a database of its own, which other faults may hit. */
+/** A restore that rolls back rows and DDL in a separate database, and that other faults may interrupt. */
 record InterruptedRestore(TestCluster cluster, int leader, String operation, List<String> earlier, List<String> later) {
     private static final Logger log = LoggerFactory.getLogger(InterruptedRestore.class);
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String DATABASE = "restored";
     private static final String STAGING = "SHOW DATABASES LIKE 'shareddb_restore%'";
 
-    /** Returns at a random moment soon after the restore has begun to write. */
+    /** Starts a restore, and returns at a random moment soon after the restore has begun to write. */
     static InterruptedRestore start(TestCluster cluster, Random random)
             throws IOException, SQLException, InterruptedException {
         int leader = cluster.findLeader()
@@ -61,7 +61,7 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
         }
     }
 
-    /** Empty once the node that ran it has forgotten it. */
+    /** Returns the state of the operation, or an empty string if the node that ran it no longer has a record of it. */
     private String state() throws IOException, InterruptedException {
         String answer = cluster.node(leader)
                 .send("GET", "/v1/operations/" + operation + "?here=true", "")

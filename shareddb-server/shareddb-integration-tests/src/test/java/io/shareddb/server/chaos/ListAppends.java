@@ -11,9 +11,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Lists that clients append to and read whole, wherever they are connected. All that anybody ever reads of a list are
- * beginnings of one and the same list; a client finds in it what it appended, and never less than it read before on the
- * same connection.
+ * A workload in which clients on any node append to lists and read them back. All reads of a list must be prefixes of
+ * the same sequence. A client must see its own appends, and must never see less than it read before on the same
+ * connection.
  */
 final class ListAppends implements Workload {
     private static final int PER_LIST = 150;

@@ -35,9 +35,9 @@ final class Machines implements AutoCloseable {
     private final Map<Integer, Clock> clocks = new HashMap<>();
 
     /**
-     * Prepares the nodes of {@code cluster}, which have not started, and takes ownership of it.
+     * Prepares the nodes of {@code cluster}, which must not have started, and takes ownership of the cluster.
      *
-     * @param kinds the planned faults; {@link #can} tells which of them this machine permits
+     * @param kinds the planned faults; {@link #can} returns which of them this host supports
      */
     Machines(TestCluster cluster, List<FaultKind> kinds) throws IOException, InterruptedException {
         this.cluster = cluster;
@@ -68,14 +68,14 @@ final class Machines implements AutoCloseable {
         node.set(Setting.ADVERTISE_HOST, Network.name(node.index()))
                 .set(Setting.PEERS, peers)
                 .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
-                // The report's figures should come from the JVM flags of production.
+                // The report should measure the nodes with production JVM flags.
                 .setEnvironment(
                         "_JAVA_OPTIONS",
                         "-XX:TieredStopAtLevel=4 -Dio.netty.leakDetection.level=simple -Djdk.net.hosts.file=" + hosts
                                 + " -Dshareddb.bootIdFile=" + file(node, "boot"));
     }
 
-    /** Gives the node's machine the id of a new boot. */
+    /** Assigns a new boot id to the node's machine, as a reboot does. */
     void newBootId(TestNode node) throws IOException {
         Files.writeString(file(node, "boot"), UUID.randomUUID().toString());
     }
@@ -111,13 +111,13 @@ final class Machines implements AutoCloseable {
         return Objects.requireNonNull(clocks.get(node));
     }
 
-    /** Tells whether this machine permits the fault. */
+    /** Returns whether this host supports the fault. */
     boolean can(FaultKind kind) {
         int count = cluster.nodes().size();
         return (!kind.needsDisk() || disks.size() == count) && (kind != FaultKind.JUMP_CLOCK || clocks.size() == count);
     }
 
-    /** Tells whether every node serves and votes. */
+    /** Returns whether every node is ready and votes. */
     boolean ready() {
         return cluster.nodes().stream()
                 .allMatch(node -> node.isReady() && node.status().path("votes").asBoolean());
@@ -137,9 +137,9 @@ final class Machines implements AutoCloseable {
     }
 
     /**
-     * Requests an operation and waits for its end.
+     * Requests an operation and waits until it has finished.
      *
-     * @throws IOException unless the operation succeeds
+     * @throws IOException if the operation does not succeed
      */
     void ask(int index, String method, String path, String body) throws IOException {
         TestNode node = cluster.node(index);

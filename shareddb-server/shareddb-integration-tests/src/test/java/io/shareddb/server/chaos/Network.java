@@ -26,12 +26,15 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The wires between nodes. Node {@code i} finds node {@code j} under an address that is for this pair alone, where a
- * forwarder listens; the names of nodes lead each JVM to its own forwarders ({@code jdk.net.hosts.file}). A direction
- * that is cut carries nothing, and a connection cannot be made while either direction is cut, as with TCP; what was
- * under way arrives when it is healed, if anybody still listens. Thread-safe; everything happens on one event loop.
+ * A simulated network between nodes. Thread-safe; all work runs on one event loop.
+ *
+ * <p>Node {@code i} reaches node {@code j} through a forwarder at an address that is reserved for this pair. A hosts
+ * file ({@code jdk.net.hosts.file}) resolves the node names in each JVM to its own forwarders.
+ *
+ * <p>A cut direction carries no data. As with TCP, no connection can be opened while either direction is cut. Data in
+ * flight arrives after the network is healed, if the receiver is still connected.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what cannot be sent or closed is gone already
+@SuppressWarnings("FutureReturnValueIgnored") // A write or close fails only on a channel that is already closed.
 final class Network implements AutoCloseable {
     private static final int CONNECT_MILLIS = 3_000;
 
@@ -41,10 +44,10 @@ final class Network implements AutoCloseable {
     private final EventLoop loop = group.next();
     private final Direction[][] directions;
 
-    /** What goes from one node to another one. Event loop only. */
+    /** The traffic from one node to another. Event loop only. */
     private static final class Direction {
         final Set<Pipe> pipes = new HashSet<>();
-        final List<Runnable> waiting = new ArrayList<>(); // connections that cannot be made yet
+        final List<Runnable> waiting = new ArrayList<>(); // These connection attempts wait until the cut is healed.
         boolean cut;
         long delayMillis;
     }
@@ -59,7 +62,11 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** @param ports for each node, the ports of 127.0.0.1 at which other nodes are to reach it */
+    /**
+     * Starts the forwarders for all pairs of nodes.
+     *
+     * @param ports for each node, the ports on 127.0.0.1 that other nodes must be able to reach
+     */
     static Network open(List<Set<Integer>> ports) throws InterruptedException {
         Network network = new Network(ports.size());
         for (int from = 0; from < ports.size(); from++) {
@@ -78,12 +85,12 @@ final class Network implements AutoCloseable {
         return "127." + block + "." + (from + 1) + "." + (to + 1);
     }
 
-    /** What a node is to call itself. */
+    /** Returns the host name that a node advertises. */
     static String name(int node) {
         return "node" + (node + 1) + ".chaos.test";
     }
 
-    /** Writes what {@code jdk.net.hosts.file} of {@code node} must name. */
+    /** Writes the hosts file that {@code node} must use as {@code jdk.net.hosts.file}. */
     void writeHosts(int node, Path file) throws IOException {
         List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
         IntStream.range(0, nodes)
@@ -109,7 +116,7 @@ final class Network implements AutoCloseable {
                 .sync();
     }
 
-    /** Connects as soon as both directions carry something. */
+    /** Connects to the target as soon as neither direction is cut. */
     private void connect(Channel accepted, int from, int to, int port) {
         Direction there = directions[from][to];
         Direction back = directions[to][from];
@@ -141,7 +148,7 @@ final class Network implements AutoCloseable {
         });
     }
 
-    /** Reads from one end and writes to the other, as the direction says. Event loop only. */
+    /** Forwards data from one channel to another, subject to the direction's cut and delay. Event loop only. */
     private static final class Pipe extends ChannelInboundHandlerAdapter {
         private final Channel source;
         private final Channel target;
@@ -180,7 +187,7 @@ final class Network implements AutoCloseable {
             });
         }
 
-        /** In the order of arrival, after the direction's delay. */
+        /** Runs {@code task} after the direction's delay, in order of arrival. */
         private void later(Runnable task) {
             long now = System.nanoTime();
             long due = Math.max(lastDueNanos, now + TimeUnit.MILLISECONDS.toNanos(direction.delayMillis));
@@ -198,7 +205,7 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** Sits at the target of {@code pipe} and lets it read on when what it wrote has gone. */
+    /** A handler on the target channel of a pipe that resumes reading when the target becomes writable again. */
     private static final class Drained extends ChannelInboundHandlerAdapter {
         private final Pipe pipe;
 
@@ -212,24 +219,24 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** Nothing gets from one node to the other one, not even the news that a connection is closed. */
+    /** Blocks all traffic from one node to another, including the notification that a connection was closed. */
     void cut(int from, int to) {
         change(from, to, direction -> direction.cut = true);
     }
 
-    /** What goes from one node to the other one takes so much longer. */
+    /** Adds latency to the traffic from one node to another. */
     void delay(int from, int to, Duration delay) {
         change(from, to, direction -> direction.delayMillis = delay.toMillis());
     }
 
-    /** Breaks the connections between two nodes; new ones can be made. */
+    /** Closes the connections between two nodes. New connections remain possible. */
     void reset(int one, int other) {
         for (Direction direction : List.of(directions[one][other], directions[other][one])) {
             onLoop(() -> List.copyOf(direction.pipes).forEach(pipe -> pipe.source.close()));
         }
     }
 
-    /** As good as new. */
+    /** Removes all cuts and delays. */
     void heal() {
         for (int from = 0; from < nodes; from++) {
             for (int to = 0; to < nodes; to++) {

@@ -2,25 +2,25 @@ package io.shareddb.server.chaos;
 
 import java.sql.SQLException;
 
-/** What a client was told. */
+/** The outcome of a transaction as reported to the client. */
 enum Outcome {
     COMMITTED,
-    /** It did not happen. */
+    /** The transaction did not commit. */
     ROLLED_BACK,
-    /** It may have happened. */
+    /** The transaction may have committed. */
     UNKNOWN;
 
     /**
-     * What an error says about the transaction that it ended.
+     * Returns the outcome of a transaction that failed with {@code e}.
      *
-     * @param asked whether the client had asked for the commit; before that a lost connection takes the transaction
-     *     with it
+     * @param asked whether the client had requested the commit; before that, a lost connection rolls the transaction
+     *     back
      */
     static Outcome of(SQLException e, boolean asked) {
         return asked && lost(e) ? UNKNOWN : ROLLED_BACK;
     }
 
-    /** Whether the connection is of no use any more. */
+    /** Returns whether the error means that the connection is no longer usable. */
     static boolean lost(SQLException e) {
         return e.getSQLState() == null || e.getSQLState().startsWith("08");
     }

@@ -9,9 +9,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counters that clients read, count up themselves and write back: under a lock, or where nobody has written meanwhile.
- * No update gets lost, and what a session reads of a counter never becomes less, whichever node or transaction it reads
- * in.
+ * A workload in which clients read a counter, increment it and write it back, either under a row lock or with an
+ * optimistic version check.
+ *
+ * <p>No update may be lost. A session must never see a counter decrease, regardless of the node or transaction in which
+ * it reads.
  */
 final class ReadModifyWrites implements Workload {
     private static final int COUNTERS = 6;
@@ -42,7 +44,7 @@ final class ReadModifyWrites implements Workload {
         return new OneConnection(node, connection);
     }
 
-    /** One connection's work. One thread. */
+    /** The workload of one connection. Not thread-safe. */
     private final class OneConnection implements Session {
         private final int node;
         private final Connection connection;
@@ -117,7 +119,7 @@ final class ReadModifyWrites implements Workload {
             return write.executeUpdate() == 1;
         }
 
-        /** Rolls back what an error left open. */
+        /** Rolls back any transaction that an error left open, and returns whether the connection is still usable. */
         private boolean ready() {
             try {
                 if (!connection.getAutoCommit()) {

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a run found. One thread. */
+/** The results of a chaos run. Not thread-safe. */
 final class Report {
     private final Map<String, Object> head = new LinkedHashMap<>();
     private final Map<String, List<Long>> silences = new TreeMap<>();
@@ -29,11 +29,12 @@ final class Report {
     }
 
     /**
-     * A fault and what it cost.
+     * Records a fault and its impact.
      *
-     * @param group with which it is compared; a fault that overlaps an earlier one may leave no majority
+     * @param group the group of comparable faults; a fault that overlaps an earlier one may leave the cluster without a
+     *     quorum
      * @param silence the longest time without an acknowledged write
-     * @param recovery until every node served again; negative if nobody waited for that
+     * @param recovery the time until every node served again, or a negative value if the run did not wait for recovery
      */
     void fault(String group, Duration silence, Duration recovery) {
         faults++;
@@ -43,7 +44,7 @@ final class Report {
         }
     }
 
-    /** A round is over. */
+    /** Adds the outcomes, errors and violations of a finished round. */
     void add(History history) {
         history.outcomes()
                 .forEach((workload, counts) ->
@@ -61,7 +62,7 @@ final class Report {
         return List.copyOf(violations);
     }
 
-    /** Milliseconds that {@code share} of the values do not exceed. */
+    /** Returns the smallest value that at least the fraction {@code share} of the values do not exceed. */
     static long percentile(List<Long> values, double share) {
         List<Long> sorted = new ArrayList<>(values);
         Collections.sort(sorted);

@@ -6,11 +6,11 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads small results. Stateless. */
+/** Reads small result sets. Stateless. */
 final class Rows {
     private Rows() {}
 
-    /** The first column of each row. */
+    /** Returns the first column of each row. */
     static List<String> column(Statement statement, String sql) throws SQLException {
         List<String> values = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery(sql)) {
@@ -21,7 +21,7 @@ final class Rows {
         return values;
     }
 
-    /** The only value; 0 for NULL and for no row. */
+    /** Returns the single value of the result, or 0 if the value is NULL or the result is empty. */
     static long number(Statement statement, String sql) throws SQLException {
         try (ResultSet rows = statement.executeQuery(sql)) {
             return rows.next() ? rows.getLong(1) : 0;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** An endless row of faults, the same for the same seed. One thread. */
+/** An endless sequence of faults that is determined by its seed. Not thread-safe. */
 final class Schedule {
     private static final double TO_LEADER = 0.6;
     private static final double AWAIT_RECOVERY = 0.7;

@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Rows that are written through one node and read through another, by a connection that was told how much it must see:
- * for the rest of its life, or for one statement.
+ * A workload that writes a row through one node and reads it through another node with a consistency token. The token
+ * applies either to the rest of the session or to one statement.
  */
 final class Tokens implements Workload {
     private final History history;
@@ -60,7 +60,7 @@ final class Tokens implements Workload {
         };
     }
 
-    /** A node that cannot be asked shows nothing wrong. */
+    /** Checks that another node returns the row. A node that cannot be queried is not a violation. */
     private void look(int id, long seq, int other) {
         boolean statementOnly = ThreadLocalRandom.current().nextBoolean();
         try (Connection connection = cluster.node(other).connect(database, "");
@@ -79,6 +79,6 @@ final class Tokens implements Workload {
 
     @Override
     public void check(Statement statement) {
-        // each row was looked for when it was there
+        // // Each row was already verified right after its insert.
     }
 }

@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What clients were told of things that happen once each, by name. Thread-safe. */
+/** The outcomes that were reported to clients for uniquely named operations. Thread-safe. */
 final class Told {
     private static final int SHOWN = 5;
 
@@ -26,7 +26,11 @@ final class Told {
         }
     }
 
-    /** Names what contradicts {@code found}, in which a name stands as often as it happened. */
+    /**
+     * Returns the contradictions between the reported outcomes and the stored data.
+     *
+     * @param found the stored names, each repeated as often as its operation was applied
+     */
     List<String> contradictions(Collection<String> found) {
         List<String> all = new ArrayList<>();
         Set<String> seen = new HashSet<>();

@@ -6,7 +6,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Rows that are inserted once each; nothing but the cluster keeps them from being there twice. */
+/**
+ * A workload that inserts each row once. The table has no constraint against duplicates, so only the cluster prevents
+ * them.
+ */
 final class UniqueInserts implements Workload {
     private final History history;
     private final Told told = new Told();

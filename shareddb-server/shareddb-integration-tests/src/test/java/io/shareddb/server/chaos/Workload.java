@@ -5,28 +5,28 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Something that clients do in a database of its round, and what must be true of it. Thread-safe but for
- * {@link #prepare}.
+ * A client workload in the database of one round, together with the invariants that must hold for it. Thread-safe,
+ * except for {@link #prepare}.
  */
 interface Workload {
-    /** For people. */
+    /** Returns a human-readable name. */
     String name();
 
-    /** Makes the tables; the database is the default one. */
+    /** Creates the tables in the default database of the statement's connection. */
     void prepare(Statement statement) throws SQLException;
 
-    /** What one client does on a connection; a new one for each connection. */
+    /** Creates the session that one client runs on a connection. Each connection gets a new session. */
     Session session(int client, int node, Connection connection) throws SQLException;
 
-    /** Compares what clients were told with what is there. Nobody writes any more. */
+    /** Compares the outcomes that were reported to clients with the stored data. All writers have stopped by then. */
     void check(Statement statement) throws SQLException;
 
-    /** One connection's work. One thread. */
+    /** The workload of one connection. Not thread-safe. */
     interface Session {
         /**
-         * Does one thing and remembers what it was told.
+         * Runs one operation and records its outcome.
          *
-         * @return whether the connection can be used on
+         * @return whether the connection is still usable
          */
         boolean step() throws SQLException;
     }

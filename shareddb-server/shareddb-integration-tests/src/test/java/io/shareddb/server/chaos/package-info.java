@@ -1,11 +1,11 @@
 /**
- * Breaks a cluster of real processes on purpose, again and again, and checks what its clients were told. Start at
- * {@link io.shareddb.server.chaos.ChaosRun}; {@code bench/chaos.sh} runs it as long as one likes, and {@code ChaosIT}
+ * Repeatedly injects faults into a cluster of real processes and verifies the outcomes that its clients received. Start
+ * at {@link io.shareddb.server.chaos.ChaosRun}. {@code bench/chaos.sh} runs it for any duration, and {@code ChaosIT}
  * runs it under {@code -Psoak}.
  *
- * <p>Nodes reach each other through forwarders in this process, one for each ordered pair, so that every direction of
- * every pair can be cut, slowed and broken without privileges. Needs Linux: each pair has an address of its own in
- * 127.0.0.0/8.
+ * <p>Nodes reach each other through forwarders in this process, one for each ordered pair of nodes. A test can
+ * therefore cut, delay or break each direction of each pair without privileges. The package requires Linux, because
+ * each pair has its own address in 127.0.0.0/8.
  */
 @NullMarked
 package io.shareddb.server.chaos;

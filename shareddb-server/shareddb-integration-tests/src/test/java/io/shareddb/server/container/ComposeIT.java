@@ -25,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.testcontainers.DockerClientFactory;
 
-/** Starts each Compose file as {@code docs/how-to/docker-compose.md} describes, and injects faults under writes. */
+/**
+ * Starts each Compose file as {@code docs/how-to/docker-compose.md} describes, and injects faults while clients write.
+ */
 @Tag(Tags.COMPAT)
 @Tag(Tags.CONTAINER)
 class ComposeIT {
@@ -154,7 +156,7 @@ class ComposeIT {
         return clientPort(node) + NODES.size();
     }
 
-    /** Inserts rows through all nodes, with one thread for each, and records the acknowledged ones. */
+    /** Inserts rows through all nodes, with one thread per node, and records the acknowledged rows. */
     private final class Writer implements AutoCloseable {
         private static final int PROGRESS_ROWS = 20;
         private static final Duration PACE = Duration.ofMillis(100);

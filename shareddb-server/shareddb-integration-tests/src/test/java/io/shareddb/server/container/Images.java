@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class Images {
     private static final Logger log = LoggerFactory.getLogger(Images.class);
 
-    /** Copies the installation in {@code BASE} with the libraries that it brings along. */
+    /** A script that copies the MySQL installation in {@code BASE} together with its bundled libraries. */
     private static final String COPY_MYSQL = """
             to=root/opt/mysql
             mkdir -p $to/bin $to/lib/plugin $to/share

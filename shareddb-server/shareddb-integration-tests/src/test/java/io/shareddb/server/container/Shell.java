@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs commands as a user types them.
+ * Runs shell commands as a user would type them.
  *
  * @param directory the working directory
- * @param variables additions to the environment
+ * @param variables additional environment variables
  */
 record Shell(Path directory, Map<String, String> variables) {
     static final Path REPOSITORY = Path.of(System.getProperty("shareddb.launcher"))

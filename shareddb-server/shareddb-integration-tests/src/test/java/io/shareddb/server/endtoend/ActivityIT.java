@@ -28,7 +28,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What the management API tells of clients of three nodes, and does to them. */
+/** Tests how the management API reports and terminates the sessions and statements of a three-node cluster. */
 @OnFeatureCluster
 class ActivityIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -61,7 +61,7 @@ class ActivityIT {
                 .method(method, HttpRequest.BodyPublishers.noBody());
     }
 
-    /** As the account {@code app}. */
+    /** Sends a request as the account {@code app}. */
     private static HttpResponse<String> askAsApp(int node, String method, String path)
             throws IOException, InterruptedException {
         String login = Base64.getEncoder().encodeToString("app:x".getBytes(StandardCharsets.UTF_8));
@@ -106,7 +106,10 @@ class ActivityIT {
         });
     }
 
-    /** All three are clients of different nodes, and the leader's engine executes what they send. */
+    /**
+     * The blocking client, the blocked client and the API client use different nodes. The leader's engine executes the
+     * statements.
+     */
     @Test
     void sessionTellsWhoBlocksItAndWhoDoesCanBeEnded() throws Exception {
         int leader = cluster.leader().index();
@@ -134,7 +137,8 @@ class ActivityIT {
                     leader,
                     "/v1/sessions",
                     item -> item.path("id").equals(waiting.path("id"))
-                            && item.path("seconds").asDouble() > 2.5); // the engine is asked what long ones wait for
+                            // // The engine is queried for the wait reason of long-running statements.
+                            && item.path("seconds").asDouble() > 2.5);
             String path = "/v1/sessions/" + idle.path("id").asText();
             assertThat(ask(blocked, "DELETE", path).statusCode()).isEqualTo(204);
 

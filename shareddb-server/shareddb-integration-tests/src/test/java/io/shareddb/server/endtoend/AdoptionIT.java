@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A database that was there first, and was in use, becomes a cluster's. */
+/** Tests that a cluster adopts an existing database that is in use. */
 class AdoptionIT {
     private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -60,7 +60,7 @@ class AdoptionIT {
 
     private final List<ExternalServer> engines = new ArrayList<>();
 
-    @SuppressWarnings("NullAway.Init") // by build
+    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeEach.
     private TestCluster cluster;
 
     @BeforeEach
@@ -92,7 +92,7 @@ class AdoptionIT {
             original.assignTo(cluster.node(0));
             cluster.startNodes();
             cluster.awaitReady();
-            payments.awaitMore(100); // through the nodes now
+            payments.awaitMore(100); // // The clients now write through the nodes.
 
             cluster.node(0).stop();
             original.kill();
@@ -182,7 +182,7 @@ class AdoptionIT {
 
     private ExternalServer engine(EngineBinaries binaries, Path data, String name, int port) throws IOException {
         List<String> options = binaries.product() == EngineBinaries.Product.MARIADB
-                ? ExternalServer.DOCUMENTED.subList(0, 1) // log_bin, which alone is required
+                ? ExternalServer.DOCUMENTED.subList(0, 1) // // Only log_bin is required.
                 : ExternalServer.DOCUMENTED_MYSQL;
         ExternalServer engine = new ExternalServer(binaries, data, directory.resolve(name), port, options);
         engines.add(engine);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may ask the management API of three nodes, the secrets that it keeps, and its audit log. */
+/** Tests access control, application secrets and the audit log of the management API on three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ApiAccessIT {
@@ -197,7 +197,7 @@ class ApiAccessIT {
     }
 
     @Test
-    @Order(1) // no entries of other tests are on their way
+    @Order(1) // // Runs first, so that no audit entries of other tests are pending.
     void auditLogShowsWhoChangedWhatAndThatItWasNotAltered() throws Exception {
         json(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + VALUE + "\"}", ROOT);
         Poll.until("the log has it", Duration.ofSeconds(10), () -> send(leader, "GET", "/v1/audit", "", ROOT)
@@ -314,7 +314,7 @@ class ApiAccessIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // the log stays broken
+    @Order(Integer.MAX_VALUE) // // Runs last, because the audit log stays corrupted.
     void nextEntryDoesNotVouchForAShortenedAuditLog() throws Exception {
         json(leader, "PUT", "/v1/secrets/before", "{\"value\":\"x\"}", ROOT);
         json(leader, "DELETE", "/v1/secrets/before", "", ROOT);

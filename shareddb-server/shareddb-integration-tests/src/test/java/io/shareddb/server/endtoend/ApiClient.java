@@ -13,11 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 
-/** Talks to the management API of a node. Thread-safe. */
+/** A client for the management API of one node. Thread-safe. */
 record ApiClient(int port) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    /** The clients' first account. */
+    /** The {@code Authorization} header of the root account. */
     static final String AUTHORIZATION = "Basic "
             + Base64.getEncoder()
                     .encodeToString(("root:" + TestCluster.DEFAULT_PASSWORD).getBytes(StandardCharsets.UTF_8));
@@ -26,7 +26,7 @@ record ApiClient(int port) {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
 
-    /** A status and a body. */
+    /** The status and body of an HTTP response. */
     record Answer(int status, String text) {
         JsonNode json() {
             try {
@@ -41,17 +41,20 @@ record ApiClient(int port) {
         return send("GET", path, "", "application/json", AUTHORIZATION);
     }
 
-    /** Sends a {@code GET} with another {@code Authorization} header than root's. */
+    /** Sends a {@code GET} with the given {@code Authorization} header instead of root's. */
     Answer getAs(String authorization, String path) throws IOException, InterruptedException {
         return send("GET", path, "", "application/json", authorization);
     }
 
-    /** {@code body} may have single quotes for double ones, and a double quote for a single one. */
+    /**
+     * Sends a request as root. Single and double quotes in {@code body} are swapped, so that tests can write JSON
+     * without escapes.
+     */
     Answer send(String method, String path, String body) throws IOException, InterruptedException {
         return send(method, path, swapQuotes(body), "application/json", AUTHORIZATION);
     }
 
-    /** Executes {@code request}, written as {@link #send} takes it. */
+    /** Sends a query request. Its quotes are swapped as in {@link #send}. */
     Answer query(String request) throws IOException, InterruptedException {
         return send("POST", "/v1/query", request);
     }

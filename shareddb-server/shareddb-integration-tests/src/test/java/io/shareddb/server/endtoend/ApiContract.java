@@ -36,12 +36,14 @@ final class ApiContract {
         document.path("paths").forEachEntry(paths::add);
     }
 
-    /** Sends {@code request} as it is. */
+    /** Sends {@code request} unchanged and validates the response. */
     static HttpResponse<String> send(HttpClient http, HttpRequest request) throws IOException, InterruptedException {
         return of(http, request.uri()).check(http.send(request, HttpResponse.BodyHandlers.ofString()));
     }
 
-    /** The same as the node's own user, unless the request names another. */
+    /**
+     * Sends {@code request} as the node's local user, unless it has its own credentials, and validates the response.
+     */
     static HttpResponse<String> sendLocally(HttpClient http, HttpRequest request)
             throws IOException, InterruptedException {
         return of(http, request.uri()).check(LocalClient.send(http, request, HttpResponse.BodyHandlers.ofString()));

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/** The behaviours of hostile clients. Each one ends by closing its connections, and ignores the node's answers. */
+/** The behaviours of hostile clients. Each attack ignores the node's responses and finally closes its connections. */
 enum Attack {
     GARBAGE_ON_ANY_PORT {
         @Override
@@ -52,7 +52,7 @@ enum Attack {
                     byte[] body = noise(random, 40);
                     body[0] = (byte) random.nextInt(2, 34);
                     if (body.length > 5 && random.nextBoolean()) {
-                        ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN).putInt(1, 1); // the statement's id
+                        ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN).putInt(1, 1); // // The statement id.
                     }
                     client.send(0, body);
                 }
@@ -139,7 +139,7 @@ enum Attack {
         }
     };
 
-    /** May read the empty database {@code hostile}, and nothing else. */
+    /** An account that may read only the empty database {@code hostile}. */
     static final Credentials ACCOUNT = new Credentials("hostile", "secret");
 
     private static final List<String> WORDS =
@@ -150,7 +150,7 @@ enum Attack {
                     .split(" "));
     private static final byte[] BOMB = bomb();
 
-    /** Runs the attack once. An {@link IOException} means that the node has hung up, which it may. */
+    /** Runs the attack once. An {@link IOException} means that the node closed the connection, which is allowed. */
     abstract void run(TestNode node, Random random) throws IOException;
 
     private interface Step {

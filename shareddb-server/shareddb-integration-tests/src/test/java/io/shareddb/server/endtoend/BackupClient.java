@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The routes of backups and restores, for tests. Bodies are written as {@link ApiClient#send} takes them. */
+/** A test client for the backup and restore routes. Request bodies use the quoting of {@link ApiClient#send}. */
 record BackupClient(ApiClient api) {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -23,7 +23,7 @@ record BackupClient(ApiClient api) {
         this(new ApiClient(port));
     }
 
-    /** Starts an operation, and returns its result. */
+    /** Starts an operation, waits for it to succeed, and returns its result. */
     JsonNode run(String path, String body) throws Exception {
         return done(api.send("POST", path, body));
     }

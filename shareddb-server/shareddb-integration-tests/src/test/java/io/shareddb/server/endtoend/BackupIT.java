@@ -44,12 +44,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups, restores and branches on three nodes. */
+/** Tests backups, restores and branches on three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SuppressWarnings("NullAway.Init") // by connect
-@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // restores replay the whole history
+@SuppressWarnings("NullAway.Init") // // Initialized in @BeforeEach.
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Restores replay the whole history.
 class BackupIT {
-    /** How many random states are rebuilt. */
+    /** The number of random states to restore. */
     private static final int STATES = Depth.rounds("shareddb.restore.states", 4, 100);
 
     @TempDir
@@ -168,7 +168,8 @@ class BackupIT {
             List<String> before = state("inverted");
             execute(change);
             assertEverywhere("inverted", state("inverted"));
-            assertRollsBack(seq, before, change.startsWith("UPDATE")); // REPLACE cascades
+            // // REPLACE cascades, so its rollback needs a backup.
+            assertRollsBack(seq, before, change.startsWith("UPDATE"));
         }
     }
 
@@ -234,7 +235,7 @@ class BackupIT {
         try (Connection reader = cluster.leader().connect("odd");
                 Statement idle = reader.createStatement()) {
             idle.execute("BEGIN");
-            idle.execute("SELECT * FROM held"); // and never ends its transaction
+            idle.execute("SELECT * FROM held"); // // The reader never ends its transaction.
             backups.run(restore, "{'only':['odd']}");
         }
         execute("INSERT INTO plain (id) VALUES (2)");

@@ -10,7 +10,7 @@ import io.shareddb.junit.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Debezium's binlog client, reading from one node to the end of the history. One thread. */
+/** Reads the binlog of one node to the end of the history with Debezium's binlog client. Not thread-safe. */
 final class BinlogReader {
     private final BinaryLogClient client;
 
@@ -37,7 +37,7 @@ final class BinlogReader {
         return client;
     }
 
-    /** Statements, names of tables, and {@code row ID} for inserts. */
+    /** Reads all events, and returns the statements, the table names, and {@code row ID} for each inserted row. */
     List<String> read() throws Exception {
         List<String> seen = new ArrayList<>();
         List<Exception> failures = new ArrayList<>();

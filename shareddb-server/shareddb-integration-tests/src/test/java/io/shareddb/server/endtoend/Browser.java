@@ -25,9 +25,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The machine's Chromium with one page open. Notes what a user would not see: errors and requests to other hosts. One thread. */
+/**
+ * Drives the machine's Chromium with one open page. Records problems that a user would not see: errors and requests to
+ * other hosts. Not thread-safe.
+ */
 final class Browser implements AutoCloseable {
-    /** Everything that the menu and the tabs lead to, for a cluster with a table {@code shop.customers}. */
+    /** All views that the menu and the tabs link to, for a cluster with a table {@code shop.customers}. */
     static final List<String> VIEWS = List.of(
             "overview",
             "nodes",
@@ -74,7 +77,7 @@ final class Browser implements AutoCloseable {
             }
         });
         context.onDialog(
-                dialog -> { // nothing of ours opens one
+                dialog -> { // // The web UI never opens a native dialog.
                     complaints.add("dialog: " + dialog.message());
                     dialog.dismiss();
                 });
@@ -116,21 +119,22 @@ final class Browser implements AutoCloseable {
                         .chromium()
                         .launch(new BrowserType.LaunchOptions()
                                 .setExecutablePath(program)
-                                .setArgs(List.of("--no-sandbox")))); // root has none, as in containers
+                                // // The sandbox is not available to root, the usual user in containers.
+                                .setArgs(List.of("--no-sandbox"))));
     }
 
     Page page() {
         return page;
     }
 
-    /** Opens an address and waits until everything on it is there. */
+    /** Opens {@code url} and waits until the view has loaded completely. */
     void open(String url) {
         page.navigate(url);
-        awaitFrames(); // within one document, the view before is still there when navigate returns
+        awaitFrames(); // // Within one document, the previous view is still displayed when navigate returns.
         awaitLoaded();
     }
 
-    /** With the cluster's own account. */
+    /** Logs in as root with the default password. */
     void logIn(String pages) {
         logIn(pages, TestCluster.DEFAULT_PASSWORD);
     }
@@ -151,12 +155,12 @@ final class Browser implements AutoCloseable {
         awaitFrames();
     }
 
-    /** Waits until the page has drawn what its events and observers have changed. */
+    /** Waits until the page has rendered the changes made by its event handlers and observers. */
     void awaitFrames() {
         page.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
     }
 
-    /** As the reader's system would choose it. */
+    /** Emulates the color scheme preference of the user's system, and waits until the page applies it. */
     void theme(ColorScheme scheme) {
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
         page.locator("html[data-theme=" + scheme.name().toLowerCase(Locale.ROOT) + "]")
@@ -173,7 +177,7 @@ final class Browser implements AutoCloseable {
         return page.getByLabel(label, new Page.GetByLabelOptions().setExact(true));
     }
 
-    /** Runs a statement in the editor, which is open. */
+    /** Runs a statement in the query editor, which must be open. */
     void run(String sql) {
         field("SQL").fill(sql);
         field("SQL").press("Control+Enter");
@@ -184,14 +188,14 @@ final class Browser implements AutoCloseable {
         awaitFrames();
     }
 
-    /** What was noted since the last call. */
+    /** Returns and clears the problems that were recorded since the last call. */
     List<String> complaints() {
         List<String> noted = List.copyOf(complaints);
         complaints.clear();
         return noted;
     }
 
-    /** Rules of accessibility that the page breaks, and where. */
+    /** Returns the accessibility rules that the page violates, with their locations. */
     List<String> barriers() throws IOException {
         if (!Boolean.TRUE.equals(page.evaluate("'axe' in window"))) {
             page.evaluate(resource("/axe.min.js"));
@@ -199,7 +203,9 @@ final class Browser implements AutoCloseable {
         return lines(resource("barriers.js"));
     }
 
-    /** Text that is not to be seen as a whole, but for cells and statements that end in an ellipsis and can be opened. */
+    /**
+     * Returns the text that is clipped, except for cells and statements that end in an ellipsis and can be expanded.
+     */
     List<String> cutText() throws IOException {
         return lines(resource("cut-text.js"));
     }

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scheduled, encrypted backups in a real S3 server, which checks signatures, and a new cluster that restores one. */
+/**
+ * Tests scheduled, encrypted backups against a real S3 server that checks signatures, and their restore into a new
+ * cluster.
+ */
 @Tag(Tags.MARIADB)
 class BucketIT {
     private static final String CONTENT = "SELECT SHA2(content, 256) FROM shop.t ORDER BY id";
@@ -93,7 +96,8 @@ class BucketIT {
                 statement.execute("CREATE DATABASE shop");
                 statement.execute("CREATE TABLE shop.t (id INT PRIMARY KEY, content BLOB)");
                 statement.execute(
-                        "INSERT INTO shop.t SELECT seq, RANDOM_BYTES(1000) FROM shop.seq_1_to_6000"); // 2 parts
+                        // // Large enough for an upload in two parts.
+                        "INSERT INTO shop.t SELECT seq, RANDOM_BYTES(1000) FROM shop.seq_1_to_6000");
                 backups.run("/v1/backups", "{'scheduled':true,'verify':true}");
                 backups.api().send("PUT", "/v1/backups/schedule", "{'keep':1}");
                 Poll.until(

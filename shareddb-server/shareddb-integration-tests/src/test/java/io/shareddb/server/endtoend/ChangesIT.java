@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The change stream and binlog readers.  Each step builds on the history of the steps before it. */
-@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // readers begin at the first transaction
+/** Tests the change stream and binlog readers. Each step builds on the history of the previous steps. */
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Readers start at the first transaction.
 class ChangesIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -121,7 +121,7 @@ class ChangesIT {
             execute("CREATE TABLE shop.plain (i INT) ENGINE=MyISAM");
             long from = nextSeq();
             String insert = "INSERT INTO shop.kinds (i) VALUES ";
-            String temporary = "CREATE TEMPORARY TABLE shop.scratch (i INT)"; // makes the engine log rollbacks
+            String temporary = "CREATE TEMPORARY TABLE shop.scratch (i INT)"; // // Makes the engine log rollbacks.
             execute("BEGIN", insert + "(-1)", temporary, "ROLLBACK");
             execute(
                     "BEGIN",
@@ -140,7 +140,8 @@ class ChangesIT {
                     "COMMIT");
             execute("BEGIN", "SAVEPOINT a", insert + "(-5)", temporary, "ROLLBACK TO a", insert + "(4)", "COMMIT");
             assertThat(values(from)).containsExactly(1, 2, 3, 4);
-            if (!mySql) { // MySQL logs no whole rollback, and refuses to mix the two kinds of tables
+            // // MySQL never logs a full rollback, and refuses to mix transactional and non-transactional tables.
+            if (!mySql) {
                 assertThat(api().send("POST", "/v1/transactions/" + from + "/undo", "{'onConflict': 'overwrite'}")
                                 .text())
                         .contains("was fully or partly rolled back");
@@ -186,7 +187,8 @@ class ChangesIT {
         void positionsSurviveAChangeOfLeaderAndNode() throws Exception {
             int former = cluster.leader().index();
             BinlogReader byFile = new BinlogReader(cluster.follower().mysqlPort(), "cdc");
-            assertThat(byFile.rows()).isEmpty(); // it begins where SHOW MASTER STATUS says
+            // // The reader starts at the position that SHOW MASTER STATUS reports.
+            assertThat(byFile.rows()).isEmpty();
             execute("INSERT INTO shop.t (id) VALUES (10)");
             byFile = reader("cdc")
                     .at(byFile.client().getBinlogFilename(), byFile.client().getBinlogPosition());
@@ -294,7 +296,9 @@ class ChangesIT {
             }
         }
 
-        /** The ids of rows that are inserted after transaction {@code last}, from server-sent events. */
+        /**
+         * Returns the ids of the rows that are inserted after transaction {@code last}, read from server-sent events.
+         */
         private Stream<String> insertEvents(int node, long last) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(
                             URI.create(cluster.node(node).url() + "/v1/changes?from=1"))

@@ -8,12 +8,15 @@ import java.util.Map;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
-/** Lets the start script record its class archive before the integration tests, which halves each operator's start. */
+/**
+ * Runs the start script once before the integration tests, so that it records its class archive. The archive halves the
+ * startup time of each operator.
+ */
 public final class ClassArchive implements TestExecutionListener {
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
         if (System.getProperty("shareddb.launcher") == null) {
-            return; // unit tests run before the launcher is packaged
+            return; // // Unit tests run before the launcher is packaged.
         }
         try {
             Launcher.start(Path.of("target", "prepare.out"), Map.of(), List.of("prepare"))

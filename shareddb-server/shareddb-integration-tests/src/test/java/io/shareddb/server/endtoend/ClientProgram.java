@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** The stock {@code mariadb} client. Stateless. */
+/** Runs the stock {@code mariadb} command-line client. Stateless. */
 final class ClientProgram {
     private ClientProgram() {}
 
-    /** What it printed, both streams together, and how it ended. */
+    /** The exit code and the merged standard output and standard error of the client. */
     record Outcome(int exitCode, String output) {}
 
     /** Runs the script {@code sql} on a node. */
@@ -38,7 +38,7 @@ final class ClientProgram {
         return new Outcome(process.exitValue(), Files.readString(output));
     }
 
-    /** The one that comes with the packaged engine. */
+    /** Returns the path of the client that ships with the packaged engine. */
     private static Path program() {
         return EngineUnderTest.packaged().server().resolveSibling("mariadb");
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** The cluster through its management API alone, also while a node does not answer. */
+/** Manages a cluster only through its management API, including while a node is unresponsive. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ClusterApiIT {
@@ -74,7 +74,7 @@ class ClusterApiIT {
         return answer.body();
     }
 
-    /** The operation at its end, as {@code node} tells. */
+    /** Waits until the operation finishes, and returns it as {@code node} reports it. */
     private static JsonNode ended(int node, Answer started) {
         assertThat(started.status()).as(started.body().toString()).isEqualTo(202);
         String id = started.body().path("operation").path("id").asText();
@@ -88,7 +88,7 @@ class ClusterApiIT {
         return texts;
     }
 
-    /** Listens at a node until it is closed. */
+    /** Collects the server-sent events of a node until it is closed. */
     private static final class Listener implements AutoCloseable {
         final List<String> lines = Collections.synchronizedList(new ArrayList<>());
         private final Stream<String> body;
@@ -128,7 +128,7 @@ class ClusterApiIT {
         Poll.until("the preview allows it", LIMIT, () -> ask(third, "POST", "/v1/cluster/switchover?dryRun=true", body)
                 .body()
                 .path("allowed")
-                .asBoolean()); // a node hears of its peers' recovery a moment later
+                .asBoolean()); // // A node learns of its peers' recovery with a short delay.
         assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(name(leader));
 
         try (Listener listener = new Listener(leader, "")) {
@@ -203,7 +203,7 @@ class ClusterApiIT {
         }
     }
 
-    /** Sessions of the tests before may still be ending. */
+    /** Connects with retries, because sessions of earlier tests may still be closing. */
     private static Connection firstConnection(int node) {
         return Poll.value(() -> "there is room for one connection", LIMIT, () -> {
             try {
@@ -252,7 +252,7 @@ class ClusterApiIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // the others need not wait for the node
+    @Order(Integer.MAX_VALUE) // // Runs last, so that other tests need not wait for the node to restart.
     void answersWhileANodeIsStoppedAndKnowsTheHistoryAfterARestart() throws Exception {
         cluster.awaitHealthy();
         int stopped = cluster.follower().index();
@@ -272,7 +272,7 @@ class ClusterApiIT {
                     "/v1/events",
                     "/v1/operations",
                     "/v1/metrics?range=24h")) {
-                get(asked, path); // within ten seconds
+                get(asked, path); // // The request must complete within ten seconds.
             }
             JsonNode preview = ask(asked, "POST", "/v1/nodes/" + name(stopped) + "/drain?dryRun=true", "")
                     .body();
@@ -281,7 +281,7 @@ class ClusterApiIT {
                             get(asked, "/v1/events").path("items"))
                     .contains(name(stopped) + " is unreachable"));
         } finally {
-            Processes.kill(operator); // its supervisor starts it again
+            Processes.kill(operator); // // The supervisor restarts the operator.
         }
         Poll.until("it is back and knows what happened", LIMIT, () -> texts(
                         get(stopped, "/v1/events").path("items"))

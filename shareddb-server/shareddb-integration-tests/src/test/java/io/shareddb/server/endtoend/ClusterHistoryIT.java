@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Outcomes of commits, origins and undo on three nodes. */
+/** Tests commit outcomes, transaction origins and undo on three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ClusterHistoryIT {
@@ -67,7 +67,7 @@ class ClusterHistoryIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // nodes die
+    @Order(Integer.MAX_VALUE) // // Runs last, because it kills nodes.
     @Tag(Tags.RANDOM)
     void outcomeOfACutCommitIsRightAlsoAcrossChangesOfLeader() throws Exception {
         int cuts = Depth.rounds("shareddb.cuts", 200, 10_000);
@@ -272,7 +272,7 @@ class ClusterHistoryIT {
         return answer.text();
     }
 
-    /** Waits until the follower has it. */
+    /** Waits until the follower has the transaction, and returns it. */
     private JsonNode transaction(String seq) {
         return Poll.value(() -> "transaction " + seq, LIMIT, () -> Optional.of(api.get("/v1/transactions/" + seq))
                         .filter(answer -> answer.status() != 404))
@@ -290,7 +290,7 @@ class ClusterHistoryIT {
         return items;
     }
 
-    /** Returns the sequence number. */
+    /** Commits {@code statements} as one transaction, and returns its sequence number. */
     private String commit(Statement statement, List<String> statements) throws SQLException {
         run(statement, "BEGIN");
         run(statement, statements.toArray(String[]::new));

@@ -19,7 +19,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands as people type them, on three nodes. */
+/** Runs CLI commands against three nodes, as a user would type them. */
 @OnFeatureCluster
 @ExpectedLog("was removed from the cluster")
 class CommandLineIT {
@@ -44,12 +44,12 @@ class CommandLineIT {
     @Test
     void commandsQueryAndManageACluster(TestCluster cluster) throws Exception {
 
-        urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).uiPort(); // the first node is dead
+        urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).uiPort(); // // The first URL is unreachable.
 
         queriesPrintWhatTheDatabaseHas();
         supportBundleHasNoSecrets(cluster);
         nodesAreManaged();
-        cluster.node(2).stop(); // it was removed, so it joins again without its files
+        cluster.node(2).stop(); // // The node was removed, so it must rejoin with an empty directory.
         Trees.delete(cluster.node(2).layout().directory());
     }
 

@@ -25,13 +25,13 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 
-/** Nodes beside engines in stock containers, as container platforms run them. Needs a Docker daemon; Linux. */
+/** Runs nodes with engines in stock containers, as container platforms do. Requires Linux and a Docker daemon. */
 @Tag(Tags.COMPAT)
 class ContainerEngineIT {
     private static final int PORT = 3306;
     private static final Duration LONG = Duration.ofMinutes(3);
 
-    /** What {@code shareddb.test.images} names, separated by commas. */
+    /** Returns the images in the comma-separated system property {@code shareddb.test.images}. */
     static Stream<String> images() {
         return Stream.of(System.getProperty("shareddb.test.images", "mysql:9.6,mariadb:11.4")
                 .split(",", -1));
@@ -75,8 +75,8 @@ class ContainerEngineIT {
     }
 
     /**
-     * The last one is reached as from another machine: through a published port, so that it must be told how to reach
-     * its node.
+     * Points {@code node} at its container. The last container is reached through a published port, as from another
+     * machine, so it also needs the address at which it can reach its node.
      */
     private static void place(TestNode node, GenericContainer<?> container) {
         if (node.index() < 2) {

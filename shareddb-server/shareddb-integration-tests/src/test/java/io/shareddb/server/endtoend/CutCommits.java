@@ -32,7 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients that cut their connection at a random moment of a commit, and then ask any node for the outcome. */
+/**
+ * Clients that close their connection at a random moment during a commit, and then query a random node for the outcome.
+ */
 final class CutCommits {
     private static final int CLIENTS = 6;
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -45,10 +47,10 @@ final class CutCommits {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private volatile boolean stopped;
 
-    /** The sequence number is empty unless it was committed. */
+    /** The reported outcome of a commit. The sequence number is empty unless the transaction committed. */
     record Told(String outcome, String seq) {}
 
-    /** What happens to the cluster meanwhile. */
+    /** A fault that is injected while the clients run. */
     interface Fault {
         void strike(int number) throws Exception;
     }
@@ -57,7 +59,10 @@ final class CutCommits {
         this.cluster = cluster;
     }
 
-    /** Goes on until {@code cuts} commits got no answer, with faults at equal distances; then checks each outcome. */
+    /**
+     * Runs the clients until {@code cuts} commits have received no response, and injects {@code faults} evenly spaced
+     * faults. Then verifies each outcome.
+     */
     void run(int cuts, int faults, Fault fault) throws Exception {
         try {
             List<Future<?>> clients = new ArrayList<>();
@@ -114,7 +119,7 @@ final class CutCommits {
             acknowledged = true;
         } catch (SQLException | ExecutionException | IOException cut) {
             if (token.isEmpty()) {
-                return; // the node is down
+                return; // // The node is down.
             }
         }
         Told outcome = ask(cluster, token, random);
@@ -130,7 +135,7 @@ final class CutCommits {
         return Engines.column(statement, "SELECT @@shareddb_transaction").get(0);
     }
 
-    /** Asks any node, by SQL or HTTP, until the outcome is not pending. */
+    /** Polls random nodes, over SQL or HTTP, until the outcome is no longer pending. */
     static Told ask(TestCluster cluster, String token, Random random) {
         return Poll.value(() -> "the outcome of " + token, LIMIT, () -> {
             int node = random.nextInt(cluster.nodes().size());

@@ -12,13 +12,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Does to a node's files what disks do. Nothing runs on them meanwhile. Stateless. */
+/** Damages a node's files as a failing disk would. The node must not be running. Stateless. */
 public final class DamagedFiles {
-    private static final int FIRST_PAYLOAD = 64 + 48; // behind the headers of the segment and of its first record
+    private static final int FIRST_PAYLOAD = 64 + 48; // // Skips the segment header and the first record's header.
 
     private DamagedFiles() {}
 
-    /** Changes a bit of the first record of the newest file of the log. @return that file */
+    /**
+     * Flips one bit in the first record of the newest log segment.
+     *
+     * @return the damaged segment
+     */
     public static Path flipInLog(NodeLayout layout) throws IOException {
         List<Path> segments = segments(layout);
         assertThat(segments).isNotEmpty();
@@ -27,7 +31,7 @@ public final class DamagedFiles {
         return newest;
     }
 
-    /** Files of the log, oldest first. */
+    /** Returns the log segments, oldest first. */
     static List<Path> segments(NodeLayout layout) throws IOException {
         try (Stream<Path> files = Files.list(layout.log())) {
             return files.filter(file -> file.toString().endsWith(".segment"))
@@ -45,7 +49,7 @@ public final class DamagedFiles {
         }
     }
 
-    /** The engine's table spaces lose their second half. */
+    /** Truncates the engine's system tablespace to half its size. */
     public static void cutEngine(NodeLayout layout) throws IOException {
         Path file = layout.data().resolve("ibdata1");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

@@ -24,17 +24,17 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Databases, tables, rows and queries by HTTP alone, on any node. */
+/** Tests access to databases, tables, rows and queries over HTTP, on any node. */
 @OnFeatureCluster
 class DataApiIT {
     private static final String SHOP = "/v1/databases/shop/tables/";
 
     private static TestCluster cluster;
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
     private static ApiClient leader;
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
     private static ApiClient follower;
 
     @BeforeAll

@@ -14,7 +14,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Works in one database through SQL on the leader and the API on a follower. One thread. */
+/** A client for one database that uses SQL on the leader and the API on a follower. Not thread-safe. */
 final class DatabaseClient implements AutoCloseable {
     private final TestNode leader;
     private final String name;
@@ -59,7 +59,7 @@ final class DatabaseClient implements AutoCloseable {
         return seq;
     }
 
-    /** Sends a {@code GET} that sees all commits so far, and returns the body of its successful answer. */
+    /** Sends a {@code GET} that sees all commits so far, and returns the response, which must be successful. */
     ApiClient.Answer get(String path) throws Exception {
         seq();
         ApiClient.Answer answer = backups.api().get(path);
@@ -82,7 +82,7 @@ final class DatabaseClient implements AutoCloseable {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     }
 
-    /** Makes and verifies a backup. */
+    /** Creates and verifies a backup. */
     JsonNode backUp() throws Exception {
         return backups.run("/v1/backups", "{'verify':true}");
     }
@@ -100,7 +100,7 @@ final class DatabaseClient implements AutoCloseable {
         run(script, "mariadb", "--default-character-set=" + charset);
     }
 
-    /** Returns the definitions and rows as {@code mariadb-dump} writes them, with one character for each byte. */
+    /** Returns the schema and rows as {@code mariadb-dump} writes them, with one character per byte. */
     String dump() throws Exception {
         return run(
                 new byte[0],

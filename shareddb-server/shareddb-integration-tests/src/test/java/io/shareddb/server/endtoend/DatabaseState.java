@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The definitions and rows of a database, read by the driver and so independently of backups. Stateless. */
+/** Reads the schema and rows of a database through the JDBC driver, independently of the backup code. Stateless. */
 public final class DatabaseState {
     private static final List<String> PROGRAMS = List.of(
             "CONCAT_WS('|', trigger_name, action_order, action_statement, definer, sql_mode) FROM information_schema.triggers WHERE trigger_schema",

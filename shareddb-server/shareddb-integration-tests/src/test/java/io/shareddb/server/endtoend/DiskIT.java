@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose disk becomes full. */
-@Tag(Tags.SOAK) // mounts file systems
+/** Tests a node whose disk fills up. */
+@Tag(Tags.SOAK) // // Mounts file systems.
 @ExpectedLog("stores no writes until space is freed")
 class DiskIT {
 
@@ -55,7 +55,7 @@ class DiskIT {
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM large"))
                         .containsExactly(String.valueOf(rows));
 
-                disk.fill(); // somebody else takes the rest: nothing of ours may break
+                disk.fill(); // // Another process uses up the remaining space. The node must keep working.
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM large"))
                         .containsExactly(String.valueOf(rows));
                 disk.empty();
@@ -113,7 +113,7 @@ class DiskIT {
         }
     }
 
-    /** @return how many rows are there */
+    /** Inserts rows until the node refuses a write, and returns the number of inserted rows. */
     private static int fillUntilRefused(Connection connection) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO large (v) VALUES (?)")) {
             insert.setBytes(1, RandomBytes.of(MEGABYTE));

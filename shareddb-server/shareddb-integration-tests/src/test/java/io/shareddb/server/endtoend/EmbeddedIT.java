@@ -25,12 +25,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes within a Java program: two in one JVM, and nothing of them left afterwards. */
+/** Tests embedded nodes: two nodes run in one JVM, and leave no threads or processes behind. */
 @Tag(Tags.SMOKE)
 class EmbeddedIT {
     private static final String PASSWORD = "embedded";
 
-    /** Threads of the JDK and of libraries that live as long as the JVM, or until their client is collected. */
+    /**
+     * Name prefixes of JDK and library threads that live as long as the JVM, or until their client is
+     * garbage-collected.
+     */
     private static final List<String> OF_THE_JVM = List.of(
             "mysql-cj-abandoned-connection-cleanup",
             "globalEventExecutor",
@@ -61,7 +64,7 @@ class EmbeddedIT {
                     Statement statement = connection.createStatement()) {
                 statement.execute("CREATE TABLE t (v INT PRIMARY KEY)");
                 statement.execute("INSERT INTO t VALUES (42)");
-                if (!EngineUnderTest.isMySql()) { // which has no such variable
+                if (!EngineUnderTest.isMySql()) { // // MySQL has no such variable.
                     assertThat(Engines.column(statement, "SELECT @@have_ssl")).containsExactly("YES");
                 }
             }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Compares backups, uploads and undo with the engine's own {@code mariadb} and {@code mariadb-dump} programs. */
-@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // changes global variables, and replays the whole history
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Changes global variables and replays the whole history.
 @Tag(Tags.MARIADB)
 class ExactBackupIT {
     private static final int ROUNDS = Depth.rounds("shareddb.backup.rounds", 1, 30);
@@ -107,7 +107,7 @@ class ExactBackupIT {
         }
     }
 
-    /** Reseeds a follower, and then lets the self-check find a row that differs on that follower. */
+    /** Reseeds a follower, changes a row on it, and asserts that the self-check finds the difference. */
     private void reseedAndCheck() throws Exception {
         TestNode follower = cluster.follower();
         db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
@@ -131,12 +131,13 @@ class ExactBackupIT {
         return db.backups().api().get("/v1/check").json().path("outcome").asText();
     }
 
-    /** Returns the tables whose deletion can be undone. */
+    /** Creates random tables and rows, and returns the tables in which a {@code DELETE} can be undone. */
     private List<String> createRandomDatabase(Random random) throws Exception {
         VariedTables varied = new VariedTables(random, false);
         db.execute(varied.definitions().toArray(String[]::new));
         db.execute(Stream.generate(varied::changeOfRows).limit(40).toArray(String[]::new));
-        db.execute("DROP TABLE keyless", "CREATE TABLE keyless (n INT)"); // a dump has no order for such rows
+        // // A dump has no defined order for rows without a key.
+        db.execute("DROP TABLE keyless", "CREATE TABLE keyless (n INT)");
         List<String> tables = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             String engine = List.of("InnoDB", "MyISAM", "Aria", "InnoDB").get(i);
@@ -151,7 +152,8 @@ class ExactBackupIT {
                 db.execute("INSERT IGNORE INTO " + table + " VALUES (NULL, " + text + ", " + text + ", FROM_UNIXTIME("
                         + random.nextInt(1, Integer.MAX_VALUE) + "))");
             }
-            db.execute("DELETE FROM " + table + " WHERE id > 4"); // leaves the counter ahead of the rows
+            // // Leaves the auto-increment counter ahead of the rows.
+            db.execute("DELETE FROM " + table + " WHERE id > 4");
             if (engine.equals("InnoDB")) {
                 tables.add(table);
             }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Undo, the history and the data API neither change nor lose a value. */
+/** Tests that undo, the transaction history and the data API neither change nor lose a value. */
 @OnFeatureCluster
 class ExactValuesIT {
     private final DatabaseClient db;
@@ -260,11 +260,11 @@ class ExactValuesIT {
 
     @Test
     void readOnlyQueryIsRefusedIfItsParameterGrowsBeyondWhatTheProxyReads() throws Exception {
-        String backslashes = "\\\\".repeat(450_000); // each doubles when it is escaped
+        String backslashes = "\\\\".repeat(450_000); // // Escaping doubles each backslash.
         ApiClient.Answer answer = db.backups()
                 .api()
                 .query("{'sql':'SELECT LENGTH(:a), LENGTH(:a)','parameters':{'a':'" + backslashes + "'}}");
-        // The proxy closes the connection with its refusal, which may happen before the whole text is sent.
+        // // The proxy closes the connection when it refuses the query, possibly before the whole text has been sent.
         assertThat(answer.status()).as(answer.text()).isEqualTo(403);
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to engines that others run, while clients write.  */
+/** Tests faults and changes of external engines while clients write. */
 class ExternalClusterIT {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final int MAX_CONNECTIONS = 60;
@@ -127,7 +127,7 @@ class ExternalClusterIT {
             writers.awaitAcknowledged(50, LONG);
             int leader = cluster.leader().index();
             List<Connection> taken = takeAll(engines.get(leader));
-            writers.awaitAcknowledged(100, LONG); // sessions that are there go on
+            writers.awaitAcknowledged(100, LONG); // // Existing sessions keep working.
             assertThat(cluster.node(leader).state()).isEqualTo("LEADING");
             release(taken);
             writers.awaitAcknowledged(50, LONG);

@@ -27,10 +27,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes whose engines somebody else starts, late or wrongly, kills, starts again, and moves. */
+/**
+ * Tests nodes whose external engines start late, are misconfigured, are killed and restarted, or change their address.
+ */
 class ExternalEngineIT {
 
-    /** How late the last engine is after its node, in seconds. */
+    /** The delay between the start of the last node and the start of its engine, in seconds. */
     private static final long LATE = Depth.rounds("shareddb.test.late", 3, 60);
 
     private static final Duration LONG = Duration.ofMinutes(2);
@@ -38,7 +40,7 @@ class ExternalEngineIT {
     @TempDir
     static Path shared;
 
-    @SuppressWarnings("NullAway.Init") // by makeData
+    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
     private static Path data;
 
     @TempDir
@@ -83,7 +85,7 @@ class ExternalEngineIT {
                     writers.awaitAcknowledged(50, LONG);
                     int victim = (leader ? cluster.leader() : cluster.follower()).index();
                     engines.get(victim).kill();
-                    writers.awaitAcknowledged(50, LONG); // the others go on
+                    writers.awaitAcknowledged(50, LONG); // // The other nodes keep accepting writes.
                     engines.get(victim).start();
                     cluster.awaitReady();
                 }
@@ -137,7 +139,7 @@ class ExternalEngineIT {
                     assertThat(Engines.column(statement, "SHOW TABLES FROM mysql LIKE 'shareddb_node'"))
                             .isEmpty();
                 }
-                engine.kill(); // repaired as it was told to, and the node goes on by itself
+                engine.kill(); // // After a restart with the suggested options, the node continues automatically.
                 repaired.start();
                 cluster.awaitHealthy();
             }
@@ -148,7 +150,7 @@ class ExternalEngineIT {
         return new ExternalServer(EngineUnderTest.binaries(), data, directory.resolve(name), port, options);
     }
 
-    /** The name stays, what it stands for changes, as with containers that are made anew. */
+    /** The host name stays the same but resolves to a new address, as happens when a container is recreated. */
     @Test
     void engineThatComesBackAtAnotherAddressIsFound() throws Exception {
         int port = FreePorts.block(1);

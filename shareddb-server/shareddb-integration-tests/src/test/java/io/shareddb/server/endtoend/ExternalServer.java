@@ -31,21 +31,21 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A MariaDB or MySQL server as somebody would run it who knows nothing of operators: its own process, its own
- * configuration.
- */
+/** A MariaDB or MySQL server that runs independently of any operator, with its own process and configuration. */
 final class ExternalServer implements AutoCloseable {
-    /** What the documentation asks for on MariaDB. */
+    /** The options that the documentation requires for MariaDB. */
     static final List<String> DOCUMENTED =
             List.of("--log-bin", "--init-rpl-role=SLAVE", "--skip-slave-start", "--read-only=1");
 
-    /** The same on MySQL; older ones do not know the option. */
+    /**
+     * The options that the documentation requires for MySQL. The prefix {@code loose} lets older versions ignore the
+     * option.
+     */
     static final List<String> DOCUMENTED_MYSQL = List.of("--loose-innodb-native-foreign-keys=ON");
 
     static final String OPTIONS = "/?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
 
-    /** Of each copied data directory, made anew by the server. */
+    /** The file that holds the server UUID. It is not copied, so each server generates its own. */
     private static final String IDENTITY = "auto.cnf";
 
     private final EngineBinaries binaries;
@@ -55,16 +55,15 @@ final class ExternalServer implements AutoCloseable {
     private String address = "127.0.0.1";
     private @Nullable Process process;
 
-    /** What a server of this kind needs in its configuration. */
+    /** Returns the options that the documentation requires for the given product. */
     static List<String> documented(EngineBinaries binaries) {
         return binaries.product() == EngineBinaries.Product.MARIADB ? DOCUMENTED : DOCUMENTED_MYSQL;
     }
 
     /**
-     * Makes the data directory of a new server as somebody installs it, with an account for root and none for
-     * operators.
+     * Creates the data directory of a freshly installed server, with a root account and without an operator account.
      *
-     * @param folder does not exist
+     * @param folder a directory that does not exist yet
      */
     static Path template(EngineBinaries binaries, Path folder) throws InterruptedException, SQLException {
         try (ManagedEngine engine = new ManagedEngine(ManagedEngineConfig.of(
@@ -110,7 +109,11 @@ final class ExternalServer implements AutoCloseable {
         };
     }
 
-    /** @param data of a new engine of the same version; copied */
+    /**
+     * Creates a server without starting it.
+     *
+     * @param data the data directory of a new engine of the same version, which is copied
+     */
     ExternalServer(EngineBinaries binaries, Path data, Path directory, int port, List<String> options)
             throws IOException {
         this.binaries = binaries;
@@ -150,13 +153,13 @@ final class ExternalServer implements AutoCloseable {
         return port;
     }
 
-    /** Where its next start listens: another port, or another address of this machine. */
+    /** Sets the local address and the port on which the server listens from its next start on. */
     void move(String toAddress, int toPort) {
         address = toAddress;
         port = toPort;
     }
 
-    /** Starts it and waits until it answers. */
+    /** Starts the server and waits until it accepts connections. */
     void start() throws IOException {
         List<String> command = new ArrayList<>(List.of(binaries.server().toString()));
         if (binaries.product() == EngineBinaries.Product.MARIADB) {
@@ -190,7 +193,7 @@ final class ExternalServer implements AutoCloseable {
         });
     }
 
-    /** {@code kill -9}; returns when it is gone. */
+    /** Kills the server with SIGKILL and waits until it has exited. */
     void kill() {
         Process running = process;
         if (running != null) {
@@ -198,12 +201,12 @@ final class ExternalServer implements AutoCloseable {
         }
     }
 
-    /** Past its node. */
+    /** Connects to the server directly as root, bypassing its node. */
     Connection connect() throws SQLException {
         return DriverManager.getConnection(url(), "root", TestCluster.DEFAULT_PASSWORD);
     }
 
-    /** For JDBC, without account. */
+    /** Returns the JDBC URL, without credentials. */
     String url() {
         return "jdbc:mysql://" + address + ":" + port + OPTIONS;
     }

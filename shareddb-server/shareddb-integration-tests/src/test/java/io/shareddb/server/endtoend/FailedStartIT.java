@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that embeds a node can try again. */
+/** Tests that a program that embeds a node can retry after a failed start. */
 @Tag(Tags.MARIADB)
 class FailedStartIT {
     @TempDir
@@ -51,7 +51,7 @@ class FailedStartIT {
                 assertThatThrownBy(this::start).isInstanceOf(IOException.class).hasMessageContaining(":" + taken);
             }
         }
-        for (String folder : List.of("log", "archive")) { // a file in the place of each
+        for (String folder : List.of("log", "archive")) { // // A regular file blocks each directory in turn.
             Files.createFile(node.resolve(folder));
             try (SharedDbNode failing = start()) {
                 assertThat(failing.failure().toCompletableFuture().get(1, TimeUnit.MINUTES))
@@ -69,7 +69,7 @@ class FailedStartIT {
         }
     }
 
-    /** Of nodes: their logs, ports, engines and roles. */
+    /** Returns the threads that belong to the logs, ports, engines and roles of nodes. */
     private static Set<Thread> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches("(again|shareddb|proxy|XNIO|administration).*"))

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One node's disk takes no more writes: the others go on, it says why it does not, and comes back by itself when it
- * can.
+ * Tests a node whose disk no longer accepts writes. The other nodes continue, and the node reports the reason and
+ * recovers automatically once it can.
  */
-@Tag(Tags.SOAK) // mounts file systems
+@Tag(Tags.SOAK) // // Mounts file systems.
 @ExpectedLog({
     "the disk of",
     "the Raft log of",
@@ -36,12 +36,12 @@ class FailingDiskIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;
     private static final int MEGABYTE = 1 << 20;
-    private static final int REFUSED_BELOW = 200; // megabytes
+    private static final int REFUSED_BELOW = 200;
 
     @TempDir
     private Path directory;
 
-    /** Leader or follower: which node it happens to. */
+    /** Selects the node whose disk fails: the leader or a follower. */
     private interface Choice {
         TestNode of(TestCluster cluster);
     }
@@ -71,14 +71,15 @@ class FailingDiskIT {
                     Poll.until(
                             () -> "another node leads; " + cluster.describe(), LIMIT, () -> cluster.leader() != node);
                     writers.awaitAcknowledged(2_000, LIMIT);
-                    // or there was so little left that its log could not even write down the new leader's term
+                    // // The operator may exit instead, if its log had no space left even to store the new leader's
+                    // term.
 
                     Poll.until(
                             () -> "it says why; " + cluster.describe(),
                             LIMIT,
                             () -> node.lastExitCode().isPresent()
                                     || node.reason().matches(".*its disk is (nearly )?full.*"));
-                    // it may have let go of old segments of its log since, and that does not help it
+                    // // The node may have deleted old log segments since, but that does not free enough space.
                     assertThat(disks.get(node.index()).free()).isLessThan(REFUSED_BELOW * (long) MEGABYTE);
                     disks.get(node.index()).empty();
                     check(writers);
@@ -91,7 +92,10 @@ class FailingDiskIT {
         }
     }
 
-    /** Broken for good: every sync and every read from the device fails, and the file system becomes read-only. */
+    /**
+     * The disk fails permanently: every sync and every read from the device fails, and the file system becomes
+     * read-only.
+     */
     @Test
     void leaderWhoseDiskBreaksLetsAnotherNodeLeadAndGetsANewOne() throws Exception {
         List<SmallDisk> disks = new ArrayList<>();
@@ -106,7 +110,7 @@ class FailingDiskIT {
             try (TestCluster cluster = startOnSmallDisks(home)) {
                 TestNode node = cluster.leader();
                 disks.get(node.index()).fail();
-                // nobody writes: it is noticed all the same
+                // // The failure is detected even though no client writes.
                 Poll.until(() -> "another node leads; " + cluster.describe(), LIMIT, () -> cluster.leader() != node);
                 try (RowWriters writers = RowWriters.start(cluster, "broken", WRITERS)) {
                     writers.awaitAcknowledged(500, LIMIT);
@@ -124,7 +128,7 @@ class FailingDiskIT {
         }
     }
 
-    /** Writes go on, every node is whole again, nothing is lost and nothing there twice. */
+    /** Asserts that writes continue, that every node recovers, and that no row is lost or duplicated. */
     private static void check(RowWriters writers) throws Exception {
         writers.awaitAcknowledged(100, LIMIT);
         writers.stopAndVerify();

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes resume after each fault, and the answers that clients got stay true. The pauses are logged. */
+/**
+ * Tests that writes resume after each fault and that the outcomes reported to clients remain true. Logs the downtime of
+ * each fault.
+ */
 @OnFaultCluster
 class FailureIT {
     private static final Logger log = LoggerFactory.getLogger(FailureIT.class);
@@ -43,7 +46,7 @@ class FailureIT {
         cluster = shared;
     }
 
-    /** Something that happens to the node that leads. */
+    /** A fault to inject, given the current leader. */
     private interface Harm {
         void to(TestNode leader) throws Exception;
     }
@@ -114,7 +117,7 @@ class FailureIT {
         survive("engine_hangs", leader -> Processes.stop(leader.enginePid()));
     }
 
-    /** Then every look at the engine ends with a failure, in time, and none with an answer. */
+    /** Every poll of the engine then times out with a failure, and none returns a result. */
     @Test
     void leadersEngineHangsAndItsOperatorHasNoConnectionToIt() throws Exception {
         survive("engine_hangs_unconnected", leader -> {
@@ -141,7 +144,8 @@ class FailureIT {
         TestNode follower = cluster.follower();
         try {
             Poll.until(() -> "it does not read there; " + cluster.describe(), HEALED, () -> {
-                Processes.stop(follower.enginePid()); // whichever process it is by now
+                // // The pid is read again each time, because the engine may have been restarted.
+                Processes.stop(follower.enginePid());
                 return follower.httpStatus("/readyz") != 200;
             });
             assertServes(follower, "not_answering");
@@ -193,7 +197,7 @@ class FailureIT {
         survive("follower_log_fails", leader -> failLogWrites(cluster.follower()));
     }
 
-    /** Limits the operator's files to one megabyte, which the current segment of its log then exceeds. */
+    /** Limits the size of the operator's files to one megabyte, and makes the current log segment exceed that limit. */
     private static void failLogWrites(TestNode node) throws Exception {
         long operator = node.operatorPid();
         assertThat(Processes.limitFiles(operator, 1 << 20))
@@ -238,7 +242,7 @@ class FailureIT {
             writers.awaitAcknowledged(200, Duration.ofSeconds(30));
             long operator = follower.operatorPid();
             long engine = follower.enginePid();
-            Processes.stop(operator); // so that it does not start its engine again at once
+            Processes.stop(operator); // // Keeps the operator from restarting its engine immediately.
             Processes.kill(engine);
             Trees.delete(follower.layout().data());
             Processes.kill(operator);
@@ -261,7 +265,7 @@ class FailureIT {
             statement.execute("GRANT SELECT (id) ON errant.t TO reader@'%'");
         }
         cluster.awaitHealthy();
-        // Behind the operator's back: neither in the log nor waiting for it.
+        // // This write bypasses the operator: it is not in the Raft log and does not wait for it.
         try (Connection connection = follower.connectEngine();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET GLOBAL "

@@ -11,12 +11,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Ends whichever engine executes a statement with a certain comment, as a fault in all of them would do. */
+/** Crashes any engine that executes a statement with a marker comment, which simulates a bug that all engines share. */
 public final class FatalStatement implements AutoCloseable {
-    /** To be put into a statement that takes long. */
+    /** The marker comment. The statement that contains it must run long enough to be detected. */
     public static final String COMMENT = "/* ends its engine */";
 
-    /** A read that any node may answer. */
+    /** A read with the marker comment that any node may execute. */
     public static final String READ = "SELECT SLEEP(20) " + COMMENT;
 
     private static final Duration LOOK = Duration.ofMillis(20);
@@ -28,7 +28,7 @@ public final class FatalStatement implements AutoCloseable {
 
     private FatalStatement() {}
 
-    /** Looks at the engines of {@code nodes} until it is closed. */
+    /** Polls the engines of {@code nodes} until the returned instance is closed. */
     public static FatalStatement watch(List<TestNode> nodes) {
         FatalStatement watch = new FatalStatement();
         for (TestNode node : nodes) {
@@ -39,7 +39,7 @@ public final class FatalStatement implements AutoCloseable {
         return watch;
     }
 
-    /** How many engines it has ended. */
+    /** Returns the number of engines that this instance has crashed. */
     public int endings() {
         return endings.get();
     }
@@ -56,7 +56,7 @@ public final class FatalStatement implements AutoCloseable {
                     }
                 }
             } catch (Exception e) {
-                // it does not run: it will again
+                // // The engine is down. Retry until it has restarted.
             }
         }
     }

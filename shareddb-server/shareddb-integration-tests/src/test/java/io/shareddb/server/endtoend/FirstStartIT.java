@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the settings that act when a node starts for the first time. */
+/** Tests the settings that apply when a node starts for the first time. */
 class FirstStartIT {
     @TempDir
     private Path directory;

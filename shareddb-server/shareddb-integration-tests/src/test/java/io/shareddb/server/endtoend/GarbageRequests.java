@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Requests for every operation of the OpenAPI document: a plausible one, and that one with garbage in each parameter and
- * field in turn. Changes are dry runs where the operation has them. Expects a table {@code garbage.t}.
+ * Generates requests for every operation of the OpenAPI document: one plausible request, and variants of it with
+ * garbage in each parameter and field in turn. Changes are sent as dry runs if the operation supports them. The
+ * requests expect a table {@code garbage.t}.
  */
 final class GarbageRequests {
     private static final List<String> TEXTS = List.of(
@@ -32,7 +33,7 @@ final class GarbageRequests {
     private static final Map<String, String> PLAUSIBLE =
             Map.of("node", "node1", "database", "garbage", "table", "t", "sql", "SELECT 1");
 
-    /** Wrong passwords slow the logins of other tests down. */
+    /** The operation to skip, because wrong passwords would slow down the logins of other tests. */
     private static final String LOGIN = "login";
 
     private final JsonNode document;

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Has OpenAPI Generator validate a node's document and make a Java client of it, and runs a program with that client. */
+/**
+ * Validates a node's OpenAPI document with OpenAPI Generator, generates a Java client from it, and runs a program with
+ * that client.
+ */
 final class GeneratedClient {
     private static final Path GENERATOR =
             Path.of("target", "tools", "openapi-generator-cli.jar").toAbsolutePath();
@@ -40,7 +43,7 @@ final class GeneratedClient {
 
     private GeneratedClient() {}
 
-    /** The lines that the program prints. */
+    /** Generates the client, runs the program, and returns the lines that it prints. */
     static List<String> run(Path folder, int port, String authorization) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         Files.writeString(

@@ -43,7 +43,7 @@ class HostileClientsIT {
     private static final Logger log = LoggerFactory.getLogger(HostileClientsIT.class);
     private static final Duration DURATION = Duration.ofSeconds(Depth.rounds("shareddb.hostile.seconds", 5, 3600));
     private static final int ATTACKERS = 3;
-    /** Bounded caches, such as the statistics of statements, fill during the run. */
+    /** The allowed heap growth. Bounded caches, such as the statement statistics, fill up during the run. */
     private static final long MAX_GROWTH_BYTES = 8 << 20;
 
     private static final Pattern TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
@@ -116,7 +116,7 @@ class HostileClientsIT {
         }
     }
 
-    /** Asks the operator's JVM, which collects all garbage first. */
+    /** Returns the size of the operator's live heap. Its JVM runs a full garbage collection first. */
     private static long liveHeapBytes(TestNode node) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process process = new ProcessBuilder(jcmd, String.valueOf(node.operatorPid()), "GC.class_histogram")

@@ -15,10 +15,10 @@ final class Launcher {
 
     private Launcher() {}
 
-    /** What a command wrote, both streams together, and how it ended. */
+    /** The exit code and the merged standard output and standard error of a command. */
     record Outcome(int exitCode, String output) {}
 
-    /** Starts {@code arguments} in the background; its output is appended to {@code output}. */
+    /** Starts the script with {@code arguments} in the background, and appends its output to {@code output}. */
     static Process start(Path output, Map<String, String> environment, List<String> arguments) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(REPOSITORY.resolve("shareddb").toString()));
@@ -31,12 +31,12 @@ final class Launcher {
         return builder.start();
     }
 
-    /** Runs {@code arguments} to their end. */
+    /** Runs the script with {@code arguments} and waits for it to exit. */
     static Outcome run(Path directory, String... arguments) throws IOException, InterruptedException {
         return run(directory, Map.of(), arguments);
     }
 
-    /** The same with variables. */
+    /** Runs the script with additional environment variables and waits for it to exit. */
     static Outcome run(Path directory, Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, "launcher", ".out");

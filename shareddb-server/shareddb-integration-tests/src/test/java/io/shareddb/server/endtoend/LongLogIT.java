@@ -10,9 +10,9 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import org.junit.jupiter.api.Test;
 
-/** A node that joins a cluster with a long log receives a copy, and not the log's beginning as well. */
+/** Tests that a node that joins a cluster with a long log receives a snapshot instead of the start of the log. */
 class LongLogIT {
-    /** Rows of 4 MB that exceed the 64 MB up to which a new node receives the whole log. */
+    /** The number of 4 MB rows. Together they exceed the 64 MB up to which a new node receives the whole log. */
     private static final int LARGE_ROWS = 22;
 
     @Test

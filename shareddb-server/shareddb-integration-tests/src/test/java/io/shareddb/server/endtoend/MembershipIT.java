@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nodes come to a running cluster, move, lose their disks, and are removed, while clients write. */
+/**
+ * Tests nodes that join a running cluster, change their address, lose their disk or are removed while clients write.
+ */
 @OnFeatureCluster
 @ExpectedLog("was removed from the cluster")
 class MembershipIT {
@@ -37,7 +39,7 @@ class MembershipIT {
         return Launcher.run(cluster.follower(), arguments);
     }
 
-    /** The nodes that the leader lists. */
+    /** Returns the nodes that the leader lists. */
     private List<JsonNode> listed() throws IOException, InterruptedException {
         List<JsonNode> nodes = new ArrayList<>();
         JsonMapper.builder()
@@ -101,7 +103,8 @@ class MembershipIT {
             assertThat(command("node", "remove", "--yes", "replica1").exitCode())
                     .isZero();
             awaitRemoved(replica);
-            Poll.until("three are listed", LIMIT, () -> listed().size() == 3); // the leader polls its peers
+            // // The list lags, because the leader polls its peers.
+            Poll.until("three are listed", LIMIT, () -> listed().size() == 3);
             fourth.stop();
             replica.stop();
 
@@ -151,7 +154,7 @@ class MembershipIT {
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO survivors (writer, number) VALUES (99, 1)");
             }
-            leader.stop(); // it joins again without its files
+            leader.stop(); // // The node must rejoin with an empty directory.
             Trees.delete(leader.layout().directory());
         }
     }

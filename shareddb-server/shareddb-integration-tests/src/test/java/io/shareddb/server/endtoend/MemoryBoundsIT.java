@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Valid but large requests end no operator, although each one has a heap of only 96 MB. */
+/** Tests that large but valid requests crash no operator, although each operator has a heap of only 96 MB. */
 @OnFeatureCluster
 class MemoryBoundsIT {
     private final TestCluster cluster;

@@ -8,7 +8,7 @@ import io.shareddb.testing.Tags;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Engines of different products or series do not become one database. */
+/** Tests that engines of different products or series cannot be in one cluster. */
 @Tag(Tags.MYSQL)
 class MixedEnginesIT {
     private static final String MARIADB = EngineUnderTest.packaged().describe();

@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a class on the shared cluster of processes that has the default leader timeout and a short log. TLS is off,
- * because these tests restart and copy nodes often. The feature cluster covers restarts and copies under TLS.
+ * Runs a test class on the shared cluster of processes that has the default leader timeout and a short log. TLS is off,
+ * because these tests restart and reseed nodes often. The feature cluster covers restarts and reseeds with TLS.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -7,7 +7,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Runs a class on the shared cluster of processes whose leader survives a busy machine. */
+/** Runs a test class on the shared cluster of processes whose leader does not time out on a busy machine. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @SharedDbTest(mode = NodeMode.PROCESS, settings = "HISTORY_STATEMENTS=true")

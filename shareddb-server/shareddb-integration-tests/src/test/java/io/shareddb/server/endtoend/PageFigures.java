@@ -25,13 +25,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures the pages of a running cluster on this machine; {@code bench/pages.sh} starts it. One thread. */
+/** Benchmarks the web UI of a cluster that runs on this machine. {@code bench/pages.sh} starts it. Not thread-safe. */
 @Command(
         name = "bench/pages.sh",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description = "Measures the pages of a running cluster. Leaves the database page_figures there (1 GB a node).")
-@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@SuppressWarnings("FieldCanBeFinal") // // Picocli sets the fields.
 final class PageFigures implements Callable<Integer> {
     private static final int RUNS = 7;
     private static final int ROWS = 10_000_000;
@@ -81,7 +81,7 @@ final class PageFigures implements Callable<Integer> {
                     case MEMORY -> memory(browser);
                 }
             }
-            List<String> complaints = browser.complaints(); // a node that died is among them
+            List<String> complaints = browser.complaints(); // // A node that crashed also shows up in this list.
             complaints.forEach(System.err::println);
             return complaints.isEmpty() ? 0 : 1;
         }
@@ -100,7 +100,7 @@ final class PageFigures implements Callable<Integer> {
         return DriverManager.getConnection(url + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true", "root", password());
     }
 
-    /** Most columns are added afterwards, which takes neither time nor space. */
+    /** Creates the test tables. Most columns are added after the rows, which takes neither time nor space. */
     private void fill() throws IOException, SQLException {
         try (Connection connection = connect(0);
                 Statement sql = connection.createStatement()) {
@@ -123,7 +123,10 @@ final class PageFigures implements Callable<Integer> {
         }
     }
 
-    /** By the browser's clock, from the start of the navigation until the picture of the cluster is in the page. */
+    /**
+     * Measures the time from the start of the navigation until the cluster diagram is in the page, by the browser's
+     * clock.
+     */
     private void firstPage(Page page) {
         page.addInitScript("""
                 window.shown = new Promise(done => new MutationObserver((_, observer) => {
@@ -203,7 +206,7 @@ final class PageFigures implements Callable<Integer> {
         }
     }
 
-    /** What scripts and the document hold after a garbage collection. */
+    /** Prints the memory that the scripts and the document retain after a garbage collection, once per minute. */
     private void memory(Browser browser) {
         Page page = browser.page();
         page.navigate("about:blank");
@@ -232,7 +235,10 @@ final class PageFigures implements Callable<Integer> {
         return "[role=gridcell]:text-is('" + value + "')";
     }
 
-    /** From an action in {@code view} until {@code selector} is drawn. Includes the time that remote control takes. */
+    /**
+     * Measures the time from an action in {@code view} until {@code selector} is rendered. The time includes the
+     * overhead of remote control.
+     */
     private void time(Browser browser, String what, String view, Runnable action, String selector) {
         report(what, () -> {
             browser.open(address("nodes"));

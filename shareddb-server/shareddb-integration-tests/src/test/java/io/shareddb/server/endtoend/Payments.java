@@ -19,8 +19,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients of a database that moves: they insert rows, each once whatever the answer was, first at the server itself
- * with an account of their own, and from their first error on through the nodes, the next one after each error.
+ * Clients of a database that is being migrated. Each row is attempted once, regardless of the outcome.
+ *
+ * <p>The clients first connect to the original server with their own account. After their first error they connect
+ * through the nodes, and they move to the next node after each further error.
  */
 final class Payments implements AutoCloseable {
     private static final int WRITERS = 3;
@@ -38,7 +40,11 @@ final class Payments implements AutoCloseable {
         this.proxies = proxies;
     }
 
-    /** @param proxies where the nodes will be */
+    /**
+     * Starts the clients.
+     *
+     * @param proxies the JDBC URLs at which the nodes will listen
+     */
     static Payments start(ExternalServer original, List<String> proxies) {
         Payments payments = new Payments(original.url(), proxies);
         for (int i = 0; i < WRITERS; i++) {
@@ -95,7 +101,7 @@ final class Payments implements AutoCloseable {
                 () -> acknowledged.size() >= wanted);
     }
 
-    /** Of what was acknowledged. */
+    /** Returns the acknowledged rows that are missing on {@code node}. */
     Set<String> missing(TestNode node) throws SQLException {
         Set<String> missing = new HashSet<>(acknowledged);
         try (Connection connection = node.connect("");
@@ -106,7 +112,7 @@ final class Payments implements AutoCloseable {
         return missing;
     }
 
-    /** Ends the clients. */
+    /** Stops the clients and waits until they have finished. */
     void stop() {
         stopped.countDown();
         Poll.until("clients end", LONG, () -> threads.stream().noneMatch(Thread::isAlive));

@@ -10,11 +10,16 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sessions run routines and triggers, then the leader changes: exactly those that held something are told. */
+/**
+ * Runs routines and triggers in many sessions and then changes the leader. Exactly the sessions that held state must
+ * get an error.
+ */
 record ProgramStateScenario(TestCluster cluster) {
     private static final int STATE_LOST = 1053;
 
-    /** {@code #} stands for the node, because sessions on two nodes cannot hold one lock. */
+    /**
+     * The schema. {@code #} is replaced by the node's index, because sessions on two nodes cannot hold the same lock.
+     */
     private static final List<String> DEFINITIONS = List.of(
             "CREATE TABLE plain (n INT)",
             "CREATE TABLE locking (n INT)",

@@ -2,7 +2,7 @@ package io.shareddb.server.endtoend;
 
 import java.util.Random;
 
-/** Content that takes its full length in the log, which compresses what it can. */
+/** Generates incompressible content, which takes up its full length in the compressed log. */
 final class RandomBytes {
     private RandomBytes() {}
 

@@ -14,11 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Random transactions over tables with many column types, with and without keys, with foreign keys, generated columns
- * and triggers. Each changes the rows of one owner alone, so those of different owners do not depend on each other.
+ * Generates random transactions over tables with many column types, with and without keys, and with foreign keys,
+ * generated columns and triggers. Each transaction changes only the rows of one owner, so transactions of different
+ * owners are independent.
  */
 final class RandomTransactions {
-    /** A type, then values. */
+    /** Each entry is a column type, followed by sample values. */
     private static final List<List<String>> COLUMNS = List.of(
             List.of("YEAR", "1901", "2155"),
             List.of("TINYINT", "-128", "127"),
@@ -53,7 +54,7 @@ final class RandomTransactions {
         this.random = random;
     }
 
-    /** Makes the tables in the current database. */
+    /** Creates the tables in the current database. */
     static void create(Statement statement) throws SQLException {
         statement.execute("CREATE TABLE trail (owner INT, id INT, what CHAR(6))");
         statement.execute("CREATE TABLE parent (id INT PRIMARY KEY, owner INT)");
@@ -83,7 +84,7 @@ final class RandomTransactions {
         return IntStream.range(0, COLUMNS.size()).mapToObj(column).collect(Collectors.joining(", "));
     }
 
-    /** The statements of a transaction that changes at least one row. */
+    /** Returns the statements of a transaction that changes at least one row. */
     List<String> next(int owner) {
         List<String> statements = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -115,7 +116,7 @@ final class RandomTransactions {
         return choice == 0 ? "NULL" : COLUMNS.get(column).get(choice);
     }
 
-    /** All rows of the current database, byte by byte. */
+    /** Returns all rows of the current database, sorted, with the exact bytes of their values. */
     static List<String> state(Statement statement) throws SQLException {
         List<String> rows = new ArrayList<>();
         for (String table : Engines.column(statement, "SHOW TABLES")) {

@@ -24,14 +24,19 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two of three nodes are lost for good while clients write: the third says so, is recovered, and gets company again.
+ * Tests the permanent loss of two of three nodes while clients write. The survivor reports the lost quorum, is
+ * recovered, and accepts new nodes.
  */
 @ExpectedLog({"was left behind", "reports that this cluster was recovered"})
 class RecoveryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String ROWS = "SELECT number FROM drill.numbers ORDER BY number";
 
-    /** Inserts until it fails. @return the numbers that were acknowledged */
+    /**
+     * Inserts rows until an insert fails.
+     *
+     * @return the numbers that were acknowledged
+     */
     private static List<Integer> write(TestNode node, Runnable afterSome) throws SQLException {
         List<Integer> acknowledged = new ArrayList<>();
         try (Connection connection = node.connect("drill");
@@ -112,7 +117,7 @@ class RecoveryIT {
         try (Connection connection = survivor.connect("drill");
                 Statement statement = connection.createStatement()) {
             Set<Integer> kept = rows(connection);
-            // what the two lost nodes acknowledged without it would be the end of it
+            // // Only the last rows may be missing: those that the two lost nodes acknowledged without the survivor.
             int last = kept.stream().mapToInt(Integer::intValue).max().orElseThrow();
             assertThat(kept).hasSize(last + 1);
             assertThat(acknowledged.size() - kept.size())
@@ -121,7 +126,7 @@ class RecoveryIT {
             statement.executeUpdate("INSERT INTO numbers VALUES (100000)");
         }
 
-        cluster.startNodes(); // with empty directories at their former ports
+        cluster.startNodes(); // // The lost nodes start with empty directories on their former ports.
         cluster.awaitHealthy();
         try (Connection connection = lost.get(0).connect("drill");
                 Statement statement = connection.createStatement()) {

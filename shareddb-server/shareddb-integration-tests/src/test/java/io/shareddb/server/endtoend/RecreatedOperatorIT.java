@@ -28,14 +28,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operators are recreated without their data directories, while their external engines keep running. */
+/** Tests operators that are recreated without their data directories while their external engines keep running. */
 class RecreatedOperatorIT {
     private static final Duration LONG = Duration.ofMinutes(2);
 
     @TempDir
     static Path shared;
 
-    @SuppressWarnings("NullAway.Init") // by makeData
+    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
     private static Path data;
 
     private List<ExternalServer> engines = List.of();
@@ -83,7 +83,7 @@ class RecreatedOperatorIT {
                 for (TestNode node : cluster.nodes()) {
                     writers.awaitAcknowledged(20, LONG);
                     delete(node);
-                    node.setPorts(FreePorts.block(4)); // the leader cannot recognize the node by its address
+                    node.setPorts(FreePorts.block(4)); // // The leader cannot recognize the node by its address.
                     node.set(Setting.PEERS, peers(cluster));
                     node.start();
                     Poll.until(() -> "/readyz of " + cluster.describe(), LONG, node::isReady);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code shareddb up} says when it cannot start. */
+/** Tests the messages that {@code shareddb up} prints when it cannot start. */
 @Tag(Tags.SMOKE)
 class RefusedStartIT {
     @TempDir
@@ -25,7 +25,7 @@ class RefusedStartIT {
                 directory.resolve("locked"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-xr-xr-x")));
 
-        if (Files.isWritable(locked)) { // root may write anywhere but here
+        if (Files.isWritable(locked)) { // // Root can write to any directory, but not to /proc.
             locked = Path.of("/proc");
         }
         Launcher.Outcome outcome = Launcher.run(directory, "up", "--dir", locked.toString());

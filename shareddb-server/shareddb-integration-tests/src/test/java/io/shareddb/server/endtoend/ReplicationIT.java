@@ -30,9 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Everything that clients write through any node is the same on every engine.
- */
+/** Tests that data written through any node is identical on every engine. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ReplicationIT {
@@ -47,7 +45,7 @@ class ReplicationIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // so that it compares what all other tests have written
+    @Order(Integer.MAX_VALUE) // // Runs last, so that it compares the data of all other tests.
     void selfCheckFindsAndRepairsChangesThatBypassedTheLog() throws Exception {
         new SelfCheckScenario(cluster).run();
     }
@@ -91,8 +89,9 @@ class ReplicationIT {
                 Statement lock = engine.createStatement();
                 Connection connection = follower.connect("");
                 Statement statement = connection.createStatement()) {
-            assertThat(Engines.column(statement, "SELECT 1")).containsExactly("1"); // its local connection is open
-            lock.execute("FLUSH TABLES WITH READ LOCK"); // the applier waits
+            // // Opens the session's local backend.
+            assertThat(Engines.column(statement, "SELECT 1")).containsExactly("1");
+            lock.execute("FLUSH TABLES WITH READ LOCK"); // // Blocks the applier.
             statement.execute("CREATE DATABASE fresh");
             statement.execute("USE fresh");
             statement.execute("CREATE TABLE t (id INT PRIMARY KEY)");
@@ -172,7 +171,7 @@ class ReplicationIT {
         statement.execute("LOAD DATA LOCAL INFILE 'lines' INTO TABLE t (c, s) SET u = UUID(), r = RAND()");
     }
 
-    /** Without its sequence for MySQL, which has none. */
+    /** Returns the sample script. On MySQL, which has no sequences, the script omits its sequence. */
     private Path sample() throws Exception {
         Path script = Path.of(getClass().getResource("/sample/lending.sql").toURI());
         if (!EngineUnderTest.isMySql()) {
@@ -252,7 +251,7 @@ class ReplicationIT {
             int from = 1 + (client * 7 + i) % 20;
             int to = 1 + (client * 3 + i * 5 + 1) % 20;
             move.setInt(1, -1);
-            move.setInt(2, Math.min(from, to)); // in one order, so that they do not wait for each other in a circle
+            move.setInt(2, Math.min(from, to)); // // All clients lock the rows in the same order, to avoid deadlocks.
             move.executeUpdate();
             move.setInt(1, 1);
             move.setInt(2, Math.max(from, to));
@@ -293,7 +292,7 @@ class ReplicationIT {
                 () -> {
                     List<Integer> now = sizes();
                     for (int i = 0; i < now.size(); i++) {
-                        if (now.get(i) > before.get(i) + 5) { // pools breathe
+                        if (now.get(i) > before.get(i) + 5) { // // Pool sizes fluctuate.
                             return false;
                         }
                     }
@@ -301,7 +300,7 @@ class ReplicationIT {
                 });
     }
 
-    /** Engine connections, operator threads and operator file descriptors of each node. */
+    /** Returns the numbers of engine connections, operator threads and operator file descriptors of each node. */
     private static List<Integer> sizes() {
         List<Integer> sizes = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
@@ -321,12 +320,12 @@ class ReplicationIT {
 
     private static int entries(Path directory) {
         String[] names = directory.toFile().list();
-        return names == null ? 0 : names.length; // 0 on systems without /proc
+        return names == null ? 0 : names.length; // // The count is 0 on systems without /proc.
     }
 
-    /** What one of several clients does. */
+    /** The work of one of several parallel clients. */
     private interface Client {
-        /** @return nothing of interest */
+        /** Runs the client with the given number. The result is ignored. */
         @org.jspecify.annotations.Nullable
         Object run(int number) throws Exception;
     }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * All operators and engines are killed at once while clients write, and come back in any order or only in part. No
- * acknowledged row is lost, and all engines hold the same afterwards.
+ * Kills all operators and engines at once while clients write, and restarts all or some of them in any order. No
+ * acknowledged row may be lost, and all engines must hold the same data afterwards.
  */
 @OnFaultCluster
 @Tag(Tags.RANDOM)
@@ -45,7 +45,7 @@ class RestartOrderIT {
                 List<Integer> order = orders.get(round % orders.size());
                 cluster.node(order.get(0)).start();
                 for (int node : order.subList(1, order.size())) {
-                    TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS)); // the pause is part of the fault
+                    TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS)); // // The pause is part of the fault.
                     cluster.node(node).start();
                 }
                 writers.awaitAcknowledged(10, LIMIT);
@@ -54,7 +54,7 @@ class RestartOrderIT {
         }
     }
 
-    /** The former leader is missing first, because its log may be the longest. */
+    /** The first round leaves out the former leader, because its log may be the longest. */
     @Test
     void twoOfThreeThatWereKilledGoOnAndTheThirdCatchesUp() throws Exception {
         for (int round = 0; round < Depth.rounds("shareddb.restart.missing", 2, 3); round++) {

@@ -24,28 +24,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that insert rows, each row once and never again whatever the answer was, through all nodes, and remember what
- * they were told. A client that loses its connection goes on at the next node.
+ * Clients that insert rows through all nodes and record the outcome of each insert. Each row is attempted once,
+ * regardless of the outcome. A client that loses its connection continues on the next node.
  *
- * <p>The clients run at full speed while the test waits for them, and for a moment afterwards, when the test strikes.
- * Otherwise they pause between rows, so that they do not starve a node that restarts.
+ * <p>The clients run at full speed while the test waits for them, and briefly afterwards, when the test injects its
+ * fault. Otherwise they pause between rows, so that they do not starve a restarting node.
  */
 final class RowWriters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration FULL_SPEED = Duration.ofSeconds(1);
 
-    /** A row's identity. */
+    /** The identity of a row. */
     record Row(int writer, int number) {}
 
-    /** A row that was acknowledged. */
+    /** An acknowledged row, with the {@link System#nanoTime} of its request and of its response. */
     record Acknowledged(Row row, long askedNanos, long toldNanos) {}
 
     private final TestCluster cluster;
     private final String table;
     private final List<Thread> threads = new ArrayList<>();
-    private final List<Acknowledged> acknowledged = new ArrayList<>(); // guarded by itself
-    private final Map<Row, String> rolledBack = new HashMap<>(); // guarded by itself
-    private final Map<Row, String> unknown = new HashMap<>(); // guarded by itself
+    private final List<Acknowledged> acknowledged = new ArrayList<>(); // // Guarded by itself.
+    private final Map<Row, String> rolledBack = new HashMap<>(); // // Guarded by itself.
+    private final Map<Row, String> unknown = new HashMap<>(); // // Guarded by itself.
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicInteger reconnects = new AtomicInteger();
     private volatile long fullSpeedUntilNanos = System.nanoTime();
@@ -55,7 +55,7 @@ final class RowWriters implements AutoCloseable {
         this.table = table;
     }
 
-    /** Makes {@code table} and starts {@code count} clients, spread over the nodes. */
+    /** Creates {@code table} and starts {@code count} clients, spread over the nodes. */
     static RowWriters start(TestCluster cluster, String table, int count) throws SQLException {
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
@@ -89,7 +89,7 @@ final class RowWriters implements AutoCloseable {
                 }
                 number++;
             } catch (SQLException e) {
-                // could not connect: nothing was asked, the next node may do
+                // // The connection failed before any insert was sent. Try the next node.
             }
             reconnects.incrementAndGet();
             node = (node + 1) % cluster.nodes().size();
@@ -97,7 +97,11 @@ final class RowWriters implements AutoCloseable {
         }
     }
 
-    /** @return whether the connection can be used on */
+    /**
+     * Inserts a row and records the outcome.
+     *
+     * @return whether the connection is still usable
+     */
     private boolean insert(PreparedStatement insert, Row row) {
         long asked = System.nanoTime();
         try {
@@ -142,7 +146,10 @@ final class RowWriters implements AutoCloseable {
         });
     }
 
-    /** How long after {@code sinceNanos} a row was acknowledged that was asked for later; waits for it. */
+    /**
+     * Waits until a row that was sent after {@code sinceNanos} is acknowledged, and returns the time from
+     * {@code sinceNanos} to the first such acknowledgement.
+     */
     Duration awaitWriteAfter(long sinceNanos, Duration limit) {
         Poll.until(() -> "a write after the failure; " + this, limit, () -> firstAfter(sinceNanos)
                 .isPresent());
@@ -158,7 +165,7 @@ final class RowWriters implements AutoCloseable {
         }
     }
 
-    /** How long the slowest answer took of those given after {@code sinceNanos}. */
+    /** Returns the highest latency of the inserts that were acknowledged after {@code sinceNanos}. */
     Duration slowestSince(long sinceNanos) {
         synchronized (acknowledged) {
             return Duration.ofNanos(acknowledged.stream()
@@ -169,12 +176,12 @@ final class RowWriters implements AutoCloseable {
         }
     }
 
-    /** Answers other than an acknowledgement. */
+    /** Returns the number of inserts that were not acknowledged. */
     int refusals() {
         return rolledBack.size() + unknown.size();
     }
 
-    /** What those clients were told instead of an acknowledgement that began at other nodes than {@code node}. */
+    /** Returns the errors of the clients that started on a node other than {@code node}. */
     Map<Row, String> refusalsElsewhere(int node) {
         Map<Row, String> refusals = new HashMap<>(rolledBack);
         refusals.putAll(unknown);
@@ -182,7 +189,7 @@ final class RowWriters implements AutoCloseable {
         return refusals;
     }
 
-    /** Stops the clients; each finishes what it is at. */
+    /** Stops the clients and waits until each has finished its current insert. */
     void stop() throws InterruptedException {
         stopped.countDown();
         for (Thread thread : threads) {
@@ -190,7 +197,10 @@ final class RowWriters implements AutoCloseable {
         }
     }
 
-    /** Asserts what the clients were told against what {@code connection} finds. Call {@link #stop} before. */
+    /**
+     * Asserts that the rows that {@code connection} reads match the outcomes reported to the clients. Call
+     * {@link #stop} first.
+     */
     void assertHonest(Connection connection) throws SQLException {
         Map<Row, Integer> found = new HashMap<>();
         try (Statement statement = connection.createStatement();
@@ -235,7 +245,7 @@ final class RowWriters implements AutoCloseable {
         }
     }
 
-    /** Stops the clients, and asserts that all engines are equal and agree with what the clients were told. */
+    /** Stops the clients, and asserts that all engines are equal and match the outcomes reported to the clients. */
     void stopAndVerify() throws InterruptedException, SQLException {
         stop();
         cluster.assertEnginesEqual();

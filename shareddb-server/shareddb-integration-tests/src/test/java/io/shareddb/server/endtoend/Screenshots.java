@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class Screenshots {
 
     private static final int CUSTOMERS = 500;
-    /** Long enough for curves. */
+    /** The duration of the load, which is long enough to fill the charts. */
     private static final Duration IN_USE = Duration.ofSeconds(Integer.getInteger("shareddb.screenshots.seconds", 90));
 
     private static final List<String> NAMES = List.of(
@@ -93,14 +93,14 @@ class Screenshots {
                     insert.setInt(3, i % 3 == 0 ? 1 : 0);
                     insert.addBatch();
                 }
-                connection.setAutoCommit(false); // or these writes would dwarf the curves
+                connection.setAutoCommit(false); // // Separate commits would dwarf the rest of the charts.
                 insert.executeBatch();
                 connection.commit();
             }
         }
     }
 
-    /** Orders and looks at orders until it is interrupted. */
+    /** Places orders and reads customers until the thread is interrupted. */
     private static void use(TestCluster cluster, int node) {
         try (Connection connection = cluster.node(node).connect("shop");
                 PreparedStatement order =

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose management port is set up for other machines, across restarts and a change of the cluster's secret. */
+/**
+ * Tests a node whose admin port is configured for remote access, across restarts and a rotation of the cluster secret.
+ */
 @Tag(Tags.MARIADB)
 class SecuredApiIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -146,7 +148,7 @@ class SecuredApiIT {
                         .build());
     }
 
-    /** Trusts the node's own certificate alone. */
+    /** Returns a client that trusts only the node's own certificate. */
     private HttpClient client() throws Exception {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);

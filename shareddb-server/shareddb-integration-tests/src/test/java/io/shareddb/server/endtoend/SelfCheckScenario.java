@@ -15,7 +15,10 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Changes engines behind their operators' backs, and has the self-check find and repair that while clients write. */
+/**
+ * Changes engines directly, bypassing their operators, and asserts that the self-check finds and repairs the
+ * differences while clients write.
+ */
 record SelfCheckScenario(TestCluster cluster) {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -124,7 +127,10 @@ record SelfCheckScenario(TestCluster cluster) {
                 .isEqualTo(200);
     }
 
-    /** The leader divides more exactly than the followers, and no proxy sees it. Another node has to report it. */
+    /**
+     * The leader divides with a higher precision than the followers, and no proxy sees the DDL. After a switchover, the
+     * new leader must report the difference.
+     */
     private void schemaChangeInARoutineIsChecked() throws Exception {
         awaitAllHealthy();
         TestNode former = cluster.leader();
@@ -136,7 +142,7 @@ record SelfCheckScenario(TestCluster cluster) {
                 "CREATE TABLE b LIKE a",
                 "INSERT INTO a VALUES (1)",
                 "INSERT INTO b VALUES (1)");
-        try (Connection direct = former.connectEngine(); // as in an adopted database: nothing rewrites it
+        try (Connection direct = former.connectEngine(); // // As in an adopted database, no proxy rewrites the routine.
                 Statement statement = direct.createStatement()) {
             statement.execute("USE checked");
             statement.execute("""
@@ -171,7 +177,7 @@ record SelfCheckScenario(TestCluster cluster) {
         }
     }
 
-    /** Executes statements in the database {@code checked} of one engine, without logging them. */
+    /** Executes statements in the database {@code checked} of one engine, without writing them to the binlog. */
     void tamper(int node, String... statements) throws Exception {
         try (Connection connection = cluster.node(node).connectEngine();
                 Statement statement = connection.createStatement()) {

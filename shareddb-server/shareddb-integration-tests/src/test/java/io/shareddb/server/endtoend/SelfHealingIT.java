@@ -22,7 +22,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Nodes whose files are damaged or lost, or that were away for too long, recover without an administrator. */
+/**
+ * Tests that nodes recover without an administrator after their files were damaged or lost, or after they were offline
+ * for too long.
+ */
 @OnFaultCluster
 class SelfHealingIT {
     private static final Duration HEALED = Duration.ofSeconds(90);
@@ -39,7 +42,7 @@ class SelfHealingIT {
         void to(int node) throws IOException;
     }
 
-    /** Kills the nodes, harms their files, and starts them again. */
+    /** Kills the nodes, damages their files, and restarts them. */
     private static void harm(Harm harm, int... nodes) throws IOException {
         for (int node : nodes) {
             cluster.node(node).kill();
@@ -76,7 +79,7 @@ class SelfHealingIT {
                 () -> !Files.exists(cluster.node(node).layout().former()));
     }
 
-    /** Nothing that was acknowledged is missing, and all engines hold the same. */
+    /** Asserts that no acknowledged row is missing and that all engines hold the same data. */
     private static void check(RowWriters writers) throws Exception {
         writers.awaitAcknowledged(50, HEALED);
         writers.stopAndVerify();
@@ -149,7 +152,8 @@ class SelfHealingIT {
                 Processes.kill(cluster.node(node).operatorPid());
             }
             for (int i = 0; i < nodes.length; i++) {
-                awaitAnotherId(nodes[i], former.get(i)); // their damage was noted: one after the other
+                // // The nodes have recorded the damage, so they rejoin one after the other.
+                awaitAnotherId(nodes[i], former.get(i));
             }
             writers.stopAndVerify();
         }
@@ -194,7 +198,8 @@ class SelfHealingIT {
             // The suspended node still receives what waits in its socket, so a later segment must be deleted too.
             write(connection, 0, 300);
             List<Path> written = DamagedFiles.segments(leader.layout());
-            Path lastHeld = written.get(written.size() - 1).getFileName(); // names are padded indexes of first entries
+            // // A segment's name is the zero-padded index of its first entry.
+            Path lastHeld = written.get(written.size() - 1).getFileName();
             write(connection, 300, 1_800);
             for (TestNode node : cluster.nodes()) {
                 Poll.until(
@@ -212,7 +217,7 @@ class SelfHealingIT {
         }
         awaitAnotherId(away.index(), former);
         cluster.assertEnginesEqual();
-        leader.execute("DROP TABLE load_test.large"); // later tests copy the engine
+        leader.execute("DROP TABLE load_test.large"); // // Keeps the reseeds of later tests small.
     }
 
     private static void write(Connection connection, int from, int to) throws SQLException {

@@ -14,10 +14,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A small file system, which takes the privilege to mount one. One thread. */
+/** A small file system for tests of disk faults. Mounting requires privileges. Not thread-safe. */
 public final class SmallDisk implements AutoCloseable {
     private static final int MEGABYTE = 1 << 20;
-    private static final int LEFT_WHEN_BROKEN = 4096; // bytes
+    private static final int LEFT_WHEN_BROKEN = 4096;
     private static final Duration UNUSED = Duration.ofSeconds(20);
 
     private final Path path;
@@ -30,7 +30,9 @@ public final class SmallDisk implements AutoCloseable {
         this.megabytes = megabytes;
     }
 
-    /** Mounts one in memory on {@code path}, which is made; without the privilege the test fails. */
+    /**
+     * Creates {@code path} and mounts an in-memory file system on it. Fails the test without the privilege to mount.
+     */
     static SmallDisk mount(Path path, int megabytes) throws IOException {
         Files.createDirectories(path);
         assertThat(Processes.succeed(
@@ -41,10 +43,9 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /**
-     * Mounts one on {@code path}, which is made, whose content is in the file {@code image}, which is made as well and
-     * takes the room that is used.
+     * Creates {@code path} and mounts a file system on it, backed by the new sparse file {@code image}.
      *
-     * @return empty without the privilege or the programs for it
+     * @return the disk, or empty if the privilege or the required programs are missing
      */
     public static Optional<SmallDisk> mount(Path path, Path image, int megabytes) throws IOException {
         Files.createDirectories(path);
@@ -69,7 +70,7 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** What an earlier run that was killed left mounted on {@code path} is so no more. */
+    /** Unmounts any file system that a killed test run left mounted on {@code path}. */
     public static void release(Path path) {
         boolean unused = Files.isDirectory(path) && Processes.succeed("umount", path.toString());
     }
@@ -78,32 +79,32 @@ public final class SmallDisk implements AutoCloseable {
         return path;
     }
 
-    /** Bytes. */
     long free() throws IOException {
         return Files.getFileStore(path).getUsableSpace();
     }
 
-    /** Somebody else takes all that is left. */
+    /** Fills all free space with a filler file. */
     public void fill() throws IOException {
         boolean unused =
-                Processes.succeed("fallocate", "-l", String.valueOf(free() - MEGABYTE), filler().toString()); // at once
+                // Allocates most of the space in one step.
+                Processes.succeed("fallocate", "-l", String.valueOf(free() - MEGABYTE), filler().toString());
         try (OutputStream out = Files.newOutputStream(filler(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (free() > 0) {
                 out.write(new byte[(int) Math.min(free(), MEGABYTE)]);
             }
         } catch (IOException e) {
-            assertThat(free()).isLessThan(MEGABYTE); // that is what was wanted
+            assertThat(free()).isLessThan(MEGABYTE); // The write is expected to fail once the disk is full.
         }
     }
 
-    /** And gives it back. */
+    /** Frees the space that {@link #fill} used. */
     public void empty() throws IOException {
         Files.deleteIfExists(filler());
     }
 
     /**
-     * It breaks for good: what reaches the device from now on fails with EIO, to read it or to write it; what the
-     * system holds in memory can still be read. For one that is in a file.
+     * Breaks the device permanently: all further device reads and writes fail with EIO. Data in the page cache remains
+     * readable. Requires a disk that is backed by an image file.
      */
     public void fail() throws IOException {
         String device = device();
@@ -136,7 +137,7 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Another one is put in its place, on which there is nothing. Nothing uses the old one any more. */
+    /** Replaces the disk with an empty one. No process may use the old disk. */
     public void replace() throws IOException {
         close();
         setLength(0);
@@ -147,7 +148,7 @@ public final class SmallDisk implements AutoCloseable {
         return path.resolve("filler");
     }
 
-    /** Nothing uses it any more, or will not in a moment. */
+    /** Unmounts the file system, waiting briefly for processes that still use it. */
     @Override
     public void close() {
         Poll.until(path + " is no more mounted", UNUSED, () -> Processes.succeed("umount", path.toString()));

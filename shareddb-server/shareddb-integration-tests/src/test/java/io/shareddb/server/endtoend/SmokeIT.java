@@ -45,8 +45,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One test per capability, on one cluster of {@code ./shareddb up}. Other classes test each capability in depth. Tests
- * that restart nodes run last, so that the others use warm operators. Each test can also run alone.
+ * Runs one test per capability on a single cluster started by {@code ./shareddb up}. Other classes test each capability
+ * in depth. Tests that restart nodes run last, so that the remaining tests use warm operators. Each test can also run
+ * alone.
  */
 @Tag(Tags.SMOKE)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -63,9 +64,10 @@ class SmokeIT {
     @BeforeAll
     static void start() throws IOException {
         cluster =
-                TestCluster.builder().directory(directory.resolve("a cluster")).build(); // paths may have spaces
+                TestCluster.builder().directory(directory.resolve("a cluster")).build(); // Paths may contain spaces.
         up = new UpProcess(cluster);
-        for (TestNode node : cluster.nodes()) { // applications connect during a start, which must log no error
+        // Applications may connect during startup, and the node must not log an error.
+        for (TestNode node : cluster.nodes()) {
             Poll.until(() -> node + " accepts a connection:\n" + up.output(), LIMIT, () -> {
                 assertThat(Processes.alive(up.pid()))
                         .as("up runs:\n%s", up.output())
@@ -418,7 +420,7 @@ class SmokeIT {
             fourth.await("is removed", status -> status.path("reason").asText().contains("was removed"));
         } finally {
             fourth.stop();
-            Trees.delete(fourth.layout().directory()); // the next run of up would start it
+            Trees.delete(fourth.layout().directory()); // Otherwise the next run of up would start the node.
         }
     }
 

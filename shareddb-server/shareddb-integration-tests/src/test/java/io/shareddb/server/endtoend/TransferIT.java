@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Leadership that goes to another node as planned: clients notice a pause and nothing else. */
+/** Tests switchovers, in which clients must notice nothing but a pause. */
 @OnFeatureCluster
 class TransferIT {
     private static final Logger log = LoggerFactory.getLogger(TransferIT.class);
@@ -63,7 +63,7 @@ class TransferIT {
             writers.stop();
             Collections.sort(pauses);
             log.info("planned transfers: pauses {} ms, p50 {} ms; {}", pauses, pauses.get(pauses.size() / 2), writers);
-            cluster.assertEnginesEqual(); // followers may be a moment behind what was acknowledged
+            cluster.assertEnginesEqual(); // Followers may briefly lag behind acknowledged writes.
             for (TestNode node : cluster.nodes()) {
                 try (Connection connection = node.connectEngine()) {
                     writers.assertHonest(connection);
@@ -200,7 +200,8 @@ class TransferIT {
     void sessionsThatHoldNothingGoOn() throws Exception {
         TestNode node = cluster.follower();
         node.execute("CREATE DATABASE IF NOT EXISTS reused", "CREATE TABLE reused.t (id INT PRIMARY KEY)");
-        for (int i = 0; i < 4; i++) { // leaves connections that have committed in the pools of the leader's event loops
+        // Leaves connections that have committed in the pools of the leader's event loops.
+        for (int i = 0; i < 4; i++) {
             node.execute("INSERT INTO reused.t VALUES (" + i + ")");
         }
         List<Connection> sessions = new ArrayList<>();

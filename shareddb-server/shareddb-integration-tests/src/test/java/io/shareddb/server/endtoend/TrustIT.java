@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who is a node of a cluster, and what is said to others. */
+/** Tests that the cluster rejects a node with the wrong secret and logs the reason. */
 @OnFeatureCluster
 class TrustIT {
     private static final String ADVICE = "is CLUSTER_SECRET the same on all nodes?";
@@ -36,7 +36,7 @@ class TrustIT {
         }
     }
 
-    /** Whether a line of {@code file} contains all of {@code parts}. */
+    /** Returns whether a line of {@code file} contains all of {@code parts}. */
     private static boolean says(Path file, String... parts) throws Exception {
         return Files.readAllLines(file).stream()
                 .anyMatch(line -> List.of(parts).stream().allMatch(line::contains));

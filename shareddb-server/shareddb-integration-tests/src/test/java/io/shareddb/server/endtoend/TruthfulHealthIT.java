@@ -15,7 +15,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A node that cannot do its job says so, and recovers without an administrator where it can. */
+/** Tests that an unhealthy node reports its state and, where possible, recovers without an administrator. */
 @OnFaultCluster
 class TruthfulHealthIT {
     private final TestCluster cluster;

@@ -78,7 +78,8 @@ class TutorialIT {
         for (; block.find(); blocks++) {
             String commands = withTestPorts(block.group(1));
             Pattern expected = expectation(Objects.requireNonNullElse(block.group(2), ""));
-            if (commands.endsWith("./shareddb status") && block.group(2) != null) { // readers repeat this command
+            // The tutorial tells readers to repeat this command.
+            if (commands.endsWith("./shareddb status") && block.group(2) != null) {
                 Poll.until(commands, LIMIT, () -> expected.matcher(run(commands).output())
                         .find());
             } else if (!commands.equals("./shareddb up")) {

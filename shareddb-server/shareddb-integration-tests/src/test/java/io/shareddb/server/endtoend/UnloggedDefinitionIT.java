@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node that is alone is killed while its engine has changed definitions that the log does not have yet. No engine
- * takes that back, and nobody could give a copy.
+ * Kills the only node of a cluster after its engine has executed DDL that is not in the log yet. The engine cannot roll
+ * back DDL, and no other node can supply a snapshot.
  */
 class UnloggedDefinitionIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -57,7 +57,7 @@ class UnloggedDefinitionIT {
             }
 
             node.stop();
-            Trees.delete(node.layout().data()); // what comes now is from the log alone
+            Trees.delete(node.layout().data()); // The node now restores its data from the log alone.
             node.start();
             cluster.awaitHealthy();
             try (Connection connection = node.connect("alone");
@@ -68,7 +68,10 @@ class UnloggedDefinitionIT {
         }
     }
 
-    /** Nobody cuts off what such an engine holds, MySQL not even rows. */
+    /**
+     * The operator cannot truncate the unlogged transactions of an external engine. On MySQL, this also applies to row
+     * changes.
+     */
     @Test
     void becomesPartOfTheHistoryOnEnginesThatOthersRun() throws Exception {
 
@@ -114,7 +117,7 @@ class UnloggedDefinitionIT {
         Connection connect() throws SQLException, InterruptedException;
     }
 
-    /** Its operator stands still while its engine creates the table, and both are killed. */
+    /** Suspends the operator while the engine creates a table, and then kills both. */
     private static void killWithTableThatTheLogLacks(TestNode node, Connects toEngine, Runnable killEngine)
             throws Exception {
         try (Connection creating = toEngine.connect();

@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Tables of all kinds, and random changes of them. One thread. */
+/** Generates tables with many column types and features, and random changes to them. Not thread-safe. */
 record VariedTables(Random random, boolean mySql) {
     private static final String TEXT = "ELT(1 + # % 6, '', 'it''s;', '\\\\', 'é\\n', 'NULL', 'A')";
     private static final String BYTES = "UNHEX(CONCAT('00275c0d1aff', LEFT(SHA2(#, 256), 8)))";
 
-    /** Types, each with an expression in which every {@code #} becomes a random number. */
+    /** The column types, each with a value expression in which every {@code #} is replaced by a random number. */
     private static final List<Map.Entry<String, String>> COLUMNS = List.of(
             Map.entry("BIGINT UNSIGNED", "18446744073709551615 - #"),
             Map.entry("DECIMAL(40,20)", "-# / 7"),

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The pages in a browser, on three real nodes.  */
+/** Tests the web UI in a browser, against three real nodes. */
 @OnFeatureCluster
 @Tag(Tags.BROWSER)
 class WebUiIT {
     private static final Duration HEALED = Duration.ofMinutes(3);
-    /** What applications and attackers store. */
+    /** Awkward or malicious values that applications and attackers may store. */
     private static final List<String> HOSTILE = List.of(
             "<img src=x onerror=alert(1)>",
             "</td><script>alert(1)</script>",
@@ -43,7 +43,7 @@ class WebUiIT {
 
     private static TestCluster cluster;
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // Initialized by start().
     private static Browser browser;
 
     @BeforeAll
@@ -73,7 +73,7 @@ class WebUiIT {
 
     @BeforeEach
     void healthy() {
-        browser.page().navigate("about:blank"); // no dialog, request or stream of the test before
+        browser.page().navigate("about:blank"); // Discards dialogs, requests and streams of the previous test.
         browser.resize(Browser.WIDE);
         cluster.awaitHealthy();
         browser.complaints();
@@ -87,7 +87,7 @@ class WebUiIT {
         return browser.button(name);
     }
 
-    /** Through node1, whose pages show the changes at once. */
+    /** Executes the statements through node1, so that its pages show the changes immediately. */
     private static void execute(String... statements) throws SQLException {
         try (Connection connection = cluster.node(0).connect("shop");
                 Statement statement = connection.createStatement()) {
@@ -105,7 +105,10 @@ class WebUiIT {
         browser.page().getByRole(AriaRole.DIALOG).locator(button(action)).click();
     }
 
-    /** A node that has just come back is healthy a moment before the others have heard of it. */
+    /**
+     * Opens the overview and waits until it shows all nodes as healthy. A restarted node is healthy shortly before its
+     * peers know it.
+     */
     private static void openHealthyOverview(int node) {
         browser.open(address(node, "overview"));
         awaitText("3 of 3 nodes healthy");
@@ -214,7 +217,7 @@ class WebUiIT {
         TestNode leader = cluster.leader();
         openHealthyOverview((leader.index() + 1) % cluster.nodes().size());
         browser.page().locator("[data-box=leader]").getByText(leader.name()).waitFor();
-        // The node is started again, so that the page itself has to note what it showed in between.
+        // The node restarts automatically, so the page itself must record what it showed during the outage.
         browser.page().evaluate("""
                 node => {
                   new MutationObserver(() => {
@@ -238,7 +241,7 @@ class WebUiIT {
                 .getByRole(AriaRole.LINK)
                 .first()
                 .click();
-        awaitText("Served by node" + (node.index() == 0 ? 2 : 1)); // without another login
+        awaitText("Served by node" + (node.index() == 0 ? 2 : 1)); // No second login is needed.
     }
 
     @Test
@@ -396,7 +399,7 @@ class WebUiIT {
 
     @Test
     void aLinkBringsItsQueryWithDatabaseAndParameters() {
-        browser.open(address(0, "%E0%A")); // cut off
+        browser.open(address(0, "%E0%A")); // A truncated percent-encoding.
         awaitText("Page not found");
         browser.open(address(0, "query"));
         browser.open(address(0, "query?database=shop&:id=2&sql=SELECT+name+FROM+customers+WHERE+id+%3D+:id"));

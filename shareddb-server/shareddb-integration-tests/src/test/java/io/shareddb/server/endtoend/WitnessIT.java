@@ -14,7 +14,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 
-/** Two nodes and a witness, which has no engine: the loss of either node costs nothing that was acknowledged. */
+/**
+ * Tests a cluster of two nodes and a witness, which has no engine. The loss of either node must not lose an
+ * acknowledged write.
+ */
 class WitnessIT {
 
     private static boolean leads(JsonNode own) {
@@ -65,7 +68,7 @@ class WitnessIT {
         one.await("leads or follows", own -> leads(own) || follows(own));
         two.await("leads or follows", own -> leads(own) || follows(own));
         try (Connection connection = witness.connect("");
-                Statement statement = connection.createStatement()) { // which passes everything on
+                Statement statement = connection.createStatement()) { // The witness forwards all statements.
             statement.execute("CREATE DATABASE pair");
             statement.execute("CREATE TABLE pair.numbers (number INT PRIMARY KEY)");
         }
@@ -82,7 +85,7 @@ class WitnessIT {
         insert(witness, 50, 50);
         assertRows(other, 100);
 
-        // now the witness alone has what comes next, beside a leader that is lost
+        // Only the witness and the leader receive the next writes, and then that leader is killed.
         leader.start();
         leader.await("follows", own -> follows(own) && own.path("appliedSeq").asLong() >= 102);
         leader.kill();

@@ -8,7 +8,7 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 
-/** A whole node inside a Java program: a cluster of one, with an engine of its own. */
+/** Runs a node inside a Java program, as a single-node cluster with its own engine. */
 public final class EmbeddedNode {
     private EmbeddedNode() {}
 

@@ -21,7 +21,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs an application's test classes in a launcher of their own. The orderer sorts them by name. */
+/** Runs sample application test classes in a separate JUnit launcher. The orderer sorts the classes by name. */
 @ExpectedLog("was removed from the cluster")
 class SharedDbTestIT {
     private static final List<TestCluster> clusters = new CopyOnWriteArrayList<>();

@@ -1,4 +1,4 @@
-/** What the README files show, compiled and run. */
+/** The examples of the README files, compiled and run as tests. */
 @NullMarked
 package io.shareddb.server.examples;
 

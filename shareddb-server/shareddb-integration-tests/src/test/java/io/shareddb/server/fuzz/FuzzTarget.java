@@ -141,7 +141,7 @@ enum FuzzTarget {
     /** The bound on allocation is generous, because it counts garbage. It detects quadratic and unchecked sizes. */
     private static final long BYTES_PER_INPUT_BYTE = 4 << 10;
 
-    /** Covers one inflated column. */
+    /** The fixed allowance, which covers one decompressed column. */
     private static final long FIXED_BYTES = 8 << 20;
 
     private static final StatementPolicy POLICY = new MariaDbFamily().statements();
@@ -154,10 +154,14 @@ enum FuzzTarget {
         check(input, 0);
     }
 
-    /** @param overheadPerByte bytes that instrumentation may allocate for each byte of the input */
+    /**
+     * Parses {@code input}, and fails if that allocates more than its length and the overhead justify.
+     *
+     * @param overheadPerByte bytes that instrumentation may allocate for each byte of the input
+     */
     void check(byte[] input, long overheadPerByte) {
         long limit = FIXED_BYTES + (BYTES_PER_INPUT_BYTE + overheadPerByte) * input.length;
-        if (allocation(input) > limit) { // the first run may have loaded classes
+        if (allocation(input) > limit) { // Measures again, because the first run may have loaded classes.
             assertThat(allocation(input))
                     .as("bytes allocated for %d", input.length)
                     .isLessThanOrEqualTo(limit);
@@ -174,7 +178,10 @@ enum FuzzTarget {
         return THREADS.getCurrentThreadAllocatedBytes() - before;
     }
 
-    /** Returns the inputs of this target's resource, which has one in hexadecimal on each line that is no comment. */
+    /**
+     * Returns the inputs in this target's resource file. Each line that is not a comment holds one input in
+     * hexadecimal.
+     */
     List<byte[]> corpus() throws IOException {
         try (InputStream in = FuzzTarget.class.getResourceAsStream(name().toLowerCase(Locale.ROOT) + ".hex")) {
             return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)

@@ -15,7 +15,7 @@ public final class Fuzzer {
 
     private Fuzzer() {}
 
-    /** Selects the target that the only argument names. */
+    /** Selects the target named by the only argument. */
     public static void fuzzerInitialize(String[] arguments) {
         target = FuzzTarget.valueOf(arguments[0].toUpperCase(Locale.ROOT));
     }

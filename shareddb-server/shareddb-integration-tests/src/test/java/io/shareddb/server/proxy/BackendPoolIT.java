@@ -18,14 +18,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that come and go share connections to the engine, and nothing else. */
+/** Tests that successive clients reuse backend connections without sharing session state. */
 class BackendPoolIT {
     private static final int PAGES = 30;
 
     @TempDir
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // by startEngine
+    @SuppressWarnings("NullAway.Init") // Initialized by startEngine().
     private static ProxyEngine engine;
 
     private TestProxy leader;
@@ -43,7 +43,7 @@ class BackendPoolIT {
         engine.close();
     }
 
-    /** With one event loop, so that each client finds what the one before it left. */
+    /** Starts the proxies with one event loop, so that each client uses the same pool as the previous client. */
     @BeforeEach
     void start() throws Exception {
         ProxyConfig any = TestProxy.config().withPatience(Duration.ofSeconds(10), Duration.ofSeconds(5));
@@ -63,7 +63,7 @@ class BackendPoolIT {
         return proxy.proxy.metrics().counters().reused();
     }
 
-    /** What the one before it left is given back a moment after it hung up. */
+    /** Waits until all sessions are closed. The proxy releases a backend shortly after its client disconnects. */
     private static void awaitGone(TestProxy proxy) {
         TestProxy.eventually(() -> proxy.proxy.sessions() == 0);
     }
@@ -150,7 +150,7 @@ class BackendPoolIT {
             }
             awaitGone(leader);
             assertThat(reused(leader)).as(state).isEqualTo(reused);
-            leader.cluster.leading(leader.cluster.role().epoch() + 1); // what is kept is closed
+            leader.cluster.leading(leader.cluster.role().epoch() + 1); // A new epoch closes the pooled connections.
             TestProxy.eventually(() -> engine.clients() == 0);
         }
     }

@@ -22,8 +22,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that do not behave: each is told so where the protocol allows, cut off, and disturbs nobody. */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+/**
+ * Tests misbehaving clients. The proxy sends an error where the protocol allows one, disconnects the client, and leaves
+ * other sessions unaffected.
+ */
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class BadInputIT {
     @TempDir
     static Path directory;
@@ -68,11 +71,11 @@ class BadInputIT {
                 client.write(garbage);
                 client.socket.shutdownOutput();
                 while (client.packet() != null) {
-                    // an error packet, perhaps
+                    // Discards any error packet.
                 }
             }
         }
-        assertThat(engine.clients()).isLessThanOrEqualTo(1); // the bystander's: nobody else got as far as the engine
+        assertThat(engine.clients()).isLessThanOrEqualTo(1); // Only the bystander has reached the engine.
     }
 
     @Test
@@ -150,7 +153,7 @@ class BadInputIT {
                 try {
                     client.packet();
                 } catch (java.net.SocketTimeoutException e) {
-                    // commands without an answer
+                    // Some commands have no response.
                 }
             }
         }
@@ -170,7 +173,7 @@ class BadInputIT {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             client.write(new byte[] {50, 0, 0, 0, CommandCode.QUERY, 'S', 'E'});
         }
-        TestProxy.eventually(() -> engine.clients() <= 1); // the bystander's, unless it rests
+        TestProxy.eventually(() -> engine.clients() <= 1); // Only the bystander's backend may remain.
     }
 
     @Test

@@ -26,15 +26,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Programs and drivers that others wrote say the same on an engine, on the leader's node and on a follower's; both
- * nodes stand before the same engine.
+ * Tests that third-party programs and drivers produce the same output on an engine, through the leader and through a
+ * follower. Both proxies use the same engine.
  */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class ClientProgramsIT {
     private static final Path SCRIPTS =
             Path.of("src", "test", "resources", "clients").toAbsolutePath();
 
-    /** Not all programs agree how to send a password beyond ASCII. */
+    /** An account with an ASCII password, because programs disagree on how to encode other characters. */
     private static final Credentials ACCOUNT = new Credentials("programs", "it's a \"secret\"");
 
     @TempDir
@@ -73,7 +73,10 @@ class ClientProgramsIT {
         return result.output();
     }
 
-    /** Runs a script with port, user and password behind its own arguments. */
+    /**
+     * Runs a script against the engine and both proxies, and compares the output. Port, user and password are appended
+     * to the script's arguments.
+     */
     private static void saysTheSameEverywhere(String... command) throws IOException, InterruptedException {
         List<String> outputs = new ArrayList<>();
         for (int port : ports()) {

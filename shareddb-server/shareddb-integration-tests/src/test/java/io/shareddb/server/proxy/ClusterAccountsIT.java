@@ -25,11 +25,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * What an administrator does with accounts on the first day, on a cluster. Each test leaves the clients' account as it
- * was.
- */
-@SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD, exclusive = true) // root is dropped and created again
+/** Tests common account administration on a cluster. Each test leaves the client account unchanged. */
+// Exclusive, because root is dropped and recreated.
+@SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD, exclusive = true)
 class ClusterAccountsIT {
     private static final Credentials ROOT = ProxyEngine.CLIENT;
     private static final Credentials ADMIN = new Credentials("admin", "a password");
@@ -71,7 +69,10 @@ class ClusterAccountsIT {
         }
     }
 
-    /** On followers, what was changed elsewhere counts as soon as they have heard of it. */
+    /**
+     * Waits until logins on all nodes have the expected result. An account change takes effect on a follower once it is
+     * replicated.
+     */
     private static void awaitLogin(Credentials as, boolean expected) throws InterruptedException {
         for (int port : ports()) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
@@ -134,7 +135,7 @@ class ClusterAccountsIT {
         Credentials clerk = new Credentials("clerk", "clerk");
         awaitLogin(clerk, true);
         for (int port : ports()) {
-            execute(port, clerk, "SELECT * FROM shop.t"); // leaves a connection to be used again
+            execute(port, clerk, "SELECT * FROM shop.t"); // Leaves a backend connection in the pool.
         }
         execute(cluster.leader().mysqlPort(), ROOT, "REVOKE SELECT ON *.* FROM clerk@'%'");
         SQLException refused = catchThrowableOfType(
@@ -169,7 +170,7 @@ class ClusterAccountsIT {
         try {
             awaitLogin(plain, true);
             for (int port : ports()) {
-                for (int login = 0; login < 6; login++) { // later ones would get connections that were given back
+                for (int login = 0; login < 6; login++) { // Later logins could get pooled connections.
                     try (Connection connection = TestProxy.connect(port, plain, "")) {
                         assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len"))
                                 .isEqualTo("77");
@@ -283,7 +284,7 @@ class ClusterAccountsIT {
         }
     }
 
-    /** In the form that {@code mariadb-dump --all-databases} and {@code mysqldump --all-databases} give it. */
+    /** Loads a dump in the format of {@code mariadb-dump --all-databases} and {@code mysqldump --all-databases}. */
     @Test
     void aDumpOfAnotherServerBringsItsAccountsAndLeavesTheClustersOwn() throws Exception {
         String own = mySql ? "slave_worker_info" : "gtid_slave_pos";
@@ -312,14 +313,14 @@ class ClusterAccountsIT {
                 statement.clearWarnings();
             }
         }
-        assertThat(warnings).isEqualTo(5); // the database; the table dropped, made, keys off and on
+        assertThat(warnings).isEqualTo(5); // DROP DATABASE, DROP TABLE, CREATE TABLE, DISABLE KEYS and ENABLE KEYS.
         awaitLogin(new Credentials("other", secret), true);
         awaitLogin(ADMIN, false);
         awaitLogin(ROOT, true);
         execute(
                 cluster.follower().mysqlPort(),
                 ROOT,
-                "DROP USER other@'%'", // engines and their operators go on
+                "DROP USER other@'%'", // The engines and their operators still work.
                 "CREATE USER admin@'%' IDENTIFIED BY 'a password'",
                 "GRANT ALL ON *.* TO admin@'%' WITH GRANT OPTION");
         awaitLogin(ADMIN, true);
@@ -353,7 +354,7 @@ class ClusterAccountsIT {
         return dump;
     }
 
-    /** Waits until the engine of each node gives {@code expected} for {@code sql}. */
+    /** Waits until {@code sql} returns {@code expected} on the engine of every node. */
     private static void awaitOnEngines(String sql, String expected) throws IOException {
         for (TestNode node : cluster.nodes()) {
             int port = node.status().at("/engine/port").asInt();
@@ -392,7 +393,10 @@ class ClusterAccountsIT {
         execute(cluster.leader().mysqlPort(), ROOT, "DROP ROLE importer, marker");
     }
 
-    /** As the dump of a cluster does, which has them with the password of one node. */
+    /**
+     * Overwrites the operator accounts, as loading a cluster's dump does. Such a dump has these accounts with the
+     * password of one node.
+     */
     @Test
     void operatorsRestoreTheirAccountsWhenTheseGetOtherContent() throws Exception {
         String table = mySql ? "mysql.user" : "mysql.global_priv";

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * As {@link DifferentialIT}, but on a cluster of three nodes that replicate: an engine on its own, a session on the
- * leader's node, one on a follower's. {@code -Psoak} compares everything, else a part of
- * it.
+ * Runs the comparison of {@link DifferentialIT} on a replicating cluster of three nodes. It compares a standalone
+ * engine with a session on the leader and a session on a follower. {@code -Psoak} compares the full corpus, and other
+ * builds compare a subset.
  */
 @OnEmbeddedCluster
 @Tag(Tags.RANDOM)

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A client that sends any command and keeps each packet of the answer, with its number. */
+/** A client that sends arbitrary commands and records each response packet with its sequence number. */
 final class CommandClient implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
@@ -64,7 +64,7 @@ final class CommandClient implements AutoCloseable {
         String unused = finishLogin(exchange);
     }
 
-    /** The connection's, from the greeting. */
+    /** Returns the connection id from the greeting. */
     long id() {
         return id;
     }
@@ -76,17 +76,18 @@ final class CommandClient implements AutoCloseable {
     }
 
     /**
-     * Logs in anew, as the same account.
+     * Logs in again as the same account, with {@code COM_CHANGE_USER}.
      *
-     * @return the method that the server asked for
+     * @return the authentication method that the server requested
      */
     String changeUser(int collation, String method) throws IOException {
         return changeUser(collation, method, Bytes.EMPTY);
     }
 
     /**
-     * The same as libmariadb does it, with the answer to the nonce of the greeting; false if the server does not take
-     * that.
+     * Sends {@code COM_CHANGE_USER} as libmariadb does, with the authentication response to the greeting's nonce.
+     *
+     * @return whether the server accepted that response
      */
     boolean changeUserWithAnswer() throws IOException {
         tell(
@@ -139,7 +140,11 @@ final class CommandClient implements AutoCloseable {
         }
     }
 
-    /** @param body of the packet, header left out */
+    /**
+     * A packet from the server.
+     *
+     * @param body the packet without its header
+     */
     record Received(int sequence, Bytes body) {
         ByteBuf buffer() {
             return body.toByteBuf();
@@ -152,7 +157,8 @@ final class CommandClient implements AutoCloseable {
     }
 
     /**
-     * Logs in as the clients' account, with database {@code test} and those of {@code wanted} that the server offers.
+     * Logs in with the client account and the database {@code test}. Uses those {@code wanted} capabilities that the
+     * server offers.
      */
     static CommandClient connect(int port, Capabilities wanted, Map<String, String> attributes) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -174,7 +180,7 @@ final class CommandClient implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** Sends a command that nobody answers. */
+    /** Sends a command without reading a response. */
     void tell(int command, byte[] arguments) throws IOException {
         byte[] body = new byte[arguments.length + 1];
         body[0] = (byte) command;
@@ -182,7 +188,7 @@ final class CommandClient implements AutoCloseable {
         send(0, body);
     }
 
-    /** Sends a command and reads its whole answer. */
+    /** Sends a command and reads its complete response. */
     List<Received> ask(int command, byte[] arguments) throws IOException {
         tell(command, arguments);
         ResponseTracker tracker = new ResponseTracker(capabilities);
@@ -210,14 +216,21 @@ final class CommandClient implements AutoCloseable {
         return query(sql, QueryAttributes.NONE);
     }
 
-    /** @param attributes sent if that was agreed on */
+    /**
+     * Sends {@code sql} as {@code COM_QUERY} and reads the response.
+     *
+     * @param attributes sent only if query attributes were negotiated
+     */
     List<Received> query(String sql, QueryAttributes attributes) throws IOException {
         ByteBuf body = Unpooled.buffer();
         new ComQuery(SqlText.of(sql), attributes, sendsAttributes()).write(body);
         return ask(CommandCode.QUERY, ByteBufUtil.getBytes(body.skipBytes(1)));
     }
 
-    /** Query attributes were agreed on, so that executions say how many parameters they have, and their names. */
+    /**
+     * Returns whether query attributes were negotiated. If so, each execution includes the number and the names of its
+     * parameters.
+     */
     boolean sendsAttributes() {
         return capabilities.has(Capability.QUERY_ATTRIBUTES);
     }

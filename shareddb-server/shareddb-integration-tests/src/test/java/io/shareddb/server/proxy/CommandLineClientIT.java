@@ -14,11 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The stock {@code mariadb} client, on the leader's node and on another one. Skipped, and so not covered, where it is
- * not installed.
- */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+/** Tests the stock {@code mariadb} client through the leader and through a follower. The client must be installed. */
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class CommandLineClientIT {
     @TempDir
     static Path directory;

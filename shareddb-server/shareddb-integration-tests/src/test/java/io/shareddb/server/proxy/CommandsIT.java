@@ -27,13 +27,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Every command, with what clients may have agreed on: the packets of the answer are the engine's own, byte by byte, on
- * both nodes.
+ * Tests every command with several sets of client capabilities. On both nodes, the response packets must equal the
+ * engine's, byte for byte.
  */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class CommandsIT {
-    /** What clients differ in. */
-    @SuppressWarnings("ImmutableEnumChecker") // a record of a number
+    /** The capability sets of different kinds of clients. */
+    @SuppressWarnings("ImmutableEnumChecker") // Capabilities is a record that holds only a number.
     private enum Agreed {
         OLD(Capabilities.NONE),
         DEPRECATE_EOF(Capabilities.of(Capability.DEPRECATE_EOF)),
@@ -95,13 +95,13 @@ class CommandsIT {
         return prepared.get(0).buffer().getUnsignedIntLE(1);
     }
 
-    /** Ids are each server's own. */
+    /** Formats the response without its statement id, which differs between servers. */
     private static String withoutId(List<Received> prepared) {
         String id = String.format(Locale.ROOT, "%08x", Integer.reverseBytes((int) statementId(prepared)));
         return prepared.toString().replaceFirst("1:00" + id, "1:00 id ");
     }
 
-    /** What a client sees of all commands, one after the other. */
+    /** Sends all commands in turn and returns a transcript of the responses. */
     private static List<String> conversation(int port, Agreed agreed) throws Exception {
         List<String> seen = new ArrayList<>();
         try (CommandClient client = connect(port, agreed)) {
@@ -138,8 +138,9 @@ class CommandsIT {
         seen.add("prepare " + withoutId(select));
         String count = client.sendsAttributes() ? "02" : "";
         String name = client.sendsAttributes() ? "00" : "";
-        String types = "01 0300" + name + "fd00" + name; // INT and VAR_STRING
-        String values = count + "00" + types + "00000000 03 74776f"; // no NULLs; 0 and "two"
+        String types = "01 0300" + name + "fd00" + name; // The types are INT and VAR_STRING.
+        // No parameter is NULL. The values are 0 and "two".
+        String values = count + "00" + types + "00000000 03 74776f";
         seen.add("execute " + client.ask(CommandCode.STMT_EXECUTE, statement(id, "00 01000000" + values)));
         seen.add("again "
                 + client.ask(
@@ -183,8 +184,9 @@ class CommandsIT {
     }
 
     /**
-     * Without what the proxy cannot know when it puts in the EOF behind definitions: the flags that the engine has for
-     * a result are in its end. For such clients MySQL has those of OUT parameters nowhere else.
+     * Masks the status flags that the proxy cannot know when it inserts the EOF after the column definitions. The
+     * engine sends a result's flags only at the end of the result. For clients that expect this EOF, MySQL sends the
+     * flags for OUT parameters in no other packet.
      */
     private static List<String> known(List<String> conversation) {
         return conversation.stream()
@@ -220,7 +222,8 @@ class CommandsIT {
     void commandsThatGoPastTheLogAreRefusedByName() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
             try (CommandClient client = connect(proxy.port(), Agreed.DEPRECATE_EOF)) {
-                for (int command : new int[] {0x12, 0x15, 0x1e}) { // of binlog readers: known, but these lack a body
+                // The binlog commands are supported, but these packets lack a body.
+                for (int command : new int[] {0x12, 0x15, 0x1e}) {
                     assertThat(error(client.ask(command, "")).number()).isEqualTo(1835);
                 }
                 for (int command : new int[] {0x08, 0x0d, 0x13, 0x14, 0x20, 0x21}) {
@@ -298,7 +301,7 @@ class CommandsIT {
         Map<String, String> attributes = Map.of("program_name", "the test", "shareddb_account", "nobody");
         for (TestProxy proxy : nodes.proxies()) {
             try (CommandClient client = CommandClient.connect(proxy.port(), capabilities, attributes)) {
-                client.query("BEGIN"); // at the leader
+                client.query("BEGIN"); // Routes the session to the leader.
                 String rows = client
                         .query("SELECT ATTR_NAME, ATTR_VALUE FROM performance_schema.session_account_connect_attrs"
                                 + " WHERE PROCESSLIST_ID = CONNECTION_ID()")

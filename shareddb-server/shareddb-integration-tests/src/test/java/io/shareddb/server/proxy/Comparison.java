@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Executes the same statements on an engine and on nodes, and finds where their answers differ, packet for packet. One
- * thread.
+ * Executes the same statements on an engine and on nodes, and compares their responses packet by packet. Not
+ * thread-safe.
  */
 final class Comparison implements AutoCloseable {
-    /** What the engine reports of a change of what it reports; KILL, when it is prepared. */
+    /** Matches statements whose responses differ by design: changes to session tracking, and a prepared KILL. */
     private static final Pattern MAY_DIFFER = Pattern.compile("(?i)^\\s*(SET\\b.*session_track_|KILL\\b)");
 
     private final EventLoopGroup loops = EventLoops.start(1, "test");
@@ -23,16 +23,16 @@ final class Comparison implements AutoCloseable {
     private final List<String> differences = new ArrayList<>();
     private int statements;
 
-    /** A server, and what to call it. */
+    /** A server to compare, with its name for reports. */
     record Server(String name, int port) {}
 
-    /** How a client talks. */
+    /** The protocol variant that the client uses. */
     enum Mode {
-        /** Text, with what new drivers ask for. */
+        /** The text protocol, with the capabilities of modern drivers. */
         TEXT(false, false),
-        /** Text, as old drivers do. */
+        /** The text protocol, with the capabilities of old drivers. */
         OLD_TEXT(false, true),
-        /** Prepared statements, binary rows. */
+        /** Prepared statements with binary rows. */
         PREPARED(true, false),
         OLD_PREPARED(true, true);
 
@@ -59,10 +59,11 @@ final class Comparison implements AutoCloseable {
     }
 
     /**
-     * Of these servers.
+     * Creates a comparison of {@code servers}.
      *
-     * @param others statements whose answers are not compared, on top of those that the proxy changes by design
-     * @param servers what the first answers is right
+     * @param others patterns of statements whose responses are not compared, in addition to those that the proxy
+     *     changes by design
+     * @param servers the servers to compare; the first one is the reference
      */
     Comparison(List<String> others, List<Server> servers) {
         this.servers = List.copyOf(servers);
@@ -71,7 +72,7 @@ final class Comparison implements AutoCloseable {
         this.mayDiffer = Pattern.compile(String.join("|", all));
     }
 
-    /** Executes all statements of {@code part} on each server, one server after the other. */
+    /** Executes all statements of {@code part} on each server in turn, and records the differences. */
     void run(Mode mode, Corpus part) throws Exception {
         List<List<List<String>>> answers = new ArrayList<>();
         for (Server server : servers) {
@@ -81,7 +82,7 @@ final class Comparison implements AutoCloseable {
         compare(mode, part, answers);
     }
 
-    /** That were executed on each. */
+    /** Returns the number of statements executed on each server. */
     int statements() {
         return statements;
     }
@@ -90,7 +91,7 @@ final class Comparison implements AutoCloseable {
         return differences;
     }
 
-    /** The answers to all statements of {@code part}, in a database that is made for it. */
+    /** Executes all statements of {@code part} in a new database and returns the responses. */
     private List<List<String>> answers(Server server, Mode mode, Corpus part) throws Exception {
         List<List<String>> answers = new ArrayList<>();
         try (WireSession session = WireSession.open(loops, server.port(), mode.login())) {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that compress, on the leader's node and on another one, with and without TLS. */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+/** Tests protocol compression through the leader and through a follower, with and without TLS. */
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class CompressionIT {
     @TempDir
     static Path directory;

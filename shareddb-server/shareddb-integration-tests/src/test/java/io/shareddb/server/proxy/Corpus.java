@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Statements for one session, in order.
+ * An ordered list of statements for one session.
  *
- * @param textOnly they are never prepared, since they do that themselves or make no sense so
+ * @param textOnly whether the statements must be sent as text, because they prepare statements themselves or cannot be
+ *     prepared
  */
 record Corpus(String name, boolean textOnly, List<WireSession.Sent> statements) {
     private static final String FOLDER = "/differential/";
@@ -30,7 +31,7 @@ record Corpus(String name, boolean textOnly, List<WireSession.Sent> statements) 
         statements = List.copyOf(statements);
     }
 
-    /** All parts; those that are made up are different in each mode. */
+    /** Returns all corpora. The generated corpus differs between text mode and prepared mode. */
     static List<Corpus> parts(long seed, boolean prepared) throws IOException {
         List<Corpus> parts = new ArrayList<>();
         for (String file : FILES) {
@@ -44,8 +45,8 @@ record Corpus(String name, boolean textOnly, List<WireSession.Sent> statements) 
     }
 
     /**
-     * A file of statements: each ends in a semicolon at the end of its line, or in what {@code DELIMITER} says; lines
-     * that begin with two dashes are comments.
+     * Reads a file of statements. Each statement ends with a semicolon, or the current {@code DELIMITER}, at the end of
+     * a line. Lines that begin with two dashes are comments.
      */
     private static Corpus file(String name) throws IOException {
         String text;

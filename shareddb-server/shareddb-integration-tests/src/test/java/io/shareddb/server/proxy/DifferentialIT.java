@@ -16,11 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Statements give the same answers on an engine itself, on the leader's node and on a follower's, packet for packet:
- * columns, rows, status, insert ids, counts, warnings, errors. {@code docs/reference/limits.md} lists the exceptions.
+ * Tests that statements get the same response packets from an engine, through the leader and through a follower. The
+ * comparison covers columns, rows, status, insert ids, counts, warnings and errors. {@code docs/reference/limits.md}
+ * lists the exceptions.
  *
- * <p>Both nodes' proxies stand before the same engine, so that a local read sees at once what was written through the
- * other connection, and every difference is a proxy's doing.
+ * <p>Both proxies use the same engine. A local read therefore sees writes on the other connection immediately, and
+ * every difference is caused by a proxy.
  */
 @Tag(Tags.RANDOM)
 class DifferentialIT {

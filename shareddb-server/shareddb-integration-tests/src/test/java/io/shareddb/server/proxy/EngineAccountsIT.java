@@ -22,7 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Accounts of the engine, through the leader's proxy and a follower's; the engine itself says what should come out. */
+/**
+ * Tests logins with engine accounts through the leader and through a follower. The engine's own behavior is the
+ * reference.
+ */
 class EngineAccountsIT {
     private static final Credentials ALICE = new Credentials("alice", "it's \\ àlice");
     private static final Credentials BOB = new Credentials("bob", "bob's");
@@ -30,7 +33,7 @@ class EngineAccountsIT {
     @TempDir
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // by startEngine
+    @SuppressWarnings("NullAway.Init") // Initialized by startEngine().
     private static ProxyEngine engine;
 
     private TestProxy leader;
@@ -89,7 +92,7 @@ class EngineAccountsIT {
         return ProxyEngine.value(connection, "SELECT CURRENT_USER()");
     }
 
-    /** Number, state and words of what a login fails with. */
+    /** Returns the error number and message of a failed login. */
     private static String refusal(int port, Credentials as, String options) {
         SQLException refused = catchThrowableOfType(
                 SQLException.class, () -> TestProxy.connect(port, as, options).close());
@@ -173,7 +176,7 @@ class EngineAccountsIT {
     void sessionsOutliveWhatTheEngineHasForgotten() throws Exception {
         for (TestProxy proxy : both()) {
             try (Connection connection = TestProxy.connect(proxy.port(), ALICE, "")) {
-                engine.execute("FLUSH PRIVILEGES"); // and with it the cache of passwords
+                engine.execute("FLUSH PRIVILEGES"); // Also clears the password cache.
                 connection.unwrap(JdbcConnection.class).resetServerState();
                 assertThat(currentUser(connection)).isEqualTo("alice@%");
             }

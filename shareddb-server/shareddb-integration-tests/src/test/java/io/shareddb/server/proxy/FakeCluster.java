@@ -28,7 +28,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A node's role as a test wants it, and a log that has every commit unless it is told to wait. Thread-safe. */
+/**
+ * A fake cluster in which the test sets the node's role. Its log confirms every commit immediately unless the commit
+ * gate is closed. Thread-safe.
+ */
 final class FakeCluster implements ClusterAccess, CommitGate {
     static final NodeId A = new NodeId("a");
     static final NodeId B = new NodeId("b");
@@ -81,12 +84,16 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         listeners.forEach(listener -> listener.accept(next));
     }
 
-    /** From now on commits wait until {@link #settle}. */
+    /** Makes further commits wait until {@link #settle} is called. */
     void closeGate() {
         gateOpen = false;
     }
 
-    /** Lets those that wait, and all later ones, pass; or says that the epoch ended. */
+    /**
+     * Completes the waiting commits and opens the gate for later ones.
+     *
+     * @param committed true to confirm the waiting commits, false to report that their epoch ended
+     */
     void settle(boolean committed) {
         if (!committed) {
             lost.addAll(waiting.keySet());
@@ -110,12 +117,12 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         return refusal.get();
     }
 
-    /** From now on writes are refused for that reason, or not any more. */
+    /** Refuses further writes for {@code reason}, or accepts them again if it is empty. */
     void refuseWrites(Optional<String> reason) {
         refusal = () -> reason;
     }
 
-    /** The reason is gone as soon as somebody has asked for it. */
+    /** Reports {@code reason} to the next caller of {@link #writesRefused} only. */
     void refuseWritesOnce(String reason) {
         AtomicReference<Optional<String>> next = new AtomicReference<>(Optional.of(reason));
         refusal = () -> Objects.requireNonNull(next.getAndSet(Optional.empty()));
@@ -126,7 +133,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         return withoutLeader;
     }
 
-    /** For so long there has been no leader, and reads are refused for it; empty: they go on. */
+    /** Refuses reads because there has been no leader for the given time, or accepts them again if it is empty. */
     void refuseReads(Optional<Duration> withoutLeaderFor) {
         withoutLeader = withoutLeaderFor;
     }
@@ -152,7 +159,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         return others;
     }
 
-    /** The other nodes' proxies listen there. */
+    /** Sets the ports of the other nodes' proxies. */
     void others(int... ports) {
         others = IntStream.of(ports)
                 .mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
@@ -181,7 +188,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         return view.epoch();
     }
 
-    /** What {@link #settle} left open is in the log after all. */
+    /** Reports the commits that {@link #settle} did not confirm as present in the log. */
     void found() {
         lost.clear();
     }
@@ -191,7 +198,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         return history;
     }
 
-    /** A history as a test wants it. */
+    /** A transaction history whose state the test sets. */
     static final class FakeHistory implements CommittedHistory {
         volatile long seq;
         volatile long accountsSeq;

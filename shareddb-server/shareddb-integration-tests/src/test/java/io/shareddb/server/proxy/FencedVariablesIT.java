@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Variables by which a session could leave the log. */
+/** Tests the session variables with which a session could bypass the log. */
 class FencedVariablesIT {
     @TempDir
     static Path directory;
@@ -25,7 +25,7 @@ class FencedVariablesIT {
                 "SET SESSION binlog_format='row'",
                 "SET @@session.sql_log_bin=DEFAULT"));
         if (EngineUnderTest.isMySql()) {
-            allowed.remove(3); // it has no default there
+            allowed.remove(3); // MySQL has no default for sql_log_bin.
             allowed.addAll(List.of("SET gtid_next=AUTOMATIC", "SET @@session.session_track_gtids=OWN_GTID"));
         }
         try (ProxyEngine engine = ProxyEngine.started(directory);

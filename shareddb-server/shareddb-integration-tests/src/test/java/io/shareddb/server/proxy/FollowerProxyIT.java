@@ -43,10 +43,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A node that follows: two engines without replication between them, so that each answer tells where it came from.
- * Table {@code where_am_i} says {@code leader} or {@code follower}.
+ * Tests the proxy of a follower. The two engines do not replicate, so each result shows which engine produced it: table
+ * {@code where_am_i} contains {@code leader} or {@code follower}.
  */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+@SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
 class FollowerProxyIT {
     @TempDir
     static Path directory;
@@ -121,7 +121,7 @@ class FollowerProxyIT {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
             assertThat(where(connection)).isEqualTo("leader");
             assertThat(follower.proxy.metrics().counters().ownWriteTimeouts()).isEqualTo(1);
-            // what replication would do: the local engine reaches the session's last write
+            // Simulates replication: the local engine catches up with the session's last write.
             followerEngine.pretendToFollow(leaderEngine);
             assertThat(where(connection)).isEqualTo("follower");
             long waits = follower.proxy.metrics().counters().ownWriteWaits();
@@ -244,7 +244,8 @@ class FollowerProxyIT {
     @Test
     void aDatabaseThatTheLeaderDoesNotHaveIsAnErrorAndNoneIsWrittenToInstead() throws Exception {
         followerEngine.execute(
-                "SET sql_log_bin = 0", "CREATE DATABASE gone"); // dropped at the leader, but not here yet
+                // The database is dropped on the leader, but not yet on the follower.
+                "SET sql_log_bin = 0", "CREATE DATABASE gone");
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("BEGIN");
@@ -348,7 +349,7 @@ class FollowerProxyIT {
                     return e.getMessage();
                 }
             });
-            assertThatThrownBy(() -> slow.get(2500, TimeUnit.MILLISECONDS)) // longer than it may wait for a leader
+            assertThatThrownBy(() -> slow.get(2500, TimeUnit.MILLISECONDS)) // Longer than the wait for a leader.
                     .isInstanceOf(TimeoutException.class);
             follower.cluster.leaderless(true);
             assertThatThrownBy(() -> slow.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
@@ -492,7 +493,7 @@ class FollowerProxyIT {
             leader.proxy.close();
             assertThatThrownBy(busy::commit).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
                     .isEqualTo("40001"));
-            // this node leads now
+            // The follower becomes the leader.
             follower.cluster.leading(2);
             inIdle.executeUpdate("INSERT INTO t (a) VALUES ('idle')");
             busy.rollback();
@@ -548,7 +549,8 @@ class FollowerProxyIT {
                     .contains("ANSI_QUOTES")
                     .contains("STRICT_TRANS_TABLES")
                     .endsWith("+02:00");
-            statement.execute("SET lock_wait_timeout = @@lock_wait_timeout + 1"); // the engine does not report this one
+            // The engine does not track this variable.
+            statement.execute("SET lock_wait_timeout = @@lock_wait_timeout + 1");
             String timeout = ProxyEngine.value(connection, "SELECT @@lock_wait_timeout");
             assertThat(where(connection)).isEqualTo("follower");
             statement.execute("BEGIN");
@@ -570,7 +572,7 @@ class FollowerProxyIT {
                 Statement statement = connection.createStatement()) {
             assertThat(where(connection)).isEqualTo("follower");
             assertThat(leader.cluster.history.barriers()).isZero();
-            statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // in 7, says the leader
+            statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // The leader reports sequence number 7.
             assertThat(ProxyEngine.value(connection, "SELECT @@shareddb_seq")).isEqualTo("7");
             assertThat(statement
                             .executeQuery("SELECT @@shareddb_seq AS seq")
@@ -588,7 +590,8 @@ class FollowerProxyIT {
             statement.execute("SET SESSION shareddb_consistency = strong");
             assertThat(where(connection)).isEqualTo("follower");
             assertThat(leader.cluster.history.barriers()).isEqualTo(1);
-            leader.cluster.history.seq = 8; // committed by somebody else, and not here yet
+            // Another session has committed, and the follower has not applied that commit yet.
+            leader.cluster.history.seq = 8;
             assertThat(where(connection)).isEqualTo("leader");
             leader.cluster.history.majority = false;
             assertThatThrownBy(() -> where(connection)).hasMessageContaining("no leader");
@@ -611,7 +614,7 @@ class FollowerProxyIT {
             assertThat(leader.cluster.history.barriers()).isZero();
             assertThat(ProxyEngine.value(connection, unknown)).isEqualTo("leader");
             assertThat(leader.cluster.history.barriers()).isEqualTo(1);
-            leader.cluster.history.majority = false; // it was deposed, and does not know
+            leader.cluster.history.majority = false; // The leader was deposed but has not noticed.
             assertThat(ProxyEngine.value(connection, known)).isEqualTo("leader");
             assertThatThrownBy(() -> ProxyEngine.value(connection, unknown)).hasMessageContaining("no leader");
             statement.execute("SET @@shareddb_min_seq = 8");
@@ -629,7 +632,7 @@ class FollowerProxyIT {
             assertThat(where(earlier)).isEqualTo("follower");
             try (Connection writer = follower.connect();
                     Statement statement = writer.createStatement()) {
-                statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // in 7, says the leader
+                statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // The leader reports sequence number 7.
             }
             try (Connection later = follower.connect()) {
                 assertThat(where(later)).isEqualTo("leader");
@@ -652,7 +655,7 @@ class FollowerProxyIT {
         try (Connection writer = follower.connect();
                 Connection reader = follower.connect();
                 Statement statement = writer.createStatement()) {
-            statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // in 7, says the leader
+            statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // The leader reports sequence number 7.
             for (String start : new String[] {"SELECT 1", "SELECT @@max_allowed_packet", "SHOW COLLATION"}) {
                 ProxyEngine.value(reader, start);
             }
@@ -694,7 +697,7 @@ class FollowerProxyIT {
             assertThat(ProxyEngine.value(connection, "SELECT a FROM t WHERE id IS NULL"))
                     .isEqualTo("x");
             statement.execute("SET sql_auto_is_null = 0");
-            assertThat(where(connection)).isEqualTo("leader"); // waits in vain for the insert
+            assertThat(where(connection)).isEqualTo("leader"); // The wait for the insert times out.
             statement.execute("FLUSH STATUS");
             where(connection);
             try (ResultSet counted = statement.executeQuery("SHOW SESSION STATUS LIKE 'Com_select'")) {
@@ -799,7 +802,7 @@ class FollowerProxyIT {
             next.cluster.engine(leaderEngine.local());
             statement.execute("SET time_zone = '+03:00'");
             statement.executeUpdate("INSERT INTO t (a) VALUES ('before')");
-            leader.cluster.leaderless(true); // this node has not heard of it yet
+            leader.cluster.leaderless(true); // The follower has not been notified yet.
             CompletableFuture<Integer> open = inserting(statement, "open");
             CompletableFuture<Integer> login = inserting(inFresh, "login");
             TestProxy.eventually(() -> follower.proxy.metrics().counters().retried() >= 1);
@@ -879,7 +882,7 @@ class FollowerProxyIT {
             connection.setAutoCommit(false);
             statement.executeUpdate("INSERT INTO t (a) VALUES ('lost')");
             leader.cluster.leaderless(true);
-            leader.cluster.leading(2); // this node hears of it by the answer alone
+            leader.cluster.leading(2); // The follower learns of the new epoch only from the response.
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('lost')"))
                     .isInstanceOfSatisfying(SQLException.class, e -> {
                         assertThat(e.getErrorCode()).isEqualTo(1213);
@@ -918,7 +921,7 @@ class FollowerProxyIT {
             follower.cluster.following(1, FakeCluster.B, gate.port());
             gate.shut();
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
-                    .hasMessageContaining("no leader"); // the attempt to reach it goes on
+                    .hasMessageContaining("no leader"); // The connection attempt is still in progress.
             connection
                     .unwrap(com.mysql.cj.jdbc.JdbcConnection.class)
                     .changeUser(ProxyEngine.CLIENT.user(), ProxyEngine.CLIENT.password());
@@ -1128,7 +1131,7 @@ class FollowerProxyIT {
         assertThat(whereAfter(texts)).isEqualTo("leader");
     }
 
-    /** A bar separates the texts. */
+    /** Executes the queries, which are separated by {@code |}, and returns which engine serves the next read. */
     private String whereAfter(String texts) throws SQLException {
         try (Connection connection = follower.connect("&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
@@ -1161,7 +1164,7 @@ class FollowerProxyIT {
             client.socket.setReceiveBufferSize(32 << 10);
             for (int kilobytes = 2000; kilobytes < 6000; kilobytes += 97) {
                 client.send(0, ("\3SELECT REPEAT('x', " + (kilobytes << 10) + ")").getBytes(StandardCharsets.US_ASCII));
-                for (int packet = 0; packet < 5; packet++) { // count, column, EOF, row, EOF
+                for (int packet = 0; packet < 5; packet++) { // Column count, column definition, EOF, row, EOF.
                     assertThat(client.packet()).isNotNull();
                 }
             }

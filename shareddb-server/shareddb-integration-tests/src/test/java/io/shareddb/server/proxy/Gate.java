@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
-/** A port before another one on this machine; while it is shut, connections are taken but nothing passes. */
+/** A TCP relay to a local port. While it is paused, it accepts connections but forwards no data. */
 final class Gate implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
@@ -28,7 +28,7 @@ final class Gate implements AutoCloseable {
             try {
                 action.run();
             } catch (IOException e) {
-                // one of the two hung up
+                // One side has closed the connection.
             }
         });
         thread.setDaemon(true);
@@ -43,7 +43,7 @@ final class Gate implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** How many have connected so far. */
+    /** Returns the number of connections accepted so far. */
     int connections() {
         return clients.size();
     }

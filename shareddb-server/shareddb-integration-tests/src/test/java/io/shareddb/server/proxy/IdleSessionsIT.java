@@ -27,14 +27,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sessions that do nothing cost the engine nothing and lose nothing; clients that take too much are told so. */
+/**
+ * Tests that idle sessions release their backends without losing state, and that the proxy enforces its limits on
+ * clients.
+ */
 class IdleSessionsIT {
     private static final Duration SOON = Duration.ofMillis(200);
 
     @TempDir
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // by startEngine
+    @SuppressWarnings("NullAway.Init") // Initialized by startEngine().
     private static ProxyEngine engine;
 
     private TestProxy leader;
@@ -120,7 +123,8 @@ class IdleSessionsIT {
                         Statement statement = connection.createStatement()) {
                     statement.execute(state);
                     long rests = proxy.proxy.metrics().counters().rests();
-                    try (Connection other = proxy.connect()) { // rests, so the first could have
+                    // Once this session releases its backend, the first one has been idle long enough too.
+                    try (Connection other = proxy.connect()) {
                         ProxyEngine.value(other, "SELECT 1");
                         TestProxy.eventually(
                                 () -> proxy.proxy.metrics().counters().rests() > rests);
@@ -145,7 +149,7 @@ class IdleSessionsIT {
         }
     }
 
-    /** Long enough for sessions of {@code proxy} to give their connections back. */
+    /** Waits long enough for idle sessions of {@code proxy} to release their backends. */
     private static void rest(TestProxy proxy) throws Exception {
         long rests = proxy.proxy.metrics().counters().rests();
         try (Connection other = proxy.connect()) {
@@ -167,7 +171,7 @@ class IdleSessionsIT {
                 long rests = leader.proxy.metrics().counters().rests();
                 ProxyEngine.value(other, "SELECT 1");
                 TestProxy.eventually(() -> {
-                    ProxyEngine.value(connection, "SELECT 1"); // here, so that this session does not rest
+                    ProxyEngine.value(connection, "SELECT 1"); // A local read keeps this session from becoming idle.
                     return leader.proxy.metrics().counters().rests() > rests;
                 });
             }
@@ -271,7 +275,7 @@ class IdleSessionsIT {
     @Test
     void moreClientsThanTheEngineHasConnectionsFor() throws Exception {
         List<Connection> open = new ArrayList<>();
-        // connected before, since a full engine has no room for whoever lifts the limit again
+        // Connects first, because an engine at its limit would refuse the connection that restores the limit.
         try (Connection operator = engine.operator();
                 Statement limit = operator.createStatement()) {
             String before = ProxyEngine.value(operator, "SELECT @@global.max_connections");
@@ -370,7 +374,7 @@ class IdleSessionsIT {
         }
     }
 
-    /** Takes the greeting and says nothing. */
+    /** Connects and reads the greeting, but does not log in. */
     private static RawClient silent(int port) throws IOException {
         RawClient client = new RawClient(port);
         assertThat(client.answer()[0]).isEqualTo((byte) 10);
@@ -383,7 +387,7 @@ class IdleSessionsIT {
         try (RawClient client = RawClient.loggedIn(leader.port())) {
             CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
                 try {
-                    for (int i = 0; i < 1000; i++) { // more than fits into the buffers of all sockets
+                    for (int i = 0; i < 1000; i++) { // Sends more than the socket buffers can hold.
                         client.send(0, query);
                     }
                 } catch (IOException e) {

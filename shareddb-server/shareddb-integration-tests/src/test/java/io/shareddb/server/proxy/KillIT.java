@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code KILL} from any of three nodes for a session of any node, by own and by other accounts; all nodes stand before
- * one engine.
+ * Tests {@code KILL} across three nodes, for sessions of the same account and of other accounts. All nodes use one
+ * engine.
  */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class KillIT {
     private static final Credentials ALICE = new Credentials("alice", "alice's");
 
-    /** May end what others do. */
+    /** An account with the privilege to kill the sessions of other accounts. */
     private static final Credentials BOSS = new Credentials("boss", "boss's");
 
     @TempDir
@@ -108,7 +108,7 @@ class KillIT {
                 .getErrorCode();
     }
 
-    /** A statement that takes a minute, once it is executed. */
+    /** Starts a statement that sleeps for a minute, and waits until the engine is executing it. */
     private static CompletableFuture<String> sleeping(Connection connection, boolean atLeader) {
         CompletableFuture<String> outcome = CompletableFuture.supplyAsync(() -> {
             try {
@@ -320,7 +320,7 @@ class KillIT {
     }
 
     @Test
-    @Tag(Tags.MARIADB) // MySQL refuses such a default
+    @Tag(Tags.MARIADB) // MySQL rejects such a default.
     void anAlterTableThatIsKilledLeavesNeitherAColumnNorALock() throws Exception {
 
         engine.execute("CREATE TABLE test.slow (id INT PRIMARY KEY) SELECT seq AS id FROM test.seq_1_to_9999");

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node that leads: everything goes to its engine, on one connection per session. */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+/** Tests the proxy of the leader, which sends all statements to the local engine over one backend per session. */
+@SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
 class LeaderProxyIT {
     @TempDir
     static Path directory;
@@ -122,7 +122,7 @@ class LeaderProxyIT {
         }
     }
 
-    /** Both the listening one and those that it accepted have its path. */
+    /** Counts the Unix sockets with this path, which includes the listening socket and all accepted ones. */
     private static long connections(Path socket) throws Exception {
         try (Stream<String> lines = Files.lines(Path.of("/proc/net/unix"))) {
             return lines.filter(line -> line.endsWith(" " + socket)).count();
@@ -263,7 +263,7 @@ class LeaderProxyIT {
                     assertThat(result.next()).isFalse();
                 }
             }
-            // exactly the length at which an empty packet must follow
+            // A payload of exactly this length must be followed by an empty packet.
             String edge = text.substring(0, 0xffffff - 1 - "SELECT LENGTH('')".length());
             assertThat(ProxyEngine.value(connection, "SELECT LENGTH('" + edge + "')"))
                     .isEqualTo(String.valueOf(edge.length()));
@@ -365,7 +365,8 @@ class LeaderProxyIT {
                         .equals("1"));
                 try (Statement statement = killer.createStatement()) {
                     statement.execute(
-                            "SET sql_mode = 'NO_BACKSLASH_ESCAPES'"); // in which other texts are not understood
+                            // In this mode the proxy cannot parse some other statements.
+                            "SET sql_mode = 'NO_BACKSLASH_ESCAPES'");
                     statement.execute("KILL QUERY " + id);
                 }
                 assertThat(sleeping.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
@@ -445,7 +446,7 @@ class LeaderProxyIT {
         }
     }
 
-    /** A commit whose OK is held while the node stops to lead. */
+    /** Starts an insert and removes the leadership while the proxy holds its OK packet. */
     private CompletableFuture<Integer> heldInsert(Statement statement) {
         proxy.cluster.closeGate();
         CompletableFuture<Integer> insert = CompletableFuture.supplyAsync(() -> {
@@ -570,7 +571,7 @@ class LeaderProxyIT {
                     client.submit(() -> statement.execute("ALTER TABLE late ADD at DOUBLE DEFAULT (RAND())"));
             try {
                 TestProxy.eventually(() -> {
-                    proxy.cluster.leading(1); // starts the clock of the command, which waits for its rewriting
+                    proxy.cluster.leading(1); // Starts the timeout of the command, which is waiting to be rewritten.
                     return alter.isDone();
                 });
             } finally {
@@ -590,7 +591,7 @@ class LeaderProxyIT {
                 Statement statement = connection.createStatement()) {
             proxy.cluster.others(silentPeer.getLocalPort());
             statement.execute("SET wait_timeout = 2");
-            assertThat(statement.execute("SHOW PROCESSLIST")).isTrue(); // waits three seconds for the peer
+            assertThat(statement.execute("SHOW PROCESSLIST")).isTrue(); // Waits three seconds for the peer.
         }
     }
 }

@@ -19,8 +19,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An engine ends while it executes something, which may be the reason: no other engine gets that. */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+/**
+ * Tests engine crashes during a statement. The statement may have caused the crash, so it must not be retried on
+ * another engine.
+ */
+@SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
 class LostEngineIT {
     @TempDir
     static Path directory;
@@ -57,7 +60,7 @@ class LostEngineIT {
         leader.close();
     }
 
-    /** One statement that does not end by itself, in a session of its own. */
+    /** A long-running statement in its own session. */
     private record UnderWay(String what, Connection connection, CompletableFuture<SQLException> failure) {}
 
     private interface Use {
@@ -109,7 +112,8 @@ class LostEngineIT {
         SQLException told = failure(one);
         assertThat((Throwable) told)
                 .as(one.what())
-                .isInstanceOf(CommunicationsException.class); // no packet, as from one server
+                // The client gets no error packet, as with a standalone server.
+                .isInstanceOf(CommunicationsException.class);
         assertThat(told.getSQLState()).isEqualTo("08S01");
     }
 
@@ -158,7 +162,7 @@ class LostEngineIT {
                 Connection operator = leaderEngine.operator();
                 Statement locks = operator.createStatement()) {
             statement.execute();
-            leader.cluster.leading(2); // it has to be prepared again
+            leader.cluster.leading(2); // The statement must be prepared again in the new epoch.
             locks.execute("LOCK TABLES test.t WRITE");
             UnderWay again = new UnderWay("prepared again", connection, CompletableFuture.supplyAsync(() -> {
                 try {
@@ -178,7 +182,7 @@ class LostEngineIT {
             assertLost(again);
             assertThat(followerEngine.clients()).isZero();
         } catch (SQLException e) {
-            assertThat(e.getSQLState()).startsWith("08"); // closing what is gone
+            assertThat(e.getSQLState()).startsWith("08"); // Closing the lost connection may fail.
         }
         leaderEngine.start();
     }

@@ -27,11 +27,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * MariaDB's own driver, which sends settings without waiting for its login, executes statements before it knows their
- * ids, and has batches in one command. Two engines without replication between them: table {@code w} tells which one
- * answered.
+ * Tests MariaDB Connector/J. This driver sends session variables before its login completes, executes statements before
+ * it knows their ids, and sends batches as one command.
+ *
+ * <p>The two engines do not replicate, so table {@code w} shows which engine responded.
  */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class MariaDbConnectorIT {
     private static final String[] OPTIONS = {
         "",
@@ -51,7 +52,7 @@ class MariaDbConnectorIT {
     private static TestProxy leader;
     private static TestProxy follower;
 
-    /** Where a client is connected and with which options of the driver. */
+    /** The node that a client connects to, with the driver options. */
     private record Place(String name, TestProxy proxy, String options) {
         Connection connect() throws SQLException {
             return MariaDbConnectorIT.connect(proxy, options);
@@ -110,7 +111,7 @@ class MariaDbConnectorIT {
         return ProxyEngine.value(connection, "SELECT name FROM w");
     }
 
-    /** What ties the session to the leader. */
+    /** Returns the reasons why the session is pinned to the leader. */
     private static String tiedBy(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet status = statement.executeQuery("SHOW SHAREDDB STATUS")) {
@@ -141,7 +142,7 @@ class MariaDbConnectorIT {
             assertThat(connection.getCatalog()).isEqualTo("test");
             assertThat(where(connection)).isEqualTo(place.name());
             assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
-            assertThatThrownBy(() -> where(connection) // the driver may have asked for more than one thing at once
+            assertThatThrownBy(() -> where(connection) // The driver may have pipelined several requests.
                             .concat(ProxyEngine.value(connection, "SELECT nothing here")))
                     .isInstanceOf(SQLException.class);
             assertThat(tiedBy(connection)).isEmpty();
@@ -235,7 +236,9 @@ class MariaDbConnectorIT {
         }
     }
 
-    /** The driver asks for {@code transaction_isolation}, the proxy for MariaDB's older name of it. */
+    /**
+     * The driver tracks {@code transaction_isolation}, while the proxy tracks MariaDB's older name for that variable.
+     */
     @Test
     void theDriverHearsOfIsolationUnderTheNameThatItAskedFor() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
@@ -257,7 +260,7 @@ class MariaDbConnectorIT {
             statement.execute("SET session_track_system_variables = 'lock_wait_timeout', session_track_schema = 0");
             statement.execute("SET sql_mode = CONCAT(@@sql_mode, ',ANSI_QUOTES'), lock_wait_timeout = 77");
             statement.execute("USE mysql");
-            statement.execute("BEGIN"); // at the leader, who has heard nothing yet
+            statement.execute("BEGIN"); // Routes the session to the leader, which does not have these variables yet.
             assertThat(ProxyEngine.value(connection, "SELECT CONCAT(DATABASE(), @@sql_mode, @@lock_wait_timeout)"))
                     .startsWith("mysql")
                     .endsWith("77")

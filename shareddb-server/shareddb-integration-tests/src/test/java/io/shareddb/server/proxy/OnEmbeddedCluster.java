@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Runs a class on the shared cluster in this JVM, whose root has the password of {@link ProxyEngine}. */
+/** Runs a test class on the shared cluster in this JVM. The root account has the password of {@link ProxyEngine}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD)

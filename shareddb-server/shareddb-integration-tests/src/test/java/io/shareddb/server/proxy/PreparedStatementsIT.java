@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Statements prepared once by the client and executed on either connection of its session. */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+/** Tests statements that the client prepares once and the proxy executes on either backend of the session. */
+@SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
 class PreparedStatementsIT {
     private static final String SERVER_SIDE = "&useServerPrepStmts=true&cachePrepStmts=false";
 
@@ -94,7 +94,7 @@ class PreparedStatementsIT {
             read.setString(1, "-");
             read.setInt(2, 7);
             assertThat(value(read)).isEqualTo("follower-7");
-            read.setInt(2, 8); // its type is known by now and not sent again
+            read.setInt(2, 8); // The driver does not send the parameter types again.
             assertThat(value(read)).isEqualTo("follower-8");
             connection.setAutoCommit(false);
             assertThat(value(read)).isEqualTo("leader-8");

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Client programs of the machine. */
+/** Runs client programs that are installed on this machine. */
 final class Programs {
     private Programs() {}
 
@@ -21,10 +21,17 @@ final class Programs {
                 .isTrue();
     }
 
-    /** @param output what it wrote, errors too */
+    /**
+     * The result of a program run.
+     *
+     * @param output the combined standard output and standard error
+     */
     record Result(int exit, String output) {}
 
-    /** Runs {@code command} on {@code input} until it ends, for a minute at most; files go to {@code directory}. */
+    /**
+     * Runs {@code command} with {@code input} and waits up to a minute for it to exit. Temporary files are written to
+     * {@code directory}.
+     */
     static Result execute(Path directory, String input, List<String> command) throws IOException, InterruptedException {
         Path in = Files.writeString(directory.resolve("input.txt"), input, StandardCharsets.UTF_8);
         Path out = directory.resolve("output.txt");

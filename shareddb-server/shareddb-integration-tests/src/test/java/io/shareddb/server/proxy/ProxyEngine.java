@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** A real engine that takes writes without a log behind it. */
+/** A real engine for proxy tests, which accepts writes without a Raft log. */
 final class ProxyEngine implements AutoCloseable {
     static final String PASSWORD = "it's \\ sëcret";
     static final Credentials CLIENT = new Credentials("root", PASSWORD);
@@ -70,12 +70,12 @@ final class ProxyEngine implements AutoCloseable {
                 process.family());
     }
 
-    /** A connection of the operator's. */
+    /** Opens a connection with the operator's account. */
     Connection operator() throws SQLException {
         return process.access().administration().getConnection();
     }
 
-    /** As the operator. */
+    /** Executes the statements with the operator's account. */
     void execute(String... statements) throws SQLException {
         try (Connection connection = operator();
                 Statement statement = connection.createStatement()) {
@@ -85,7 +85,7 @@ final class ProxyEngine implements AutoCloseable {
         }
     }
 
-    /** First column of the first row, as the operator sees it. */
+    /** Executes {@code sql} with the operator's account and returns the first column of the first row. */
     String value(String sql) throws SQLException {
         try (Connection connection = operator()) {
             return value(connection, sql);
@@ -99,7 +99,7 @@ final class ProxyEngine implements AutoCloseable {
         }
     }
 
-    /** Connections of clients, the operator's left out. */
+    /** Returns the number of client connections, excluding the operator's. */
     long clients() throws SQLException {
         return Long.parseLong(
                 value("SELECT COUNT(*) FROM information_schema.processlist WHERE user='" + CLIENT.user() + "'"));
@@ -118,7 +118,7 @@ final class ProxyEngine implements AutoCloseable {
         openForWrites();
     }
 
-    /** Makes tables that look like MariaDB's built-in {@code seq_1_to_N}, where there are none. */
+    /** Creates tables that emulate MariaDB's built-in {@code seq_1_to_N}. Does nothing on MariaDB. */
     void sequences(int... lengths) throws SQLException {
         if (isMariaDb()) {
             return;
@@ -135,17 +135,17 @@ final class ProxyEngine implements AutoCloseable {
         }
     }
 
-    /** Everything in its binlog. */
+    /** Returns the GTID position of the engine's binlog. */
     String position() throws SQLException {
         return value(isMariaDb() ? "SELECT @@gtid_binlog_pos" : "SELECT REPLACE(@@gtid_executed, '\n', '')");
     }
 
-    /** From now on it says that it has applied what {@code leader} has in its binlog, and nothing else. */
+    /** Makes the engine report the binlog position of {@code leader} as its applied position. */
     void pretendToFollow(ProxyEngine leader) throws SQLException {
         pretendToHaveApplied(leader.position());
     }
 
-    /** From now on it says that it has applied nothing. */
+    /** Makes the engine report that it has applied no transactions. */
     void forgetHistory() throws SQLException {
         pretendToHaveApplied("");
     }
@@ -166,7 +166,7 @@ final class ProxyEngine implements AutoCloseable {
         return process.family().name().equals("mariadb");
     }
 
-    /** Where clients' accounts are. */
+    /** Returns the source from which the proxy reads client accounts. */
     EngineAccounts.Source accounts() {
         return new EngineAccounts.Source(
                 process.access().administration(), process.family().accounts(), "127.0.0.1", Optional.empty());

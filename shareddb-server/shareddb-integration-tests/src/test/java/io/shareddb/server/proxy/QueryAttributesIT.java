@@ -28,10 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Named values beside statements, which MySQL's clients send and MariaDB does not know. Two engines without replication
- * between them: table {@code w} tells which one answered.
+ * Tests query attributes: named values that MySQL clients send with a statement. MariaDB does not support them.
+ *
+ * <p>The two engines do not replicate, so table {@code w} shows which engine responded.
  */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class QueryAttributesIT {
     private static final Capabilities WANTED =
             Capabilities.of(Capability.LONG_PASSWORD, Capability.DEPRECATE_EOF, Capability.QUERY_ATTRIBUTES);
@@ -131,7 +132,7 @@ class QueryAttributesIT {
                 read.setString(1, "-");
                 attribute(read, "trace", "b");
                 assertThat(value(read)).isEqualTo(here + "-b");
-                read.setString(1, "+"); // types are known by now
+                read.setString(1, "+"); // The driver does not send the parameter types again.
                 assertThat(value(read)).isEqualTo(here + "+b");
                 connection.setAutoCommit(false);
                 assertThat(value(read)).isEqualTo("leader+b");

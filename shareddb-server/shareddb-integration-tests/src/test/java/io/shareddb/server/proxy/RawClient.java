@@ -20,7 +20,7 @@ import java.net.SocketException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A client that writes what it likes. */
+/** A client that can send arbitrary bytes and packets. */
 public final class RawClient implements AutoCloseable {
     final Socket socket;
     final DataInputStream in;
@@ -71,7 +71,7 @@ public final class RawClient implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** The next packet's body, null when the other side has hung up. */
+    /** Reads the next packet and returns its body, or null if the server has closed the connection. */
     public byte @Nullable [] packet() throws IOException {
         try {
             int length = in.readUnsignedByte() | in.readUnsignedByte() << 8 | in.readUnsignedByte() << 16;
@@ -82,7 +82,7 @@ public final class RawClient implements AutoCloseable {
         }
     }
 
-    /** The next packet's body. */
+    /** Reads the next packet and returns its body. Fails if the server has closed the connection. */
     byte[] answer() throws IOException {
         byte[] body = packet();
         if (body == null) {

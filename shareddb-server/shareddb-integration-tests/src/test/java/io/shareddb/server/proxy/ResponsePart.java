@@ -10,33 +10,33 @@ import io.shareddb.protocol.packet.PrepareOk;
 import io.shareddb.protocol.packet.ResultSetHeader;
 import io.shareddb.protocol.packet.TextRow;
 
-/** What a packet of a response is, see {@link ResponseTracker}. */
+/** The role of a packet in a response, as determined by {@link ResponseTracker}. */
 enum ResponsePart {
-    /** {@link OkPacket}: a statement without rows is done. */
+    /** An {@link OkPacket}, which completes a statement without rows. */
     OK,
-    /** {@link ErrPacket}: the response is over. */
+    /** An {@link ErrPacket}, which ends the response. */
     ERROR,
-    /** {@link ResultSetHeader}. */
+    /** A {@link ResultSetHeader}. */
     HEADER,
-    /** {@link ColumnDefinition}, of a column or a parameter. */
+    /** The {@link ColumnDefinition} of a column or a parameter. */
     DEFINITION,
-    /** {@link EofPacket} behind definitions. */
+    /** The {@link EofPacket} after the definitions. */
     DEFINITIONS_END,
-    /** {@link TextRow} or {@link BinaryRow}. */
+    /** A {@link TextRow} or a {@link BinaryRow}. */
     ROW,
     /**
-     * End of the rows: {@link OkPacket} under DEPRECATE_EOF, else {@link EofPacket}; {@link OkPacket#readEnd} reads
-     * both.
+     * The end of the rows: an {@link OkPacket} with DEPRECATE_EOF, otherwise an {@link EofPacket}.
+     * {@link OkPacket#readEnd} reads both.
      */
     ROWS_END,
-    /** {@link LocalFileRequest}: the client speaks next. */
+    /** A {@link LocalFileRequest}. The client sends the next packet. */
     FILE_REQUEST,
-    /** {@link PrepareOk}. */
+    /** A {@link PrepareOk}. */
     PREPARED,
-    /** Bare text: the answer to COM_STATISTICS. */
+    /** The plain text response to COM_STATISTICS. */
     TEXT,
-    /** A step of an authentication method: the client speaks next. */
+    /** A step of an authentication method. The client sends the next packet. */
     AUTHENTICATION,
-    /** An event of the binlog. */
+    /** A binlog event. */
     EVENT
 }

@@ -37,7 +37,7 @@ final class ResponseTracker {
     private static final int MAX_EOF_BYTES = 8;
     private static final int MIN_OK_BYTES = 7;
 
-    /** What the next packet is. */
+    /** The kind of packet that must come next. */
     private enum Expected {
         NOTHING,
         FIRST,
@@ -63,14 +63,14 @@ final class ResponseTracker {
     private ServerStatus status = ServerStatus.AUTOCOMMIT;
     private ResponsePart part = ResponsePart.OK;
 
-    /** @param capabilities of the connection */
+    /** Creates a tracker for a connection with the negotiated {@code capabilities}. */
     ResponseTracker(Capabilities capabilities) {
         this.capabilities = capabilities;
         this.deprecateEof = capabilities.has(Capability.DEPRECATE_EOF);
     }
 
     /**
-     * A command was sent; forgets what went before.
+     * Starts tracking the response to a command, and discards the previous state.
      *
      * @param commandCode see {@link CommandCode}
      */
@@ -92,18 +92,18 @@ final class ResponseTracker {
         };
     }
 
-    /** If the whole response is in. */
+    /** Returns whether the complete response has been received. */
     boolean isComplete() {
         return expected == Expected.NOTHING;
     }
 
     /**
-     * Counts a packet whose body need not be seen. If it must be, nothing changes, and {@link #accept} wants the
-     * packet.
+     * Consumes a packet if its length and first byte are enough to classify it. Otherwise the state is unchanged, and
+     * {@link #accept} must inspect the body.
      *
-     * @param length of the body
-     * @param first byte of the body, 0 to 255; anything if {@code length} is 0
-     * @return if the packet is dealt with
+     * @param length the length of the body in bytes
+     * @param first the first byte of the body, 0 to 255; ignored if {@code length} is 0
+     * @return whether the packet was consumed
      */
     private boolean skip(int length, int first) {
         boolean skipped =
@@ -128,18 +128,22 @@ final class ResponseTracker {
         return skipped;
     }
 
-    /** If a packet among rows is an end or an error: a row that starts with FE is 16 MB long at least. */
+    /**
+     * Returns whether a packet among the rows is an end marker or an error. A row that starts with 0xFE is at least 16
+     * MB long.
+     */
     private boolean isEnd(int length, int first) {
         int maxBytes = deprecateEof ? Packets.MAX_BODY_BYTES - 1 : MAX_EOF_BYTES;
         return length == 0 || first == ErrPacket.HEADER || (first == EofPacket.HEADER && length <= maxBytes);
     }
 
     /**
-     * Counts a payload.
+     * Advances the state by one payload.
      *
-     * @param payload whole, or the first part of a long one; stays the caller's and unread
-     * @return what it is
-     * @throws MalformedPacketException if it cannot be part of the response
+     * @param payload a complete payload, or the first part of a long one; the caller keeps ownership, and its reader
+     *     index is unchanged
+     * @return the role of the payload in the response
+     * @throws MalformedPacketException if the payload cannot be part of the response
      */
     ResponsePart accept(ByteBuf payload) {
         int length = payload.readableBytes();
@@ -177,7 +181,7 @@ final class ResponseTracker {
                 finishStatement(body);
                 yield result;
             }
-            default -> { // ROWS, FIELDS, EVENTS
+            default -> { // Handles ROWS, FIELDS and EVENTS.
                 finishStatement(body);
                 yield ResponsePart.ROWS_END;
             }
@@ -190,7 +194,7 @@ final class ResponseTracker {
             return ResponsePart.OK;
         }
         if (first == LocalFileRequest.HEADER) {
-            return ResponsePart.FILE_REQUEST; // OK or an error follows the file
+            return ResponsePart.FILE_REQUEST; // An OK packet or an error follows the file.
         }
         definitionsLeft = ResultSetHeader.read(body, capabilities).definitions();
         expected = Expected.DEFINITIONS;
@@ -206,7 +210,10 @@ final class ResponseTracker {
         return ResponsePart.PREPARED;
     }
 
-    /** Parameters, then columns; an empty group has no EOF, one whose definitions are left out has. */
+    /**
+     * Starts a group of definitions: first the parameters, then the columns. An empty group has no EOF. A group whose
+     * definitions are omitted still has one.
+     */
     private void beginPreparedGroup(int size) {
         if (size == 0) {
             if (columnsAfterParameters == 0) {
@@ -240,7 +247,10 @@ final class ResponseTracker {
         }
     }
 
-    /** Elsewhere the flag is a left-over of a cursor inside a procedure. */
+    /**
+     * Returns whether {@code eof} announces a cursor. In other responses, the flag is left over from a cursor inside a
+     * procedure.
+     */
     private boolean isCursor(EofPacket eof) {
         return command == CommandCode.STMT_EXECUTE
                 && eof.status().has(CURSOR_EXISTS)
@@ -252,7 +262,7 @@ final class ResponseTracker {
         if (command == CommandCode.STMT_PREPARE) {
             nextPreparedGroup();
         } else if (isCursor(eof)) {
-            expected = Expected.NOTHING; // rows come by COM_STMT_FETCH
+            expected = Expected.NOTHING; // The client requests the rows with COM_STMT_FETCH.
             status = eof.status();
             return ResponsePart.ROWS_END;
         } else {
@@ -270,11 +280,11 @@ final class ResponseTracker {
         return ResponsePart.AUTHENTICATION;
     }
 
-    /** Reads the status flags, which alone say whether another result follows. */
+    /** Reads the status flags, which are the only indication of whether another result follows. */
     private void finishStatement(ByteBuf body) {
         if (body.getUnsignedByte(body.readerIndex()) == EofPacket.HEADER && body.readableBytes() < MIN_OK_BYTES) {
             status = EofPacket.read(body).status();
-            if (outParameters) { // MySQL sets these flags only in the EOF before the row
+            if (outParameters) { // MySQL sets these flags only in the EOF before the row.
                 status = status.with(OUT_PARAMETERS).with(MORE_RESULTS);
             }
             outParameters = false;

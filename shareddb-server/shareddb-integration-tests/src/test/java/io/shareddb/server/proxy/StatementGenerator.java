@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Makes up statements over one table of all types, the same for the same seed; some of them wrong. One thread. */
+/**
+ * Generates random statements, some of them invalid, for one table with all column types. The same seed produces the
+ * same statements. Not thread-safe.
+ */
 final class StatementGenerator {
     private static final int STATEMENTS = 1_000;
     private static final int ROWS = 60;
@@ -115,7 +118,7 @@ final class StatementGenerator {
     private final boolean prepared;
     private final List<Parameter> bound = new ArrayList<>();
 
-    /** A value for a question mark. */
+    /** The value bound to a placeholder. */
     private record Parameter(int type, boolean unsigned, Bytes value) {}
 
     StatementGenerator(long seed, boolean prepared) {
@@ -206,7 +209,7 @@ final class StatementGenerator {
         String right = "SELECT " + expression(2, true) + " FROM g WHERE id IN (1, 2) ORDER BY 1";
         int cut = 7 + random.nextInt(right.length() - 7);
         bound.clear();
-        return right.replace("?", "7").substring(0, cut); // mostly wrong
+        return right.replace("?", "7").substring(0, cut); // The truncated statement is usually invalid.
     }
 
     private String expression(int depth, boolean columns) {
@@ -283,7 +286,7 @@ final class StatementGenerator {
         }
     }
 
-    /** NULLs, types and values of what is bound. */
+    /** Encodes the NULL bitmap, types and values of the bound parameters. */
     private Bytes encoded() {
         ByteBuf out = Unpooled.buffer();
         byte[] nulls = new byte[(bound.size() + 7) / 8];

@@ -16,7 +16,7 @@ import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
-/** A proxy before a {@link FakeCluster}. */
+/** A proxy backed by a {@link FakeCluster}. */
 final class TestProxy implements AutoCloseable {
     static final PeerCredentials PEERS = PeerCredentials.of("the cluster's key", Optional.empty());
 
@@ -36,7 +36,7 @@ final class TestProxy implements AutoCloseable {
         proxy = MySqlProxy.start(config, cluster, cluster, accounts, PEERS);
     }
 
-    /** Of a node that leads, with {@code engine}. */
+    /** Starts the proxy of a leader that uses {@code engine}. */
     static TestProxy leading(ProxyEngine engine) throws IOException {
         return leading(engine, config());
     }
@@ -52,7 +52,10 @@ final class TestProxy implements AutoCloseable {
         return proxy;
     }
 
-    /** Of a node that follows {@code leader}, with {@code engine}; it may be the leader's, as nothing is replicated. */
+    /**
+     * Starts the proxy of a follower of {@code leader}. Nothing is replicated, so {@code engine} may be the leader's
+     * engine.
+     */
     static TestProxy following(TestProxy leader, ProxyEngine engine) throws IOException {
         return following(leader, engine, config());
     }
@@ -82,17 +85,21 @@ final class TestProxy implements AutoCloseable {
         return connect("");
     }
 
-    /** @param options of the driver, each beginning with {@code &} */
+    /**
+     * Connects to this proxy with the client account.
+     *
+     * @param options the driver options, each beginning with {@code &}
+     */
     Connection connect(String options) throws SQLException {
         return connect(port(), ProxyEngine.CLIENT, options);
     }
 
-    /** To a proxy or an engine. */
+    /** Connects to the database {@code test} on the proxy or engine at {@code port}. */
     static Connection connect(int port, Credentials as, String options) throws SQLException {
         return connectTo(port, "test", as, options);
     }
 
-    /** The same to another database than {@code test}; empty for none. */
+    /** Connects to {@code database}, or to no database if the name is empty. */
     static Connection connectTo(int port, String database, Credentials as, String options) throws SQLException {
         Properties account = new Properties();
         account.setProperty("user", as.user());

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients under TLS, on the leader's node and on another one. */
-@SuppressWarnings("NullAway.Init") // by what is called before each engine
+/** Tests TLS clients through the leader and through a follower. */
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class TlsIT {
     private static final String STORE_PASSWORD = "changeit";
     private static final NodeTls NODES = NodeTls.ofSecret("a", secret("the cluster's"), Optional.empty());
@@ -124,7 +124,7 @@ class TlsIT {
                     assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                             .isEqualTo(1);
                     int length =
-                            mode.equals("REQUIRED") ? 20_000_000 : 100_000; // the modes differ only in the handshake
+                            mode.equals("REQUIRED") ? 20_000_000 : 100_000; // The modes differ only in the handshake.
                     assertThat(ProxyEngine.value(connection, "SELECT REPEAT('y', " + length + ")"))
                             .hasSize(length);
                     statement.execute("SHOW SESSION STATUS LIKE 'Ssl_cipher'");

@@ -26,22 +26,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs random sessions through a proxy and on the plain engine, which is the model. Both must give the same answers
- * and keep the same rows, whatever errors the application raises.
+ * Runs random sessions through a proxy and directly on the engine, which is the model. Both must return the same
+ * responses and keep the same rows, whatever errors the application raises.
  */
 @Tag(Tags.RANDOM)
-@Tag(Tags.MARIADB) // asks the model with @@in_transaction
+@Tag(Tags.MARIADB) // The test queries @@in_transaction on the model.
 class TransactionModelIT {
     private static final int STEPS = Depth.rounds("shareddb.transactions.steps", 500, 20_000);
     private static final String ROWS = "SELECT GROUP_CONCAT(id ORDER BY id) FROM t";
 
-    /** Errors by which an engine or a node reports a rollback, a shutdown or a change of the leader. */
+    /** The errors with which an engine or a node reports a rollback, a shutdown or a leader change. */
     private static final List<Integer> MISLEADING_ERRORS = List.of(1047, 1053, 1180, 1205, 1213, 1290, 1614, 1927);
 
     @TempDir
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // by startEngine
+    @SuppressWarnings("NullAway.Init") // Initialized by startEngine().
     private static ProxyEngine engine;
 
     private final TestProxy leader;
@@ -128,7 +128,7 @@ class TransactionModelIT {
                 "CALL begins(" + id + ")",
                 "CALL commits()",
                 "CALL rolls_back()",
-                "CREATE TABLE t (id INT)", // fails after its implicit commit
+                "CREATE TABLE t (id INT)", // Fails after its implicit commit.
                 ROWS,
                 ROWS);
         return statements.get(random.nextInt(statements.size()));
@@ -150,7 +150,7 @@ class TransactionModelIT {
         }
     }
 
-    /** A change of the leader may end an open transaction, but then its commit must fail. */
+    /** Changes the leader. The change may abort an open transaction, but then its commit must fail. */
     private void changeLeader(Connection model, Connection actual) throws SQLException {
         trace.add("(new leader, COMMIT)");
         boolean open = ProxyEngine.value(model, "SELECT @@in_transaction").equals("1");

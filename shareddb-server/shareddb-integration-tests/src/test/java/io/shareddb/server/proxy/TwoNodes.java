@@ -4,7 +4,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A leader's proxy and a follower's, each before an engine of its own; nothing is replicated between them. */
+/** The proxies of a leader and a follower, each with its own engine. Nothing is replicated between the engines. */
 final class TwoNodes implements AutoCloseable {
     final ProxyEngine leaderEngine;
     final ProxyEngine followerEngine;
@@ -26,7 +26,7 @@ final class TwoNodes implements AutoCloseable {
         return new TwoNodes(leaderEngine, followerEngine, leader, follower);
     }
 
-    /** Both proxies, the leader's first. */
+    /** Returns both proxies, the leader's first. */
     List<TestProxy> proxies() {
         return List.of(leader, follower);
     }

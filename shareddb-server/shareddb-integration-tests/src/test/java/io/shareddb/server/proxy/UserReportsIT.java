@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sends the cases of {@code user-reports.txt} to the leader's node and to a follower's, and compares the engines. */
+/** Runs the cases of {@code user-reports.txt} through the leader and through a follower, and compares the engines. */
 @OnEmbeddedCluster
 @Tag(Tags.MARIADB)
 class UserReportsIT {
@@ -110,7 +110,7 @@ class UserReportsIT {
         return TestProxy.connectTo(port, database, ProxyEngine.CLIENT, "&allowMultiQueries=true" + options);
     }
 
-    /** The values of the first result with spaces between them, or the error's number. */
+    /** Executes {@code sql} and returns the values of the first result separated by spaces, or the error number. */
     private static String answer(Connection connection, String sql) {
         List<String> values = new ArrayList<>();
         try (Statement statement = connection.createStatement()) {

@@ -39,13 +39,16 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection that keeps every packet of an answer, written as a line of text each. Two servers look alike if
- * the lines are equal. One thread.
+ * A client connection that records each response packet as a line of text. Two servers behave alike if their lines are
+ * equal. Not thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the connection, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class WireSession implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 30;
-    /** Part of a key, of a unique one, of another: depends on whether the rows went through a temporary table. */
+    /**
+     * The key flags of a column (part of a key, unique key, other key). They depend on whether the rows passed through
+     * a temporary table.
+     */
     private static final int KEY_FLAGS = 0x400c;
 
     private static final String SEQ = "shareddb_seq";
@@ -54,10 +57,10 @@ final class WireSession implements AutoCloseable {
     private final Receiver receiver;
 
     /**
-     * A statement as it is sent.
+     * A statement to send.
      *
-     * @param parameters what is bound to its question marks: everything behind the iterations of COM_STMT_EXECUTE; null
-     *     for text
+     * @param parameters the encoded parameters, which follow the iteration count in COM_STMT_EXECUTE; null for the text
+     *     protocol
      */
     record Sent(String sql, @Nullable Bytes parameters) {
         @Override
@@ -101,17 +104,20 @@ final class WireSession implements AutoCloseable {
         return new WireSession(channel, opened.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
-    /** What the server said at the end of the login. */
+    /** Returns the OK packet of the login as a line of text. */
     String login() {
         return receiver.line(receiver.session.ok());
     }
 
-    /** Sends {@code sql} as text and returns the answer. */
+    /** Sends {@code sql} as text and returns the response. */
     List<String> query(String sql) throws Exception {
         return request(ComQuery.of(sql));
     }
 
-    /** Prepares, executes and closes {@code sent}; warnings are those of the execution. */
+    /**
+     * Prepares, executes and closes {@code sent}, and returns the responses. Afterwards, {@link #hasWarnings} refers to
+     * the execution.
+     */
     List<String> prepared(Sent sent) throws Exception {
         List<String> answer = new ArrayList<>(request(new ComStmtPrepare(SqlText.of(sent.sql()))));
         if (receiver.prepared == null) {
@@ -124,7 +130,7 @@ final class WireSession implements AutoCloseable {
         return answer;
     }
 
-    /** Whether the last answer left something for {@code SHOW WARNINGS}. */
+    /** Returns whether the last response had warnings or an error for {@code SHOW WARNINGS}. */
     boolean hasWarnings() {
         return receiver.warnings;
     }
@@ -161,7 +167,7 @@ final class WireSession implements AutoCloseable {
         channel.close().syncUninterruptibly();
     }
 
-    /** Collects answers. Event loop only. */
+    /** Collects responses. Event loop only. */
     private static final class Receiver extends ChannelInboundHandlerAdapter {
         private final ClientSession session;
         private final Capabilities capabilities;
@@ -208,8 +214,8 @@ final class WireSession implements AutoCloseable {
         }
 
         /**
-         * Omits the optimizer's flags, which depend on statistics, and the differences in session tracking that
-         * {@code docs/reference/limits.md} lists.
+         * Formats an OK packet. Omits the optimizer's flags, which depend on statistics, and the differences in session
+         * tracking that {@code docs/reference/limits.md} lists.
          */
         private String line(OkPacket ok) {
             List<SessionChange> changes =
@@ -250,7 +256,7 @@ final class WireSession implements AutoCloseable {
                     ColumnDefinition column = ColumnDefinition.read(payload, capabilities);
                     String line = column.toString()
                             .replace("flags=" + column.flags(), "flags=" + (column.flags() & ~KEY_FLAGS));
-                    // MySQL writes these in either case, as somebody else has asked before
+                    // MySQL returns these names in upper or lower case, depending on earlier queries of other sessions.
                     return column.schema().equals("information_schema")
                             ? line.replace(
                                     "originalTable=" + column.originalTable(),
@@ -261,8 +267,8 @@ final class WireSession implements AutoCloseable {
                     return "ROW " + readable(payload);
                 }
                 case DEFINITIONS_END -> {
-                    // what it knows of the query's plan already, behind a proxy that is told only at the end, is left
-                    // out
+                    // Omits the query plan flags. The engine already sends them here, but the proxy receives them only
+                    // at the end of the result.
                     EofPacket eof = EofPacket.read(payload);
                     return part + " autocommit=" + eof.status().has(StatusFlag.AUTOCOMMIT);
                 }

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * WordPress, as Debian packages it, installed and used through a follower's port: what a page writes, the next page,
- * which opens a connection of its own, shows. Leader and follower stand before the same engine. Skipped, and so not
- * covered, where it or PHP's mysqli is not installed.
+ * Installs and uses Debian's WordPress package through a follower. Each page opens its own connection and must show
+ * what the previous page wrote. The leader and the follower use the same engine. WordPress and PHP's mysqli must be
+ * installed.
  */
 class WordPressIT {
     private static final Path PACKAGED = Path.of("/usr/share/wordpress");
@@ -71,7 +71,7 @@ class WordPressIT {
             } catch (AssertionError | IOException e) {
                 throw new AssertionError("PHP said: " + Files.readString(directory.resolve("php.txt")), e);
             } finally {
-                php.descendants().forEach(ProcessHandle::destroy); // its workers outlive it
+                php.descendants().forEach(ProcessHandle::destroy); // The workers would outlive the PHP server.
                 php.destroy();
             }
             assertThat(engine.value("SELECT COUNT(*) FROM wordpress.wp_posts WHERE post_status = 'publish'"
@@ -82,7 +82,7 @@ class WordPressIT {
         }
     }
 
-    /** Code from the package, where PHP finds a configuration of our own beside it. */
+    /** Creates a site with the packaged code and a test configuration. */
     private static Path site(Path site, int mysqlPort) throws IOException {
         Files.createDirectories(site.resolve("wp-content"));
         for (String whole : List.of("wp-includes", "wp-content/plugins", "wp-content/languages")) {
@@ -92,7 +92,7 @@ class WordPressIT {
         }
         copy(PACKAGED.resolve("wp-admin"), site.resolve("wp-admin"));
         Path theme = Files.createDirectories(
-                site.resolve("wp-content/themes/plain")); // those of WordPress are packages of their own
+                site.resolve("wp-content/themes/plain")); // The stock themes are separate packages.
         Files.writeString(theme.resolve("style.css"), "/* Theme Name: Plain */");
         Files.writeString(theme.resolve("index.php"), """
                 <?php

@@ -54,7 +54,9 @@ public final class Engines {
         return column(statement, ACCOUNTS + "AND NOT " + Content.HEALTH_CHECK);
     }
 
-    /** Checksums of all tables, rights of all accounts, and definitions, each under a name that says what it is. */
+    /**
+     * Returns the table checksums, account privileges and schema objects of an engine, each under a descriptive key.
+     */
     public static Map<String, String> content(Connection connection) throws SQLException {
         Map<String, String> content = new TreeMap<>();
         try (Statement statement = connection.createStatement()) {
@@ -81,7 +83,10 @@ public final class Engines {
         return content;
     }
 
-    /** {@code CHECKSUM TABLE} is not relied on for generated columns, which it need not compute. */
+    /**
+     * Returns the checksum of a table. Tables with generated columns are read row by row, because {@code CHECKSUM
+     * TABLE} may not compute those columns.
+     */
     private static String checksum(Statement statement, String table, String definition) throws SQLException {
         if (!definition.contains("GENERATED ALWAYS")) {
             return secondColumn(statement, "CHECKSUM TABLE " + table);
@@ -106,7 +111,10 @@ public final class Engines {
         }
     }
 
-    /** Counters themselves may differ: ids that were rolled back are used up on the leader alone. */
+    /**
+     * Returns whether the {@code AUTO_INCREMENT} counter would repeat an existing id. The counters themselves may
+     * differ between engines, because a rolled-back insert consumes ids on the leader only.
+     */
     private static boolean hasCounterBehindRows(Statement statement, String table, String definition)
             throws SQLException {
         Matcher numbered = NUMBERED.matcher(definition);
@@ -133,7 +141,7 @@ public final class Engines {
         return differences;
     }
 
-    /** The first column of each row. */
+    /** Executes {@code sql} and returns the first column of each row. */
     public static List<String> column(Statement statement, String sql) throws SQLException {
         List<String> values = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery(sql)) {

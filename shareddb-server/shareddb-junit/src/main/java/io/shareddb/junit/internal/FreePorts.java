@@ -17,7 +17,7 @@ public final class FreePorts {
     private static final int END = 31_000;
     private static final int RANGE = 500;
 
-    // All guarded by the class.
+    // The following fields are guarded by the class lock.
     private static final List<ServerSocket> claims = new ArrayList<>();
     private static int next;
     private static int rangeEnd;
@@ -49,7 +49,7 @@ public final class FreePorts {
                 claims.add(listen(start));
                 return start;
             } catch (IOException claimed) {
-                // This JVM or another one has the range.
+                // This JVM or another one has already claimed the range.
             }
         }
         if (claims.isEmpty()) {

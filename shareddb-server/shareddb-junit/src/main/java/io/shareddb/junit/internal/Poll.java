@@ -16,19 +16,24 @@ public final class Poll {
     private Poll() {}
 
     /**
-     * Waits until {@code condition} is true; an exception counts as false, and the last one is the cause of the
-     * failure.
+     * Waits until {@code condition} is true. An exception from the condition counts as false.
+     *
+     * @throws AssertionError on timeout, with the exception of the last attempt as its cause
      */
     public static void until(String what, Duration limit, Callable<Boolean> condition) {
         until(() -> what, limit, condition);
     }
 
-    /** The same with a description that is made when it failed. */
+    /** Waits until {@code condition} is true, and computes the description only if the wait fails. */
     public static void until(Supplier<String> what, Duration limit, Callable<Boolean> condition) {
         value(what, limit, () -> condition.call() ? Optional.of(true) : Optional.empty());
     }
 
-    /** Waits until {@code question} has an answer. */
+    /**
+     * Polls {@code question} until it returns a value, and returns that value.
+     *
+     * @throws AssertionError on timeout or interruption
+     */
     public static <T> T value(Supplier<String> what, Duration limit, Callable<Optional<T>> question) {
         long deadline = System.nanoTime() + limit.toNanos();
         long pause = FIRST_PAUSE.toNanos();

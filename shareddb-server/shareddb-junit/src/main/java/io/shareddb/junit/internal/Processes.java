@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Finds programs and sends signals to processes. Stateless. */
+/** Runs programs and sends signals to processes. Stateless. */
 public final class Processes {
     private static final int LIMIT_SECONDS = 30;
 
     private Processes() {}
 
-    /** Sends SIGKILL, and waits for the process to exit. Does nothing for 0. */
+    /** Sends SIGKILL, and waits for the process to exit. Does nothing if {@code pid} is 0. */
     public static void kill(long pid) {
         signal("KILL", pid);
         Poll.until("process " + pid + " is gone", Duration.ofSeconds(10), () -> !alive(pid));
@@ -41,7 +41,7 @@ public final class Processes {
         signal("TERM", pid);
     }
 
-    /** Tells whether the process runs. A zombie does not. */
+    /** Returns whether the process is running. A zombie does not count as running. */
     public static boolean alive(long pid) {
         return pid > 0 && ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false) && !ended(pid);
     }
@@ -51,30 +51,31 @@ public final class Processes {
             String state = Files.readString(Path.of("/proc", String.valueOf(pid), "stat"));
             return state.substring(state.lastIndexOf(')')).startsWith(") Z");
         } catch (IOException e) {
-            return false; // a system without /proc, or it is gone
+            return false; // The system has no /proc, or the process has exited.
         }
     }
 
-    /** Whether {@code directory}, or what is in it, is on the command line of a process. */
+    /** Returns whether the command line of the process contains a path in {@code directory}. */
     public static boolean mentions(long pid, Path directory) {
         try {
             return Files.readString(Path.of("/proc", String.valueOf(pid), "cmdline"))
                     .contains(directory + "/");
         } catch (IOException e) {
-            return false; // a system without /proc, or it is gone
+            return false; // The system has no /proc, or the process has exited.
         }
     }
 
     /**
-     * From now on the process cannot write beyond the first {@code bytes} of any file.
+     * Prevents the process from writing beyond the first {@code bytes} of any file. This requires the program
+     * {@code prlimit}, but no privileges.
      *
-     * @return whether that can be done here; it takes no privilege, but the program {@code prlimit}
+     * @return whether the limit was set
      */
     public static boolean limitFiles(long pid, long bytes) {
         return succeed("prlimit", "--pid", String.valueOf(pid), "--fsize=" + bytes + ":");
     }
 
-    /** Whether there is such a program, and it ended well and soon. */
+    /** Runs a command, and returns whether the program exists and exits with code 0 within 30 seconds. */
     public static boolean succeed(String... command) {
         try {
             Process process = new ProcessBuilder(command)
@@ -83,7 +84,7 @@ public final class Processes {
                     .start();
             return process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
         } catch (IOException e) {
-            return false; // there is no such program
+            return false; // The program does not exist.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -92,14 +93,14 @@ public final class Processes {
 
     private static void signal(String name, long pid) {
         if (pid <= 0) {
-            return; // there is no such process now; 0 would name the caller's own group
+            return; // There is no process, and 0 would signal the caller's own process group.
         }
         if (pid == ProcessHandle.current().pid()) {
             throw new IllegalArgumentException("cannot send SIG" + name + " to the JVM of the tests");
         }
         try {
             Process kill = new ProcessBuilder(
-                            "/bin/sh", "-c", "kill -" + name + " " + pid) // minimal systems lack /bin/kill
+                            "/bin/sh", "-c", "kill -" + name + " " + pid) // Minimal systems lack /bin/kill.
                     .redirectErrorStream(true)
                     .start();
             kill.waitFor(5, TimeUnit.SECONDS);

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What nodes do with the accounts of their engines besides letting clients in. Thread-safe; blocks for as long as an
- * engine takes.
+ * Looks up accounts and resets passwords, on this node's engine or through other nodes. Thread-safe. Methods block
+ * until the engine responds.
  */
 public final class AccountOperations {
     private static final Logger log = LoggerFactory.getLogger(AccountOperations.class);
@@ -43,7 +43,11 @@ public final class AccountOperations {
     private final Supplier<Optional<EngineAccounts.Source>> engine;
     private final AccountClient peers;
 
-    /** @param engine of this node, empty while it does not run */
+    /**
+     * Creates the account operations of a node.
+     *
+     * @param engine supplies this node's engine, or empty while it is not running
+     */
     public AccountOperations(
             ClusterMember member, Supplier<Optional<EngineAccounts.Source>> engine, AccountClient peers) {
         this.member = member;
@@ -51,7 +55,7 @@ public final class AccountOperations {
         this.peers = peers;
     }
 
-    /** Those of this node's engine. */
+    /** Returns the matching accounts of this node's engine. */
     public AccountAnswer here(AccountQuery query) {
         EngineAccounts.Source source =
                 engine.get().orElseThrow(() -> new OperationException("this node's engine is not running"));
@@ -69,7 +73,11 @@ public final class AccountOperations {
         }
     }
 
-    /** Those of the first other node that answers; the leader is asked first. */
+    /**
+     * Returns the accounts of {@code user} from the first peer that responds. The leader is queried first.
+     *
+     * @throws IOException if no peer returns its accounts
+     */
     public List<AccountReader.Account> elsewhere(String user) throws IOException {
         NodeId leader = member.role().view().leader().orElse(null);
         List<Member> others = new ArrayList<>(member.members());
@@ -95,7 +103,7 @@ public final class AccountOperations {
         throw new IOException("no other node returned its accounts: " + why);
     }
 
-    /** Changes a password on the leader's engine, and so on all. */
+    /** Resets a password on the leader's engine, from which the change replicates to all nodes. */
     public CompletionStage<PasswordResult> password(PasswordRequest request) {
         Optional<NodeId> leader = member.role().view().leader();
         if (leader.isEmpty()) {
@@ -110,7 +118,11 @@ public final class AccountOperations {
                         new OperationException("the leader's address is unknown: " + leader.get())));
     }
 
-    /** The same if this node leads. */
+    /**
+     * Resets a password on this node's engine. Creates the account with all privileges if it does not exist.
+     *
+     * @throws OperationException if this node is not a writable leader, or if the change is refused
+     */
     public PasswordResult passwordHere(PasswordRequest request) {
         MySqlProcess running = member.engine()
                 .filter(process -> member.role().view().writable())
@@ -121,7 +133,7 @@ public final class AccountOperations {
         }
         try {
             EngineAccess access = running.access();
-            // New connections: only they write with the epoch's own server id.
+            // Open a new connection, because only new connections write with the server ID of the current epoch.
             try (DataSourceFactory.Connections fresh =
                             new AdministrationPool().open(access.host(), access.port(), access.account());
                     AdminSession session = AdminSession.open(fresh.dataSource())) {
@@ -146,7 +158,7 @@ public final class AccountOperations {
             } else {
                 session.executeRaw("ALTER USER " + identified + " ACCOUNT UNLOCK");
             }
-        } catch (SQLException e) { // whose message does not show the statement
+        } catch (SQLException e) { // The exception's message does not contain the statement, so it is safe to report.
             throw new OperationException(
                     "the engine refused the change: error " + e.getErrorCode() + " " + e.getMessage());
         }

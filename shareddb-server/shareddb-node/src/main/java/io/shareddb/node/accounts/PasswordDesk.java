@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests for new passwords that are put into the node's directory. Thread-safe. */
+/** Polls the node's data directory for password reset requests, executes them and writes the responses. Thread-safe. */
 public final class PasswordDesk implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PasswordDesk.class);
     private static final int LOOK_MILLIS = 500;

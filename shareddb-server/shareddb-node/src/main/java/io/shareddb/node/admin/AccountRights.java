@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What callers may see and do of others' sessions, as an engine would judge it. Tokens and the local command line are
- * no accounts: their scope says it. Thread-safe; methods block, for some seconds at most.
+ * Decides whether a caller may view or kill other users' sessions, by the same rules as the engine. API tokens and the
+ * local CLI have no database account, so their scope decides. Thread-safe. Methods block for a few seconds at most.
  */
 public record AccountRights(Accounts accounts) {
     private static final int SECONDS = 5;
 
-    /** Whether {@code caller} may see what others do. */
+    /** Returns whether {@code caller} may view the activity of other accounts. */
     boolean seesAll(Caller caller) {
         return caller.login() == null
                 || await(account(caller)
@@ -30,7 +30,7 @@ public record AccountRights(Accounts accounts) {
                                 : CompletableFuture.completedFuture(false)));
     }
 
-    /** Whether {@code caller} may end sessions of {@code owner}. */
+    /** Returns whether {@code caller} may kill sessions of {@code owner}. */
     boolean mayEnd(Caller caller, Accounts.Account owner) {
         if (caller.login() == null) {
             return caller.scope().includes(Scope.OPERATE);
@@ -52,7 +52,7 @@ public record AccountRights(Accounts accounts) {
         }
     }
 
-    /** Waits for what does not block by itself; ends the request if that takes too long. */
+    /** Blocks until {@code stage} completes. Fails the API request if the wait times out. */
     static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(SECONDS, TimeUnit.SECONDS);

@@ -23,14 +23,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of this node's proxy, with what its engine says of those that it works for. Thread-safe.
+ * Lists and kills the sessions of this node's proxy. Sessions that use the local engine include the state that the
+ * engine reports. Thread-safe.
  *
  * @param node this node's name
- * @param rights who may see and end what
+ * @param rights decides which sessions a caller may view and kill
  */
 public record ClientSessions(String node, SessionMonitor sessions, AccountRights rights, EngineMonitor engine)
         implements SessionSource {
-    private static final int ENGINE_MILLIS = 1_000; // less than other nodes wait for all of it
+    private static final int ENGINE_MILLIS = 1_000; // This is shorter than the peers' timeout for the whole request.
 
     @Override
     public List<NodeSession> sessions(Caller caller) {
@@ -82,7 +83,7 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
             SessionActivity session, @Nullable ConnectionActivity connection) {
         ConnectionActivity.OpenTransaction known = connection == null ? null : connection.transaction();
         if (known != null && session.transactionMillis() < 0 && session.phase() == Phase.IDLE) {
-            return null; // it ended since the engine was asked
+            return null; // The transaction finished after the engine was queried.
         }
         if (known != null) {
             return new SessionView.OpenTransaction(known.millis() / 1000.0, known.rows());

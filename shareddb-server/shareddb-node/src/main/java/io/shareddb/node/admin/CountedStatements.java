@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What this node's proxy has counted of its clients' statements. Thread-safe.
+ * Exposes the statement statistics of this node's proxy to the management API. Thread-safe.
  *
  * @param node this node's name
  */
 public record CountedStatements(String node, StatementStatistics statistics, AccountRights rights)
         implements StatementSource {
-    private static final int MAX_DIGESTS = 200; // for each question
+    private static final int MAX_DIGESTS = 200; // The limit applies to each request.
 
     @Override
     public List<DigestTotals> statements(Caller caller, Duration range) {
@@ -112,7 +112,7 @@ public record CountedStatements(String node, StatementStatistics statistics, Acc
                 reason.millis());
     }
 
-    /** Statements about accounts are shown without their values. */
+    /** Returns {@code text}, with its literals removed if the statement may contain a secret such as a password. */
     static String withoutSecrets(String text) {
         return StatementDigest.mayHoldSecret(text) ? StatementDigest.of(text, true) : text;
     }

@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a bug report needs of a node. Stateless.
+ * Collects a node's logs, thread dump and JVM details for a bug report. Stateless.
  *
- * @param layout of the node
- * @param secrets that must not appear, wherever they come from
+ * @param layout the node's files
+ * @param secrets the values to redact wherever they appear
  */
 public record Diagnostics(NodeLayout layout, List<String> secrets) implements DiagnosticsEndpoints.NodeFiles {
     private static final int LOG_BYTES = 1 << 20;
-    /** What statements and settings in messages may have. */
+    /** Matches passwords in statements and settings that log messages may quote. */
     private static final Pattern PASSWORD = Pattern.compile(
             "(?i)(identified\\s+(?:by|with\\s+\\S+\\s+(?:by|as))|password\\s*[=:(]?)\\s*(?:'[^']*'|\"[^\"]*\")");
 
@@ -37,7 +37,7 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
         secrets = secrets.stream().filter(secret -> !secret.isEmpty()).toList();
     }
 
-    /** Of a node with these settings. */
+    /** Returns the diagnostics of a node, which redact the password and the cluster secrets in {@code config}. */
     public static Diagnostics of(NodeLayout layout, NodeConfig config) {
         return new Diagnostics(
                 layout,
@@ -63,7 +63,7 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
         return files;
     }
 
-    /** The ends of the logs alone, which are there without a process, too. */
+    /** Returns the redacted tail of each log file, by file name. This also works while the node is not running. */
     public Map<String, String> logs() {
         Map<String, String> files = new LinkedHashMap<>();
         for (Path file : List.of(layout.operatorLog(), layout.engineLog())) {
@@ -99,7 +99,7 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
                 .collect(Collectors.joining("\n"));
     }
 
-    /** As {@link ThreadInfo#toString}, which leaves out all but eight frames. */
+    /** Formats a thread with its full stack trace. {@link ThreadInfo#toString} prints only eight frames. */
     private static String thread(ThreadInfo thread) {
         StringBuilder text = new StringBuilder()
                 .append('"')

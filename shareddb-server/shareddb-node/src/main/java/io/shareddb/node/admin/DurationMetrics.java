@@ -14,11 +14,11 @@ import io.shareddb.proxy.stats.StatementStatistics;
 import io.shareddb.proxy.stats.Totals;
 import org.HdrHistogram.Histogram;
 
-/** Histograms that are there already, as Prometheus wants them. Thread-safe. */
+/** Converts the node's existing latency histograms to Prometheus snapshots. Thread-safe. */
 public record DurationMetrics(TimingsSource timings, StatementStatistics statistics) {
     private static final double MICROS = 1e6;
     private static final double[] QUANTILES = {0.5, 0.9, 0.99};
-    private static final long FIRST_MICROS = 1 << 7; // each further bucket is twice as long
+    private static final long FIRST_MICROS = 1 << 7; // Each following bucket doubles the upper bound.
     private static final long LAST_MICROS = 1 << 26;
 
     MetricSnapshot commitStages() {

@@ -17,19 +17,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Checks accounts by logging in with them at this node's MySQL endpoint, so that its rules hold. Thread-safe. */
+/** Verifies an account by logging in to this node's client port, so that the proxy's login rules apply. Thread-safe. */
 public final class EndpointAccounts implements DatabaseAccounts {
-    /** Denied; of another host; password expired (MySQL, MariaDB); locked (MySQL, MariaDB). */
+    /**
+     * The error codes for access denied, host not allowed, password expired (MySQL, MariaDB) and account locked (MySQL,
+     * MariaDB).
+     */
     private static final Set<Integer> REFUSALS = Set.of(1045, 1130, 1820, 1862, 3118, 4151);
 
-    /** Answered while there is no leader, too. */
+    /** Uses eventual consistency, so that the check also works while there is no leader. */
     private static final SqlConnections.Options ANY_STATE =
             new SqlConnections.Options("", false, "eventual", Duration.ofSeconds(10));
 
     private final SqlConnections connections;
     private final LongSupplier accountsSeq;
 
-    /** {@code accountsSeq} gives the last change of accounts in the history. */
+    /**
+     * Creates the verifier.
+     *
+     * @param accountsSeq supplies the sequence number of the last account change in the transaction history
+     */
     public EndpointAccounts(SqlConnections connections, LongSupplier accountsSeq) {
         this.connections = connections;
         this.accountsSeq = accountsSeq;

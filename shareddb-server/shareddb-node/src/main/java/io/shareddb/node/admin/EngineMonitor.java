@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
-/** Asks this node's engine what it does, seldom enough to cost nothing. Thread-safe, does not block. */
+/**
+ * Queries this node's engine for its connections and status. Results are cached, so the load on the engine is
+ * negligible. Thread-safe. Queries run on a background thread.
+ */
 public final class EngineMonitor implements AutoCloseable {
     private static final int LIMIT_SECONDS = 2;
 
@@ -27,13 +30,17 @@ public final class EngineMonitor implements AutoCloseable {
     private final EngineQuestion<Map<String, Double>> status;
 
     /**
-     * Where to ask.
+     * The engine to monitor.
      *
-     * @param administration may see all connections
+     * @param administration provides connections with the privilege to view all other connections
      */
     public record Source(DataSource administration, ActivityDialect dialect) {}
 
-    /** @param engine empty while it does not run */
+    /**
+     * Creates a monitor.
+     *
+     * @param engine supplies the engine, or empty while it is not running
+     */
     public EngineMonitor(Supplier<Optional<Source>> engine) {
         thread = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread created = new Thread(task, "engine-monitor");
@@ -46,14 +53,17 @@ public final class EngineMonitor implements AutoCloseable {
         status = new EngineQuestion<>(engine, EngineMonitor::status, Map.of(), Duration.ofSeconds(5), thread);
     }
 
-    /** Connections by the engine's number; empty if the engine does not run, or fails. */
+    /**
+     * Returns the engine's connections by connection ID. The map is empty if the engine is not running or the query
+     * fails.
+     */
     public CompletableFuture<Map<Long, ConnectionActivity>> now() {
         return connections.now();
     }
 
     /**
-     * Some of {@code SHOW GLOBAL STATUS}, by name in lower case; what it was last time if the engine takes longer than
-     * {@code limit}. Blocks until then.
+     * Returns selected values of {@code SHOW GLOBAL STATUS}, by lower-case name. Blocks for at most {@code limit}, and
+     * returns the previous values if the engine takes longer.
      */
     Map<String, Double> status(Duration limit) {
         return status.now()

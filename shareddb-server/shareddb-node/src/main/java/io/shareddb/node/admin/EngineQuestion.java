@@ -13,8 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A question to this node's engine that is sent now and then, however many want to know the answer. Thread-safe, does
- * not block.
+ * A query against this node's engine whose result is cached and shared by all callers. Thread-safe and non-blocking.
  */
 final class EngineQuestion<T> {
     private static final Logger log = LoggerFactory.getLogger(EngineQuestion.class);
@@ -27,21 +26,21 @@ final class EngineQuestion<T> {
     private final Duration fresh;
     private final Executor executor;
     private volatile T last;
-    private @Nullable CompletableFuture<T> asked; // guarded by this
-    private long askedNanos; // guarded by this
+    private @Nullable CompletableFuture<T> asked; // Guarded by this.
+    private long askedNanos; // Guarded by this.
 
-    /** Sends the question; blocks. */
+    /** Runs the query on a connection. May block. */
     @FunctionalInterface
     interface Asking<T> {
         T ask(Source source, Connection connection) throws SQLException;
     }
 
     /**
-     * Prepares; nothing is asked yet.
+     * Creates the query without running it.
      *
-     * @param none the answer while the engine does not run, or fails
-     * @param fresh for how long an answer is good enough
-     * @param executor may block
+     * @param none the result to use if the engine is not running or the query fails
+     * @param fresh how long a result stays in the cache
+     * @param executor runs the query, and must allow blocking
      */
     EngineQuestion(Supplier<Optional<Source>> engine, Asking<T> asking, T none, Duration fresh, Executor executor) {
         this.engine = engine;
@@ -52,12 +51,12 @@ final class EngineQuestion<T> {
         this.executor = executor;
     }
 
-    /** What the engine said last. */
+    /** Returns the most recent result without querying the engine. */
     T last() {
         return last;
     }
 
-    /** What it says now, or said a moment ago. */
+    /** Returns the cached or pending result. Starts a new query if the cached result has expired. */
     synchronized CompletableFuture<T> now() {
         CompletableFuture<T> known = asked;
         if (known == null || (known.isDone() && System.nanoTime() - askedNanos > fresh.toNanos())) {
@@ -65,7 +64,7 @@ final class EngineQuestion<T> {
             known = CompletableFuture.supplyAsync(this::ask, executor);
             asked = known;
         }
-        return known.copy(); // whoever gives up waiting does so alone
+        return known.copy(); // Return a copy, so that one caller's timeout does not affect other callers.
     }
 
     private T ask() {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** What metrics tell of {@code SHOW GLOBAL STATUS}; all engines have these variables. */
+/** The variables of {@code SHOW GLOBAL STATUS} that are exported as metrics. All engines have these variables. */
 enum EngineStatus {
     UPTIME("engine.uptime", "seconds", false, 1, "Time since the engine started"),
     THREADS_CONNECTED("engine.connections", "", false, 1, "Connections to the engine"),
@@ -36,7 +36,7 @@ enum EngineStatus {
         this.help = help;
     }
 
-    /** In lower case, as the map of values has it. */
+    /** Returns the variable's name in lower case, which is its key in the map of status values. */
     String variable() {
         return name().toLowerCase(Locale.ROOT);
     }

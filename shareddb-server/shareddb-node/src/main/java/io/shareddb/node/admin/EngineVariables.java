@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Variables of this node's engine that should be the same on all nodes, or explain how it does. Thread-safe.
+ * Reads the engine variables that should match on all nodes or that explain the engine's performance. Thread-safe.
  *
- * @param engine empty while it does not run
+ * @param engine supplies this node's engine, or empty while it is not running
  */
 public record EngineVariables(Supplier<Optional<DataSource>> engine) {
     private static final Logger log = LoggerFactory.getLogger(EngineVariables.class);
@@ -37,7 +37,7 @@ public record EngineVariables(Supplier<Optional<DataSource>> engine) {
             "tx_isolation",
             "version");
 
-    /** By name; nothing while the engine does not answer. */
+    /** Returns the variables by name, or an empty map if the engine does not respond. */
     public Map<String, String> read() {
         Map<String, String> variables = new TreeMap<>();
         Optional<DataSource> running = engine.get();

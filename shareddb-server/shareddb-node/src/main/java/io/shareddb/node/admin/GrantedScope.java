@@ -6,18 +6,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a database account may do with the cluster: all, if it may administer the database server, else read and, as far
- * as it may in the database, write. Stateless.
+ * Derives the API scope of a database account from its grants. An account that may administer the database server gets
+ * the admin scope. Any other account gets the write scope, within the limits of its database privileges. Stateless.
  */
 final class GrantedScope {
-    /** Only privileges may stand in front: the name of a table or a role can look like a global grant. */
+    /**
+     * Matches a global grant. Only privilege names may precede {@code ON}, because a table or role name can imitate a
+     * global grant.
+     */
     private static final Pattern GLOBAL = Pattern.compile("GRANT ([A-Z_, ]+) ON \\*\\.\\* TO .*", Pattern.DOTALL);
 
     private static final List<String> ADMINISTERS = List.of("ALL PRIVILEGES", "ALL", "SUPER");
 
     private GrantedScope() {}
 
-    /** @param grants rows of {@code SHOW GRANTS} */
+    /**
+     * Returns the scope of an account.
+     *
+     * @param grants the rows of {@code SHOW GRANTS}
+     */
     static Scope of(List<String> grants) {
         for (String grant : grants) {
             Matcher global = GLOBAL.matcher(grant);

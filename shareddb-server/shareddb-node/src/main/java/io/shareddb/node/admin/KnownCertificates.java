@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates in a node's files. Those that follow from the cluster's secret never expire, and are none.
+ * Lists the certificates in a node's files. Certificates derived from the cluster secret never expire and are omitted.
  * Stateless.
  */
 final class KnownCertificates {

@@ -15,9 +15,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps rows from taking the heap. The driver holds each row in memory, twice, and has no bound for all connections
- * together. This stream sees the length of each packet before the driver does: sessions with large rows take turns, and
- * a row that is too large ends its session. The session's thread only.
+ * Prevents large rows from exhausting the heap. The driver holds two copies of each row in memory and has no limit
+ * across connections.
+ *
+ * <p>This stream reads the length of each packet before the driver does. Only one session at a time may read large
+ * rows, and an oversized row terminates its session. Confined to the session's thread.
  */
 final class LargeRowGuard extends InputStream {
     private static final int HEADER_BYTES = 4;
@@ -38,9 +40,10 @@ final class LargeRowGuard extends InputStream {
     }
 
     /**
-     * Guards a connection that is between two statements.
+     * Installs a guard on a connection, which must not be executing a statement.
      *
-     * @param turn shared by all sessions of a node; held from the first large row until {@link #release}
+     * @param turn the semaphore shared by all sessions of a node; its permit is held from the first large row until
+     *     {@link #release}
      */
     static LargeRowGuard install(Connection connection, Semaphore turn) throws SQLException {
         NativeSession session =
@@ -110,7 +113,7 @@ final class LargeRowGuard extends InputStream {
         return new IOException(problem.title(), new ProblemException(problem));
     }
 
-    /** The session has ended, and holds no row any more. Called once. */
+    /** Releases the permit, if held. Must be called once, after the session has closed and no longer holds a row. */
     void release() {
         if (hasTurn) {
             turn.release();

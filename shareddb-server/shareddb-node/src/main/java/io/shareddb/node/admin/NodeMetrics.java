@@ -26,10 +26,12 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * All that Prometheus is told of a node. Thread-safe. Figures are read when somebody asks, so that they cost nothing
- * until then; each metric is there from the start; labels have few values, which are no names of clients.
+ * The Prometheus metrics of a node. Thread-safe.
  *
- * @see <a href="https://prometheus.io/docs/practices/naming/">names of metrics</a>
+ * <p>Values are read only during a scrape, so they cost nothing in between. Every metric exists from the start. Labels
+ * have few distinct values and never contain client names.
+ *
+ * @see <a href="https://prometheus.io/docs/practices/naming/">Metric and label naming</a>
  */
 public final class NodeMetrics implements AutoCloseable {
     private static final Duration ENGINE_LIMIT = Duration.ofMillis(300);
@@ -40,13 +42,13 @@ public final class NodeMetrics implements AutoCloseable {
     private volatile Figures now;
 
     /**
-     * Where figures come from.
+     * The sources of the metric values.
      *
-     * @param status of the node
-     * @param peers the other members
-     * @param sessions of clients, at this moment
-     * @param proxy what it has counted
-     * @param engine asked for some of its status variables
+     * @param status the node's status
+     * @param peers the status of the other members
+     * @param sessions the current number of client sessions
+     * @param proxy the proxy's counters
+     * @param engine provides the engine's status variables
      */
     public record Sources(
             Supplier<NodeStatus> status,
@@ -55,7 +57,7 @@ public final class NodeMetrics implements AutoCloseable {
             ProxyMetrics proxy,
             EngineMonitor engine) {}
 
-    /** What several metrics are taken from, at one moment. */
+    /** The values of one scrape, shared by several metrics. */
     private record Figures(
             NodeStatus status,
             List<PeerStatus> peers,
@@ -64,9 +66,9 @@ public final class NodeMetrics implements AutoCloseable {
             Map<String, Double> engine) {}
 
     /**
-     * Prepares all metrics.
+     * Registers all metrics.
      *
-     * @param durations what has its own histograms
+     * @param durations the metrics that keep their own histograms
      */
     public NodeMetrics(Sources sources, DurationMetrics durations) {
         this.sources = sources;
@@ -95,7 +97,7 @@ public final class NodeMetrics implements AutoCloseable {
                 engine);
     }
 
-    /** As Prometheus reads it; waits a moment for the engine. */
+    /** Returns the metrics in the Prometheus text format. Blocks briefly for the engine's status. */
     public String text() {
         now = read(sources.engine().status(ENGINE_LIMIT));
         return registry.scrape();

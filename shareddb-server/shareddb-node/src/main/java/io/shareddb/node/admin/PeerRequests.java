@@ -14,12 +14,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Passes requests of the management API on to the members of the cluster. Thread-safe.
+ * Forwards management API requests to other members of the cluster. Thread-safe.
  *
- * @param own this node
- * @param leaders the leader, empty while none is known
- * @param members all members with this one; empty before the node is one
- * @param client asks them
+ * @param own this node's ID
+ * @param leaders supplies the leader, or empty while it is unknown
+ * @param members supplies all members including this node, or an empty list before this node has joined
+ * @param client sends the requests
  */
 public record PeerRequests(
         NodeId own, Supplier<Optional<NodeId>> leaders, Supplier<List<Member>> members, HttpPeerClient client)

@@ -28,11 +28,13 @@ import java.util.stream.Collectors;
 import org.xnio.Options;
 
 /**
- * Sessions at this node's own MySQL endpoint, so that rights, routing, consistency and the rules for statements are
- * those of every client. Callers without an account work as the cluster itself. Thread-safe.
+ * Opens SQL sessions through this node's own client port. Privileges, routing, consistency and statement rules
+ * therefore apply as they do to any client. Callers without a database account use the cluster's internal account.
+ * Thread-safe.
  */
 public final class ProxySqlConnections implements SqlConnections, AutoCloseable {
-    private static final int MAX_SESSIONS = 10; // fewer than the threads of the HTTP server, which has more to answer
+    // The HTTP server has more threads than this, so it can still serve other requests.
+    private static final int MAX_SESSIONS = 10;
     private static final int PATIENCE_SECONDS = 5;
     private static final int WATCH_THREADS = 2;
 
@@ -45,22 +47,22 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
     private final ScheduledThreadPoolExecutor watch =
             new ScheduledThreadPoolExecutor(WATCH_THREADS, new DefaultThreadFactory("api-statements", true));
 
-    /** How nodes are called. Thread-safe, does not block. */
+    /** Provides the names of this node and the leader. Thread-safe and non-blocking. */
     public interface Naming {
-        /** This node. */
+        /** Returns this node's name. */
         String own();
 
-        /** The leader; empty while none is known. */
+        /** Returns the leader's name, or an empty string while the leader is unknown. */
         String leader();
 
         boolean leads();
     }
 
     /**
-     * Connects to nobody yet.
+     * Creates the session factory without opening a connection.
      *
-     * @param endpoint where the proxy listens
-     * @param login lets the API in there
+     * @param endpoint the address on which the proxy listens
+     * @param login the credentials with which the API logs in to the proxy
      */
     public ProxySqlConnections(InetSocketAddress endpoint, ApiLogin login, Naming naming) {
         InetAddress bound = endpoint.getAddress();
@@ -76,7 +78,10 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         }
     }
 
-    /** A session of the cluster itself, for rows of any size. It does not count toward the limit of sessions. */
+    /**
+     * Opens a session as the cluster's internal account, for rows of any size. It does not count toward the session
+     * limit.
+     */
     public BulkConnection openBulk() throws IOException {
         return BulkConnection.open(
                 endpoint, new Credentials(ApiLogin.CLUSTER, login.key()), login.attributes("127.0.0.1", false));
@@ -87,7 +92,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         return open(endpoint, caller, options);
     }
 
-    /** The same at another server of this machine, which cannot tell the origin of results. */
+    /** Opens a session on another server on this machine. Such a server cannot report the origin of its results. */
     public SqlSession open(InetSocketAddress server, Caller caller, Options options) throws SQLException {
         return open(server, caller, options, login.attributes(caller.address(), !options.write()));
     }
@@ -137,22 +142,23 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
                 attributes.entrySet().stream()
                         .map(attribute -> attribute.getKey() + ":" + attribute.getValue())
                         .collect(Collectors.joining(",")));
-        // Within this process: no TLS, which costs a CPU-bound handshake.
+        // The connection stays within this process, so skip the CPU cost of a TLS handshake.
         properties.setProperty("sslMode", "DISABLED");
         properties.setProperty("allowPublicKeyRetrieval", "true");
-        // The answer to a wrong password takes up to five seconds.
+        // The response to a wrong password takes up to five seconds.
         properties.setProperty("connectTimeout", "10000");
-        properties.setProperty("connectionCollation", "utf8mb4_general_ci"); // which all engines have
-        properties.setProperty("characterSetResults", "UTF-8"); // otherwise each column comes in its own character set
+        properties.setProperty("connectionCollation", "utf8mb4_general_ci"); // All engines support this collation.
+        properties.setProperty("characterSetResults", "UTF-8"); // Otherwise each column uses its own character set.
         properties.setProperty(
                 "sessionVariables",
                 InternalSessions.NO_LIMITS.replace(" ", "") + ",max_sort_length=16384,sort_buffer_size=2097152");
-        // Statements reach the engine as they are, and values come as the engine writes them, row by row.
+        // Send statements unchanged, and stream the rows with their values as the engine formats them.
         properties.setProperty("defaultFetchSize", String.valueOf(Integer.MIN_VALUE));
-        properties.setProperty("netTimeoutForStreamingResults", "0"); // a statement more before each one
+        // This avoids an extra statement before each query.
+        properties.setProperty("netTimeoutForStreamingResults", "0");
         properties.setProperty("enableEscapeProcessing", "false");
         properties.setProperty("processEscapeCodesForPrepStmts", "false");
-        // Otherwise the driver refuses writes in a read-only session by itself, without an error number.
+        // Otherwise the driver itself rejects writes in a read-only session, without an error code.
         properties.setProperty("readOnlyPropagatesToServer", "false");
         properties.setProperty("tinyInt1isBit", "false");
         properties.setProperty("yearIsDateType", "false");

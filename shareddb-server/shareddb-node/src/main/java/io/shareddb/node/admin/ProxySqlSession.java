@@ -14,11 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A session at this node's proxy, which ends when its time is up. */
+/** A SQL session through this node's proxy that is terminated when its time limit expires. */
 final class ProxySqlSession implements SqlSession {
     private static final Logger log = LoggerFactory.getLogger(ProxySqlSession.class);
 
-    /** An engine that is asked to end a statement does so at once, or hangs. */
+    /**
+     * The delay between killing a statement and aborting the connection. An engine either stops the statement
+     * immediately or hangs.
+     */
     private static final long GRACE_MILLIS = 5000;
 
     private final Connection connection;
@@ -33,10 +36,10 @@ final class ProxySqlSession implements SqlSession {
     private boolean open = true;
 
     /**
-     * Of a connection that was just opened.
+     * Wraps a newly opened connection and starts its timeout.
      *
-     * @param another opens one of the same account, which may end this one's statements
-     * @param closed called once
+     * @param another opens a second connection with the same account, which may kill this session's statements
+     * @param closed runs once when the session closes
      */
     ProxySqlSession(
             Connection connection,
@@ -101,7 +104,7 @@ final class ProxySqlSession implements SqlSession {
         try (Connection other = another.call();
                 Statement statement = other.createStatement()) {
             statement.execute("KILL QUERY " + id);
-        } catch (Exception e) { // it has ended meanwhile, or nobody answers
+        } catch (Exception e) { // The session has already closed, or the server does not respond.
             log.debug("statement of session {} cannot be ended: {}", id, e.toString());
         }
     }

@@ -27,21 +27,24 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's settings, with those that were changed for the whole cluster, which are on disk. Thread-safe. */
+/**
+ * This node's startup settings, combined with the cluster-wide changes made at runtime. The changes are stored on disk.
+ * Thread-safe.
+ */
 public final class RuntimeSettings implements SettingsService {
     private static final Logger log = LoggerFactory.getLogger(RuntimeSettings.class);
     private static final String DOCUMENT = "settings";
 
     private final NodeConfig started;
     private final StateStore store;
-    private final List<Consumer<NodeConfig>> listeners = new ArrayList<>(); // guarded by this
-    private ChangedSettings changed; // guarded by this
-    private NodeConfig now; // guarded by this
+    private final List<Consumer<NodeConfig>> listeners = new ArrayList<>(); // Guarded by this.
+    private ChangedSettings changed; // Guarded by this.
+    private NodeConfig now; // Guarded by this.
 
     /**
-     * Reads what was changed before this start.
+     * Loads the changes that were stored before this start.
      *
-     * @param started what this node was started with
+     * @param started the configuration with which this node was started
      */
     public RuntimeSettings(NodeConfig started, StateStore store) {
         this.started = started;
@@ -56,13 +59,14 @@ public final class RuntimeSettings implements SettingsService {
             return json.isPresent()
                     ? ClusterJson.mapper().readValue(json.get(), ChangedSettings.class)
                     : ChangedSettings.NONE;
-        } catch (StateException | JsonProcessingException e) { // another node has them as well
+        // The changes are not lost, because other nodes also store them.
+        } catch (StateException | JsonProcessingException e) {
             log.warn("cannot read the settings that were changed at runtime: {}", e.getMessage());
             return ChangedSettings.NONE;
         }
     }
 
-    /** What this version does not know, or takes for wrong, is left out. */
+    /** Applies {@code all} to the startup configuration. Skips settings that are unknown or invalid in this version. */
     private NodeConfig with(ChangedSettings all) {
         NodeConfig config = started;
         for (Map.Entry<String, String> one : all.values().entrySet()) {
@@ -93,17 +97,20 @@ public final class RuntimeSettings implements SettingsService {
         return setting;
     }
 
-    /** Where this node keeps its small documents. */
+    /** Returns the store for this node's small state documents. */
     public StateStore store() {
         return store;
     }
 
-    /** The configuration now. */
+    /** Returns the current configuration. */
     public synchronized NodeConfig now() {
         return now;
     }
 
-    /** {@code listener} gets the configuration at once, then after each change; it must not block. */
+    /**
+     * Calls {@code listener} with the current configuration immediately, and again after each change. The listener must
+     * not block.
+     */
     public synchronized void onChange(Consumer<NodeConfig> listener) {
         listeners.add(listener);
         listener.accept(now);

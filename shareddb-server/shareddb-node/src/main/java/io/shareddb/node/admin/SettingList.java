@@ -6,7 +6,7 @@ import io.shareddb.node.config.Setting;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All settings of a node as people read them. Stateless. */
+/** Lists all settings of a node by group, for display. Stateless. */
 final class SettingList {
     private SettingList() {}
 

@@ -6,13 +6,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a statement took long.
+ * The reason why a statement was slow.
  *
- * @param text for people; null where nothing is known
- * @param millis how much of its time that explains
+ * @param text the human-readable reason, or null if it is unknown
+ * @param millis the part of the statement's duration that the reason explains
  */
 record SlowReason(@Nullable String text, double millis) {
-    private static final double MUCH = 0.3; // of the time
+    private static final double MUCH = 0.3; // This is a fraction of the statement's duration.
     private static final long MANY_ROWS = 1_000;
 
     static SlowReason of(SlowStatement slow) {

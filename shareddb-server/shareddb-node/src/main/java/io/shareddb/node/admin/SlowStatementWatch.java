@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the engine each second what statements wait for that have been running for a second, so that people can be told
- * why they were slow. While there are none, the engine is not asked. Thread-safe.
+ * Polls the engine once per second for the wait state of statements that have run for at least a second. The samples
+ * later explain why a statement was slow. The engine is not queried while there is no such statement. Thread-safe.
  */
 public final class SlowStatementWatch implements AutoCloseable {
     private static final Duration LONG = Duration.ofSeconds(1);
@@ -27,7 +27,7 @@ public final class SlowStatementWatch implements AutoCloseable {
     private final EngineMonitor engine;
     private final ScheduledExecutorService timer;
 
-    /** Begins to watch. */
+    /** Creates the sampler and starts polling. */
     public SlowStatementWatch(SessionMonitor sessions, StatementStatistics statistics, EngineMonitor engine) {
         this.sessions = sessions;
         this.statistics = statistics;
@@ -40,7 +40,7 @@ public final class SlowStatementWatch implements AutoCloseable {
         var unused = timer.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // without an answer nothing is known, which is no failure
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed query only means a missing sample.
     private void look() {
         statistics.roll();
         if (sessions.hasStatementOver(LONG)) {

@@ -1,4 +1,7 @@
-/** What the management API asks of a node that is made of more than the cluster's own state. */
+/**
+ * Provides the management API with node data beyond the cluster state: sessions, statistics, metrics, settings and SQL
+ * access.
+ */
 @NullMarked
 package io.shareddb.node.admin;
 

@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may connect, and what they find.
+ * The settings for client access, initial data and read consistency.
  *
- * @param user the account that is made at the very first start
- * @param password its password then
- * @param engineAccounts every account of the engine may log in, not {@code user} alone
- * @param initialDatabase database that the first leader creates
+ * @param user the account that is created at the first start
+ * @param password the initial password of {@code user}
+ * @param engineAccounts whether every account of the engine may log in, instead of only {@code user}
+ * @param initialDatabase the database that the first leader creates
  * @param initialScripts a directory of SQL files that the first leader runs
- * @param whitelist addresses and networks that clients may connect from
- * @param flux application whose instances may connect as well
- * @param leaderOnly only the leader's node admits clients
- * @param consistency of reads on followers, where session and statement say nothing
- * @param staleReads reads go on however long a node has known no leader
+ * @param whitelist the addresses and networks from which clients may connect
+ * @param flux the Flux application whose instances may also connect
+ * @param leaderOnly whether only the leader accepts clients
+ * @param consistency the consistency level of reads on followers, unless the session or statement overrides it
+ * @param staleReads whether a node keeps serving reads regardless of how long it has had no leader
  * @param leaderWait how long a statement waits for a leader
- * @param tls with clients
- * @param secretsByAddress clients in {@code whitelist} read secrets without a login
- * @param metricsLogin {@code /metrics} needs a login
- * @param historyStatements the history keeps the text of statements
+ * @param tls the TLS settings for clients
+ * @param secretsByAddress whether clients in {@code whitelist} may read application secrets without a login
+ * @param metricsLogin whether {@code /metrics} requires a login
+ * @param historyStatements whether the transaction history keeps the text of statements
  */
 public record AccessConfig(
         String user,

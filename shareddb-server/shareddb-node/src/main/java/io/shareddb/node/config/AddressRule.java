@@ -3,7 +3,7 @@ package io.shareddb.node.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The form of {@code ALLOWED_CLIENTS}'s elements. Stateless. */
+/** Validates the syntax of the elements of {@code ALLOWED_CLIENTS}. Stateless. */
 final class AddressRule {
     private static final Pattern IPV4 =
             Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})(?:/(\\d{1,2}))?");
@@ -12,7 +12,11 @@ final class AddressRule {
 
     private AddressRule() {}
 
-    /** @throws IllegalArgumentException whose message is what was expected */
+    /**
+     * Returns {@code text} if it is an IP address or a network.
+     *
+     * @throws IllegalArgumentException otherwise; the message describes the expected syntax
+     */
     static String check(String text) {
         Matcher ipv4 = IPV4.matcher(text);
         Matcher ipv6 = IPV6.matcher(text);

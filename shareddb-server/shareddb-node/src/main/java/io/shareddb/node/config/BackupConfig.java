@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The rules of the settings of backups. Stateless. */
+/** Reads and validates the backup settings. Stateless. */
 final class BackupConfig {
     private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d";
     private static final Pattern TIMES = Pattern.compile("off|" + TIME + "(," + TIME + "){0,47}");

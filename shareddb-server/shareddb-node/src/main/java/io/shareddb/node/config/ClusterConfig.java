@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which cluster a node belongs to.
+ * The settings that define a node's cluster and its place in it.
  *
- * @param name nodes of a cluster of another name are refused
- * @param size nodes to wait for at the very first start, from 1
- * @param peers cluster APIs of the other nodes; may name this one
- * @param discovery where nodes are found beside those
- * @param leaderTimeout silence after which a leader is given up
- * @param kind what this node is there for
- * @param replaceAfter silence after which a voter is removed, if enough are left; empty: never
- * @param adopt name of the node whose database a new cluster begins with; empty: the only one that holds data
- * @param engineSyncs whether the leader's engine syncs each commit, although a majority's logs have it
+ * @param name the cluster name; nodes with a different name are refused
+ * @param size the number of nodes to wait for at the first start, at least 1
+ * @param peers the cluster addresses of the other nodes; may include this node
+ * @param discovery the source of nodes in addition to {@code peers}
+ * @param leaderTimeout the time without contact after which the leader is considered failed
+ * @param kind whether this node is a full node, a replica or a witness
+ * @param replaceAfter the time without contact after which a voter is removed, if enough voters remain; empty for never
+ * @param adopt the name of the node whose data a new cluster adopts; empty for the only node that has data
+ * @param engineSyncs whether the leader's engine syncs each commit, even though a quorum has it in the Raft log
  */
 public record ClusterConfig(
         String name,
@@ -33,7 +33,7 @@ public record ClusterConfig(
         peers = List.copyOf(peers);
     }
 
-    /** Whether nothing says that there are other nodes than the one at {@code own}. */
+    /** Returns whether these settings imply no node other than the one at {@code own}. */
     boolean alone(PeerAddress own) {
         return size == 1 && !discovery.given() && peers.stream().allMatch(own::equals);
     }

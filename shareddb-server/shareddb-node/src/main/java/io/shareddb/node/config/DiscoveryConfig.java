@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where nodes are found beside {@code PEERS}; at most one is there.
+ * The source of nodes in addition to {@code PEERS}. At most one source is set.
  *
- * @param dns a name with an address record for each node, and the port of their cluster APIs
- * @param flux an application whose instances are nodes
- * @param waits until a node of the cluster calls
+ * @param dns a DNS name with one address record per node, and the nodes' cluster port
+ * @param flux a Flux application whose instances are the nodes
+ * @param waits whether this node waits until a member of the cluster contacts it
  */
 public record DiscoveryConfig(Optional<PeerAddress> dns, Optional<Flux> flux, boolean waits) {
     private static final String WAIT = "wait";
@@ -17,13 +17,13 @@ public record DiscoveryConfig(Optional<PeerAddress> dns, Optional<Flux> flux, bo
     private static final Pattern FLUX = Pattern.compile("flux:[A-Za-z0-9][A-Za-z0-9._-]{0,62}(:[1-9]\\d{0,4})?");
 
     /**
-     * A FluxOS application of nodes.
+     * A FluxOS application whose instances are nodes.
      *
-     * @param port of the cluster APIs
+     * @param port the nodes' cluster port
      */
     public record Flux(FluxApplication application, int port) {}
 
-    /** Whether nodes are found without {@code PEERS}. */
+    /** Returns whether a discovery method other than {@code PEERS} is configured. */
     boolean given() {
         return dns.isPresent() || flux.isPresent() || waits;
     }

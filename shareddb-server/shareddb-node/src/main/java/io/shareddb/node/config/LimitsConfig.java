@@ -3,17 +3,17 @@ package io.shareddb.node.config;
 import java.time.Duration;
 
 /**
- * What clients may take.
+ * The resource limits and timeouts for clients.
  *
- * @param maxConnections clients at a time
- * @param maxConnectionsPerAddress clients at a time from one address; 0 for no such limit
- * @param maxUnauthenticated connections at a time that have not logged in yet
- * @param maxPacketMegabytes longest command
- * @param handshake from the connection to the end of the login
- * @param idle from one command to the next, after which a client is hung up on
- * @param interactiveIdle the same for clients that say that a person types the commands
- * @param slowReader for which a client takes nothing of its answer, after which it is hung up on
- * @param engineIdle from one command to the next, after which a session gives its connection to the engine back
+ * @param maxConnections the maximum number of concurrent clients
+ * @param maxConnectionsPerAddress the maximum number of concurrent clients from one address, or 0 for no limit
+ * @param maxUnauthenticated the maximum number of connections that have not logged in yet
+ * @param maxPacketMegabytes the maximum size of a command
+ * @param handshake the time allowed from connecting to completing the login
+ * @param idle the time between commands after which a client is disconnected
+ * @param interactiveIdle the idle timeout for clients that declare themselves interactive
+ * @param slowReader the time after which a client that does not read its response is disconnected
+ * @param engineIdle the time between commands after which a session releases its backend connection
  */
 public record LimitsConfig(
         int maxConnections,

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where messages go. The launcher's business: an embedded node logs to whatever SLF4J is bound to.
+ * The logging settings. Only the launcher applies them; an embedded node logs to the application's SLF4J provider.
  *
- * @param file empty: standard output
+ * @param file the log file; empty for standard output
  * @param level {@code ERROR}, {@code WARN}, {@code INFO} or {@code DEBUG}
- * @param json one object for each message, for programs
+ * @param json whether to write each message as one JSON object
  */
 public record LoggingConfig(Optional<Path> file, String level, boolean json) {
     LoggingConfig with(String otherLevel) {

@@ -4,16 +4,17 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds variables that somebody meant to be a setting. Stateless. */
+/** Detects variables that are probably misspelled settings. Stateless. */
 final class Misspelling {
-    private static final int MIN_LENGTH = 7; // shorter names of other programs are one edit away by chance
+    private static final int MIN_LENGTH = 7; // Shorter variables of other programs can be one edit away by chance.
 
-    private static final int MIN_ALIAS_LENGTH = 8; // applications have their own APP_PORT and DB_PORTS
+    private static final int MIN_ALIAS_LENGTH = 8; // Applications have their own APP_PORT and DB_PORTS.
 
     private Misspelling() {}
 
     /**
-     * The setting that {@code variable} is one edit, one swap of letters or a matter of case and underscores away from.
+     * Returns the setting whose name differs from {@code variable} by one edit, by two swapped letters, or only in case
+     * and separators.
      */
     static Optional<Setting> of(String variable) {
         String name = variable.startsWith(Setting.PREFIX) ? variable.substring(Setting.PREFIX.length()) : variable;

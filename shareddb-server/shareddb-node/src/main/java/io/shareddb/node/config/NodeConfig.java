@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All settings of one node, checked. Immutable.
+ * The validated settings of one node. Immutable.
  *
- * @param nodeName for people
- * @param dataDirectory of this node alone; absolute
- * @param ports where it listens
- * @param cluster which cluster it belongs to
- * @param trust how it knows the other nodes
- * @param access who may connect
- * @param limits what clients may take
- * @param engine its engine
- * @param storage what it may take of its disk
- * @param backups where and when they are made
+ * @param nodeName the node's display name
+ * @param dataDirectory the absolute path of the directory that only this node uses
+ * @param ports the addresses on which the node listens
+ * @param cluster the cluster to which the node belongs
+ * @param trust the settings for authenticating other nodes
+ * @param access the settings for client access
+ * @param limits the resource limits for clients
+ * @param engine the engine settings
+ * @param storage the limits on disk usage
+ * @param backups the location and schedule of backups
  * @param check the schedule of the self-check
- * @param logging where messages go
- * @param settings all of these as they were given
+ * @param logging the logging settings
+ * @param settings the raw text and the source of each setting
  */
 public record NodeConfig(
         String nodeName,
@@ -39,17 +39,17 @@ public record NodeConfig(
         LoggingConfig logging,
         SettingSources settings) {
     /**
-     * Reads the settings; flags come before the environment, which comes before the file that {@code CONFIG_FILE}
-     * names.
+     * Reads and validates the settings. Flags override the environment, which overrides the file that
+     * {@code CONFIG_FILE} names.
      *
-     * @param environment as {@link System#getenv()} gives it; variables of others are skipped
-     * @throws ConfigException naming every problem
+     * @param environment the variables as returned by {@link System#getenv()}; unrelated variables are ignored
+     * @throws ConfigException if any setting is invalid; the message lists all problems
      */
     public static NodeConfig read(Map<String, String> environment, Map<Setting, String> flags) {
         return NodeConfigReader.read(new SettingReader(new SettingSources(environment, flags)));
     }
 
-    /** The same with another jar to unpack the engine from. */
+    /** Returns a copy that unpacks the engine from {@code jar}. */
     public NodeConfig withEngineJar(Optional<Path> jar) {
         EngineConfig other = new EngineConfig(
                 engine.external(),
@@ -77,9 +77,9 @@ public record NodeConfig(
     }
 
     /**
-     * The same with other values of settings that {@linkplain Setting#changeable() can be changed} while a node runs.
+     * Returns a copy with new values for settings that {@linkplain Setting#changeable() can be changed} at runtime.
      *
-     * @throws ConfigException naming every value that is none
+     * @throws ConfigException if any new value is invalid; the message lists all problems
      */
     public NodeConfig with(Map<Setting, String> changed) {
         return NodeConfigReader.change(this, settings.with(changed), changed.keySet());

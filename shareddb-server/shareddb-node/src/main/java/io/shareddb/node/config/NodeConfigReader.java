@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The rules of each setting. Stateless. */
+/** Reads and validates all settings of a node. Stateless. */
 final class NodeConfigReader {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern DATABASE = Pattern.compile("([^\\x00-\\x1f`/\\\\.]{1,64})?");
@@ -55,7 +55,10 @@ final class NodeConfigReader {
         return config;
     }
 
-    /** Reads what can be changed while a node runs; the rest stays, whatever has become of files that it names. */
+    /**
+     * Re-reads the settings that can be changed at runtime. All other settings keep their values, even if the files
+     * that they name have changed.
+     */
     static NodeConfig change(NodeConfig config, SettingSources sources, Set<Setting> changed) {
         SettingReader reader = new SettingReader(sources);
         CheckSchedule check = CheckConfig.read(reader);
@@ -269,13 +272,14 @@ final class NodeConfigReader {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
-            return "localhost"; // a machine without a name; set NODE_NAME and ADVERTISE_HOST there
+            // The machine's host name does not resolve. Set NODE_NAME and ADVERTISE_HOST on such a machine.
+            return "localhost";
         }
     }
 
     /**
-     * Returns an address of this machine that is not loopback. The host name is only the last resort, because the short
-     * name of a container or pod does not resolve on other machines.
+     * Returns a non-loopback address of this machine. The host name is only the last resort, because the short name of
+     * a container or pod does not resolve on other machines.
      */
     private static String ownAddress() {
         try {
@@ -288,7 +292,8 @@ final class NodeConfigReader {
         }
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(
-                    new InetSocketAddress(DOCUMENTATION_ADDRESS, 9)); // selects the default route and sends nothing
+                    // This selects the default route and sends nothing.
+                    new InetSocketAddress(DOCUMENTATION_ADDRESS, 9));
             return socket.getLocalAddress().isAnyLocalAddress()
                     ? hostName()
                     : socket.getLocalAddress().getHostAddress();

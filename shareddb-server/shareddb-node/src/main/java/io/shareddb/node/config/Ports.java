@@ -8,16 +8,16 @@ import java.util.regex.Pattern;
  * @param bindAddress the address on which all ports listen
  * @param advertiseHost the name or address at which other nodes reach this node
  * @param mysql the port for MySQL clients
- * @param advertisedMysql that port as other machines reach it
+ * @param advertisedMysql the port at which other machines reach the client port
  * @param api the port for other nodes
- * @param advertisedApi that port as other nodes reach it
+ * @param advertisedApi the port at which other nodes reach the cluster port
  * @param ui the port of the web UI and the management API
  */
 public record Ports(
         String bindAddress, String advertiseHost, int mysql, int advertisedMysql, int api, int advertisedApi, int ui) {
     private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.]+|::1|localhost");
 
-    /** Tells whether only this machine can reach the ports. */
+    /** Returns whether only this machine can reach the ports. */
     public boolean isLoopback() {
         return LOOPBACK.matcher(bindAddress).matches();
     }

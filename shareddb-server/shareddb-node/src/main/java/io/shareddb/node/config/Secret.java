@@ -1,9 +1,9 @@
 package io.shareddb.node.config;
 
 /**
- * A text that must not be shown.
+ * A confidential string, which {@link #toString} masks.
  *
- * @param value in clear
+ * @param value the plain text
  */
 public record Secret(String value) {
     @Override

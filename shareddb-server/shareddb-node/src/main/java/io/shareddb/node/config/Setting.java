@@ -453,27 +453,27 @@ public enum Setting {
         return ofVariable(name() + "_FILE");
     }
 
-    /** The default as one would write it; empty for none. */
+    /** Returns the default in the syntax of the setting, or an empty string if there is none. */
     public String defaultText() {
         return defaultText;
     }
 
-    /** Returns the description for the help, the web UI and the reference, in whole sentences. */
+    /** Returns the description for the help, the web UI and the reference, in complete sentences. */
     public String meaning() {
         return meaning;
     }
 
-    /** The key in a file, for example {@code cluster-size}. */
+    /** Returns the key in a configuration file, for example {@code cluster-size}. */
     public String key() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The option on a command line, for example {@code --cluster-size}. */
+    /** Returns the command-line option, for example {@code --cluster-size}. */
     public String flag() {
         return "--" + key();
     }
 
-    /** Whether its value must not be shown. */
+    /** Returns whether the value is confidential and must not be displayed. */
     public boolean secret() {
         return this == DB_INIT_PASS
                 || this == CLUSTER_SECRET
@@ -482,12 +482,12 @@ public enum Setting {
                 || this == BACKUP_S3_SECRET_KEY;
     }
 
-    /** Whether it can be changed while nodes run, for all of them at once. */
+    /** Returns whether this setting can be changed at runtime. Such a change applies to all nodes. */
     public boolean changeable() {
         return CHANGEABLE.contains(this);
     }
 
-    /** The setting that {@code variable} names in the environment. */
+    /** Returns the setting that the environment variable {@code variable} names, if any. */
     public static Optional<Setting> ofVariable(String variable) {
 
         String name = variable.startsWith(PREFIX) ? variable.substring(PREFIX.length()) : variable;
@@ -498,8 +498,8 @@ public enum Setting {
     }
 
     /**
-     * The setting that {@code key} names in a file: {@code cluster-size}, {@code cluster.size} and {@code CLUSTER_SIZE}
-     * are one.
+     * Returns the setting that {@code key} names in a configuration file, if any. The keys {@code cluster-size},
+     * {@code cluster.size} and {@code CLUSTER_SIZE} are equivalent.
      */
     static Optional<Setting> ofKey(String key) {
         String name = key.replace('-', '_').replace('.', '_').toUpperCase(Locale.ROOT);

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Turns texts into values and collects what is wrong with them. One thread. */
+/** Parses the text of settings into values and collects all problems. Not thread-safe. */
 final class SettingReader {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
 
@@ -40,7 +40,7 @@ final class SettingReader {
         return sources.given(setting);
     }
 
-    /** Any text that {@code pattern} matches. */
+    /** Reads a string, and records a problem unless it matches {@code pattern}. */
     String text(Setting setting, Pattern pattern, String expected) {
         String text = sources.text(setting);
         if (!pattern.matcher(text).matches()) {
@@ -49,7 +49,7 @@ final class SettingReader {
         return text;
     }
 
-    /** A whole number; {@code min} after noting a problem. */
+    /** Reads an integer, or records a problem and returns {@code min}. */
     int number(Setting setting, int min, int max) {
         String text = sources.text(setting);
         try {
@@ -58,7 +58,7 @@ final class SettingReader {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // reported below, like a number out of range
+            // This is reported below, like a number that is out of range.
         }
         problem(setting, min + " to " + max);
         return min;
@@ -134,7 +134,7 @@ final class SettingReader {
         return duration.toHoursPart() != 0 ? duration.toHours() + "h" : duration.toDays() + "d";
     }
 
-    /** Reads a size in bytes, or notes a problem and returns {@code min}. */
+    /** Reads a size in bytes, or records a problem and returns {@code min}. */
     long bytes(Setting setting, long min) {
         Matcher matcher = BYTES.matcher(sources.text(setting));
         if (matcher.matches()) {
@@ -149,7 +149,9 @@ final class SettingReader {
         return min;
     }
 
-    /** Reads a size in whole mebibytes, or notes a problem and returns {@code min}. */
+    /**
+     * Reads a size in whole mebibytes. If the size is invalid, records a problem and returns a value within the range.
+     */
     int mebibytes(Setting setting, int min, int max) {
         long size = bytes(setting, min * 1_000_000L) >> 20;
         if (size > max) {
@@ -168,7 +170,7 @@ final class SettingReader {
         return text(setting);
     }
 
-    /** Reads a value that may also be given in a file. Returns an empty text if it is not set. */
+    /** Reads a value that may also be given in a file. Returns an empty string if it is not set. */
     String textOrFile(Setting setting) {
         Setting fileForm = setting.fileForm().orElseThrow();
         if (!given(fileForm)) {
@@ -190,7 +192,7 @@ final class SettingReader {
         return UNREADABLE;
     }
 
-    /** Elements separated by commas; blanks around them and empty ones are dropped. */
+    /** Reads a comma-separated list. Elements are trimmed, and empty elements are skipped. */
     <T> List<T> list(Setting setting, Function<String, T> element) {
         return Arrays.stream(sources.text(setting).split(",", -1))
                 .map(String::strip)
@@ -218,7 +220,11 @@ final class SettingReader {
         return sources;
     }
 
-    /** @throws ConfigException if there was any problem with one of {@code settings} */
+    /**
+     * Reports the recorded problems that concern {@code settings}.
+     *
+     * @throws ConfigException if there is such a problem
+     */
     void check(Set<Setting> settings) {
         List<String> theirs = problems.stream()
                 .filter(problem -> settings.stream().anyMatch(setting -> problem.startsWith(setting.name() + ":")))
@@ -228,7 +234,11 @@ final class SettingReader {
         }
     }
 
-    /** @throws ConfigException if there was any problem */
+    /**
+     * Reports all recorded problems.
+     *
+     * @throws ConfigException if there is a problem
+     */
     void check() {
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);

@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Settings as text, and where each was given: flags come before the environment, which comes before the file.
+ * The raw text of each setting and its source. Flags override the environment, which overrides the configuration file.
  * Immutable.
  */
 public final class SettingSources {
-    /** The command line reads these, often in the shell from which nodes are started. */
+    /** The variables that the CLI reads. They are often set in the shell from which nodes are started. */
     private static final Set<String> OF_CLIENTS =
             Set.of("SHAREDDB_URL", "SHAREDDB_TOKEN", "SHAREDDB_USER", "SHAREDDB_PASSWORD", "SHAREDDB_PROFILE");
 
-    /** Kubernetes and Docker's links describe each service of a network with such variables and values. */
+    /** Matches the variables that Kubernetes and Docker links define for each service in a network. */
     private static final Pattern SERVICE_VARIABLE =
             Pattern.compile(".*_(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP|SCTP).*)");
 
@@ -58,28 +58,33 @@ public final class SettingSources {
         });
     }
 
-    /** The same with values that were changed for the whole cluster. */
+    /** Returns a copy with the values that were changed for the whole cluster. */
     SettingSources with(Map<Setting, String> changed) {
         return new SettingSources(this, changed);
     }
 
-    /** {@code command line}, {@code environment}, a file's name, {@code cluster}, or {@code default}. */
+    /**
+     * Returns the source of a setting's value: {@code command line}, {@code environment}, a file name, {@code cluster}
+     * or {@code default}.
+     */
     public String source(Setting setting) {
         return given(setting) ? sources.getOrDefault(setting, "default") : "default";
     }
 
-    /** The text given for {@code setting}, else its default; empty when there is neither. */
+    /**
+     * Returns the configured text of {@code setting}, or else its default. Returns an empty string if it has neither.
+     */
     public String text(Setting setting) {
         String value = values.getOrDefault(setting, "");
         return value.isEmpty() ? setting.defaultText() : value;
     }
 
-    /** Whether somebody gave it a value. */
+    /** Returns whether any source gives {@code setting} a non-empty value. */
     boolean given(Setting setting) {
         return !values.getOrDefault(setting, "").isEmpty();
     }
 
-    /** Names that are no settings, settings given twice, files that cannot be read. */
+    /** Returns the problems in the sources: unknown names, conflicting values and unreadable files. */
     List<String> problems() {
         return List.copyOf(problems);
     }
@@ -109,7 +114,9 @@ public final class SettingSources {
                 || (variable.endsWith("_PORT") && SERVICE_URL.matcher(value).lookingAt());
     }
 
-    /** Tells whether a source names {@code setting} but gives it no value, as an unset variable in a template does. */
+    /**
+     * Returns whether a source names {@code setting} but gives it no value, as an unset variable in a template does.
+     */
     boolean isBlank(Setting setting) {
         return values.containsKey(setting) && !given(setting);
     }

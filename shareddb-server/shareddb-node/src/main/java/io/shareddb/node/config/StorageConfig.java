@@ -4,10 +4,10 @@ import io.shareddb.cluster.storage.StorageLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The rules of the settings that say what a node may take of its disk. Stateless. */
+/** Reads and validates the settings that limit a node's disk usage. Stateless. */
 final class StorageConfig {
-    private static final long MIN_LOG_BYTES = 16_000_000; // eight segments of 2 MB
-    private static final long MIN_REFUSE_BYTES = 128_000_000; // less, and the log's next file may not fit
+    private static final long MIN_LOG_BYTES = 16_000_000; // This is eight segments of 2 MB.
+    private static final long MIN_REFUSE_BYTES = 128_000_000; // With less space, the next log segment may not fit.
 
     private StorageConfig() {}
 

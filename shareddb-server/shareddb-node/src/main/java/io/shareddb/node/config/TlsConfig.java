@@ -4,28 +4,28 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * TLS with clients.
+ * The TLS settings for clients.
  *
- * @param mode whether they may or must use it on the MySQL endpoint
+ * @param mode whether clients may or must use TLS on the client port
  * @param adminRequired whether other machines must use TLS on the admin port
- * @param files a given certificate; empty for a self-made one
+ * @param files the configured certificate; empty for a self-signed one
  */
 public record TlsConfig(Mode mode, boolean adminRequired, Optional<Files> files) {
 
     /** Whether clients may or must use TLS. */
     public enum Mode {
         OFF,
-        /** As the client likes. */
+        /** The client decides whether to use TLS. */
         PREFER,
-        /** Clients without are refused. */
+        /** Clients without TLS are refused. */
         REQUIRE
     }
 
     /**
-     * PEM files.
+     * The PEM files of a certificate.
      *
-     * @param certificate the node's, then those of who issued it
-     * @param key the private key, without a password
+     * @param certificate the node's certificate, followed by those of its issuers
+     * @param key the unencrypted private key
      */
     public record Files(Path certificate, Path key) {}
 }

@@ -4,20 +4,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How the nodes of a cluster know each other.
+ * The settings with which the nodes of a cluster authenticate each other.
  *
- * @param secret what all of them know; empty for a node alone, which makes its own
- * @param previous another secret whose holders are nodes as well, while it is changed
- * @param files certificates to use instead of those that follow from the secret
- * @param tls whether connections between nodes are encrypted, and nodes asked for certificates
+ * @param secret the cluster secret; empty for a single node, which generates its own
+ * @param previous a second secret that is also accepted during a rotation
+ * @param files the certificates to use instead of those derived from the secret
+ * @param tls whether connections between nodes use mutual TLS
  */
 public record TrustConfig(Optional<Secret> secret, Optional<Secret> previous, Optional<Files> files, boolean tls) {
     /**
-     * Certificates that somebody else made, in PEM.
+     * The PEM files of an externally issued certificate.
      *
-     * @param certificate this node's, and those between it and the authority
-     * @param key its key
-     * @param authorities who may vouch for nodes
+     * @param certificate this node's certificate, followed by any intermediate certificates
+     * @param key the private key
+     * @param authorities the certificate authorities that may issue node certificates
      */
     public record Files(Path certificate, Path key, Path authorities) {}
 }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules of the settings that say who is a node. Stateless. */
+/** Reads and validates the settings for authentication between nodes. Stateless. */
 final class TrustReader {
 
     private TrustReader() {}
@@ -35,7 +35,7 @@ final class TrustReader {
                 secret, previous.isEmpty() ? Optional.empty() : Optional.of(new Secret(previous)), files(reader), tls);
     }
 
-    /** As given; else what this node made for itself when it was alone. */
+    /** Returns the configured secret, or else the secret that this node generated when it ran as a single node. */
     private static Optional<Secret> secret(SettingReader reader, Path dataDirectory) {
         String secret = reader.textOrFile(Setting.CLUSTER_SECRET);
         return secret.isEmpty()

@@ -1,7 +1,7 @@
 /**
- * A node's settings: one table of names ({@link io.shareddb.node.config.Setting}), read from flags, environment and a
- * file into one immutable {@link io.shareddb.node.config.NodeConfig}. All problems are reported at once, unknown
- * names too.
+ * The settings of a node. {@link io.shareddb.node.config.Setting} defines them. They are read from flags, the
+ * environment and a file into an immutable {@link io.shareddb.node.config.NodeConfig}. All problems, including unknown
+ * names, are reported at once.
  */
 @NullMarked
 package io.shareddb.node.config;

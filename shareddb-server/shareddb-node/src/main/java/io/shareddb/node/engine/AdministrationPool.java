@@ -18,13 +18,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
-/** Small pools of Connector/J connections, with which operators administer their engines. Stateless. */
+/** Creates the small Connector/J connection pools with which an operator administers its engine. Stateless. */
 public final class AdministrationPool implements DataSourceFactory {
-    private static final int MAX_CONNECTIONS = 8; // the account guard and the owner lease each keep one
+    private static final int MAX_CONNECTIONS = 8; // The account guard and the owner lease each hold one connection.
     private static final Duration WAIT = Duration.ofSeconds(5);
     private static final Duration IDLE = Duration.ofSeconds(30);
 
-    /** Clients choose the length of definitions, and the driver copies an answer several times. Rows come otherwise. */
+    /**
+     * Limits the size of a response, because clients control the length of DDL text and the driver copies a response
+     * several times. Table rows are not read through these connections.
+     */
     private static final long MAX_PACKET_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 12, 256 << 20);
 
     @Override
@@ -37,20 +40,24 @@ public final class AdministrationPool implements DataSourceFactory {
         config.setMinimumIdle(0);
         config.setIdleTimeout(IDLE.toMillis());
         config.setConnectionTimeout(WAIT.toMillis());
-        config.setInitializationFailTimeout(-1); // the engine may not run yet
+        config.setInitializationFailTimeout(-1); // The engine may not be running yet.
         config.setThreadFactory(daemons(port));
         return new Pool(new ClosablePool(config));
     }
 
-    /** Given a URL instead, HikariCP would set the login timeout of {@code DriverManager} for the whole JVM. */
+    /**
+     * Creates the underlying data source. With a JDBC URL instead, HikariCP would set the login timeout of
+     * {@code DriverManager} for the whole JVM.
+     */
     private static DataSource source(String host, int port, Credentials account) {
         MysqlDataSource source = new EngineDataSource();
         source.setUrl("jdbc:mysql://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/"
                 // The network is loopback or private, and a TLS handshake costs processor time.
                 + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&connectTimeout=3000"
-                // Connector/J would ask for MySQL's default collation, which older versions of MariaDB lack.
+                // Connector/J would request MySQL's default collation, which older versions of MariaDB lack.
                 + "&connectionCollation=utf8mb4_general_ci"
-                + "&sessionVariables=" + InternalSessions.NO_LIMITS.replace(" ", "") // for the driver's own queries
+                // These variables also cover the driver's own queries.
+                + "&sessionVariables=" + InternalSessions.NO_LIMITS.replace(" ", "")
                 + "&socketTimeout=" + WAIT.toMillis() + "&maxAllowedPacket=" + MAX_PACKET_BYTES);
         source.setUser(account.user());
         source.setPassword(account.password());
@@ -79,8 +86,9 @@ public final class AdministrationPool implements DataSourceFactory {
     }
 
     /**
-     * A pool that may be closed while its connections are in use. HikariCP then aborts them, and fails with a {@code
-     * NullPointerException} when their users close them. Here they get the {@link SQLException} of a lost engine.
+     * A pool that can be closed while its connections are in use. HikariCP aborts such connections and then throws a
+     * {@code NullPointerException} when their users close them. This pool throws an {@link SQLException} instead, as
+     * for a lost engine.
      */
     private static final class ClosablePool extends HikariDataSource {
         ClosablePool(HikariConfig config) {
@@ -112,7 +120,10 @@ public final class AdministrationPool implements DataSourceFactory {
     private static final class EngineDataSource extends MysqlDataSource {
         private static final long serialVersionUID = 1;
 
-        /** HikariCP waits this many seconds for pending connections when it closes. The superclass returns 0. */
+        /**
+         * Returns the number of seconds that HikariCP waits for pending connections when it closes. The superclass
+         * returns 0.
+         */
         @Override
         public int getLoginTimeout() {
             return (int) WAIT.toSeconds();

@@ -41,19 +41,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The engine that the settings ask for. Not thread-safe. */
+/** Creates the managed or external engine that the settings specify. Not thread-safe. */
 public final class EngineChoice {
     private static final Logger log = LoggerFactory.getLogger(EngineChoice.class);
     private static final long PAUSE_MILLIS = 500;
     private static final String MARIADB = "MariaDB";
 
-    /** How long engines are read at most to be compared; what is larger is told as such. */
+    /**
+     * The time limit for reading an engine's data for a comparison. An engine that takes longer is reported as too
+     * large.
+     */
     private static final Duration COMPARE = Duration.ofMinutes(1);
 
     private final NodeConfig config;
     private final NodeLayout layout;
     private final DataSourceFactory connections;
-    private @Nullable EngineBinaries binaries; // guarded by this
+    private @Nullable EngineBinaries binaries; // Guarded by this.
 
     public EngineChoice(NodeConfig config, NodeLayout layout, DataSourceFactory connections) {
         this.config = config;
@@ -61,17 +64,17 @@ public final class EngineChoice {
         this.connections = connections;
     }
 
-    /** Looks at what can be wrong on this machine, before anybody is talked to. */
+    /** Checks that the program of a managed engine is usable, before the node contacts any peer. */
     public void check() {
         if (config.engine().external().isEmpty()) {
             var unused = binaries();
         }
     }
 
-    /** Begins to look at the engine, which matters for a node that has not agreed to a cluster yet. */
+    /** Starts probing the engine. The result matters only to a node that has not agreed to a cluster yet. */
     public EngineExamination examine(LocalNode local) {
         if (local.agreed().isPresent()) {
-            return EngineExamination.known(FoundEngine.NONE); // nobody asks any more
+            return EngineExamination.known(FoundEngine.NONE); // The result is no longer requested.
         }
         Optional<ExternalEngineConfig> external =
                 external(new EngineOwner("", local.id().value()), ExistingData.REFUSE);
@@ -104,7 +107,7 @@ public final class EngineChoice {
                 : "";
     }
 
-    /** A data directory that was there before the node is somebody's, and would be replaced: better to refuse it. */
+    /** Refuses to start a new node over an existing engine data directory, because the node would replace that data. */
     public void checkFresh() {
         Path data = layout.directory().resolve("data");
         if (config.engine().external().isEmpty() && Files.exists(data)) {
@@ -143,10 +146,10 @@ public final class EngineChoice {
     }
 
     /**
-     * The engine, not started. Of one that somebody else runs, the kind must be known; at the very first start this
-     * waits until it answers.
+     * Creates the engine without starting it. The flavor of an external engine must be known, so at the first start
+     * this method blocks until that engine responds.
      *
-     * @param waits hears what it waits for
+     * @param waits receives a description of what this method is waiting for
      */
     public MySqlProcess of(Membership membership, LocalNode local, Consumer<String> waits)
             throws IOException, InterruptedException {
@@ -178,7 +181,8 @@ public final class EngineChoice {
     }
 
     /**
-     * The engine runs as the operator's user, so without a bound an account with FILE could read the cluster's secret.
+     * Returns the engine's options, including {@code --secure-file-priv}. The engine runs as the operator's user, so
+     * without that option an account with the FILE privilege could read the cluster secret.
      */
     private List<String> options(EngineBinaries binaries) throws IOException {
         List<String> options = new ArrayList<>(config.engine().options());
@@ -189,8 +193,9 @@ public final class EngineChoice {
     }
 
     /**
-     * For accounts with {@code REQUIRE SSL}, and for clients that ask for {@code @@have_ssl}. The engine gets the
-     * node's own certificate, since one that it cannot read would keep it from starting.
+     * Returns the engine's TLS options, which are needed for accounts with {@code REQUIRE SSL} and for clients that
+     * check {@code @@have_ssl}. The engine uses the node's self-signed certificate, because an unreadable certificate
+     * would prevent it from starting.
      */
     private List<String> tls(EngineBinaries binaries) throws IOException {
         if (config.access().tls().mode() == TlsConfig.Mode.OFF) {

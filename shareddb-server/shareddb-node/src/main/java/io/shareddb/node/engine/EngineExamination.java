@@ -25,17 +25,20 @@ public final class EngineExamination implements OwnEngine, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EngineExamination.class);
     private static final long PAUSE_MILLIS = 500;
 
-    /** Whoever changes data so that there is no difference should be told in the end. */
+    /**
+     * The age after which a digest is recomputed, so that the node notices when an administrator has removed the
+     * differences.
+     */
     private static final long COMPARE_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** The longest time that a running operator needs to reconnect to its engine after a failure. */
     private static final Duration RECONNECT =
             RoleSettings.defaults().maxBackOff().plusSeconds(5);
 
-    /** Reads what the engine holds; hears how far it is. */
+    /** Computes a digest of the engine's data and reports progress to the given consumer. */
     interface Reading extends Function<Consumer<ContentDigest>, ContentDigest> {}
 
-    /** The last look. */
+    /** The result of the most recent poll. */
     private record Seen(Optional<FoundEngine> found, String trouble) {}
 
     private final String node;
@@ -45,9 +48,9 @@ public final class EngineExamination implements OwnEngine, AutoCloseable {
     private volatile Seen seen = new Seen(Optional.empty(), "the engine has not been examined yet");
     private volatile boolean compare;
     private volatile @Nullable ContentDigest digest;
-    private boolean seenInUse; // this field and the next: the examination's thread only
+    private boolean seenInUse; // This field and the next are confined to the probe thread.
     private long failedNanos;
-    private volatile long digestNanos; // when it was finished
+    private volatile long digestNanos; // The time at which the digest was completed.
 
     private EngineExamination(String node, Supplier<FoundEngine> examine, Optional<Reading> reading) {
         this.node = node;
@@ -55,7 +58,7 @@ public final class EngineExamination implements OwnEngine, AutoCloseable {
         this.reading = reading;
     }
 
-    /** Where nothing need be looked at. */
+    /** Returns a probe with a fixed result, which never polls the engine. */
     public static EngineExamination known(FoundEngine found) {
         EngineExamination examination = new EngineExamination("", () -> found, Optional.empty());
         examination.seen = new Seen(Optional.of(found), "");
@@ -63,9 +66,10 @@ public final class EngineExamination implements OwnEngine, AutoCloseable {
     }
 
     /**
-     * Begins to look, on a thread of its own, until that succeeds once: of an engine that nobody else can change.
+     * Starts polling on a dedicated thread and stops after the first success. Use this for an engine that only this
+     * node can modify.
      *
-     * @param examine blocks; fails with {@link EngineException}
+     * @param examine inspects the engine; blocks, and throws {@link EngineException} on failure
      */
     static EngineExamination once(String node, Supplier<FoundEngine> examine) {
         EngineExamination examination = new EngineExamination(node, examine, Optional.empty());
@@ -74,10 +78,11 @@ public final class EngineExamination implements OwnEngine, AutoCloseable {
     }
 
     /**
-     * Begins to look, on a thread of its own.
+     * Starts polling on a dedicated thread until the probe is closed.
      *
-     * @param examine blocks; fails with {@link EngineException} while the engine is away or cannot be used
-     * @param reading blocks; fails alike
+     * @param examine inspects the engine; blocks, and throws {@link EngineException} while the engine is unreachable or
+     *     unusable
+     * @param reading computes the digest; blocks, and fails in the same way
      */
     public static EngineExamination of(String node, Supplier<FoundEngine> examine, Reading reading) {
         EngineExamination examination = new EngineExamination(node, examine, Optional.of(reading));
@@ -101,7 +106,7 @@ public final class EngineExamination implements OwnEngine, AutoCloseable {
         compare = true;
     }
 
-    /** Why it is not known what the engine holds; empty if it is. */
+    /** Returns the reason why the engine's content is unknown, or empty if it is known. */
     public Optional<String> trouble() {
         String trouble = seen.trouble();
         return trouble.isEmpty() ? Optional.empty() : Optional.of("waiting for its engine: " + trouble);
@@ -135,12 +140,13 @@ public final class EngineExamination implements OwnEngine, AutoCloseable {
             if (compare && reading.isPresent() && readingDue()) {
                 digest = reading.get().apply(progress -> {
                     ContentDigest former = digest;
-                    if (former == null || !former.finished()) { // else the former one is better than half of a new one
+                    // Keep a complete previous digest rather than replace it with a partial one.
+                    if (former == null || !former.finished()) {
                         digest = progress;
                     }
                 });
                 digestNanos = System.nanoTime();
-                compare = false; // until somebody asks again
+                compare = false; // The next comparison needs a new request.
             }
         } catch (EngineException e) {
             seenInUse |= e instanceof EngineInUseException;

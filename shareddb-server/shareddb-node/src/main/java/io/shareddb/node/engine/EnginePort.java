@@ -15,18 +15,19 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Which port the engine of a node gets: the configured one, else the one that it had before, else a free one.
+ * Selects the port of a managed engine: the configured port, else the previously used port, else a free port.
  * Stateless.
  */
 final class EnginePort {
     private static final int FIRST_PORT = 20_000;
-    private static final int FIRST_EPHEMERAL_PORT = 32_768; // Linux: net.ipv4.ip_local_port_range
+    // The default start of net.ipv4.ip_local_port_range on Linux.
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
     private static final int PORTS = FIRST_EPHEMERAL_PORT - FIRST_PORT;
     private static final int TRIES = 100;
 
     private EnginePort() {}
 
-    /** The port; kept in {@link NodeLayout#enginePort} when it was chosen here. */
+    /** Returns the engine's port. A port that this method chooses is stored in {@link NodeLayout#enginePort}. */
     static int of(NodeConfig node, NodeLayout layout) throws IOException {
         if (node.engine().port().isPresent()) {
             return node.engine().port().get();
@@ -41,8 +42,9 @@ final class EnginePort {
     }
 
     /**
-     * One that follows from where the node listens: nodes that start on a machine at the same moment, and so find the
-     * same ports free, choose different ones. None that connections get by themselves while the engine is down.
+     * Chooses a free port below the ephemeral range, so that no outgoing connection takes it while the engine is down.
+     * The first candidate is derived from the node's address. Nodes that start simultaneously on one machine see the
+     * same free ports, but therefore choose different ones.
      */
     private static int choose(Ports own) throws IOException {
         int port = own.api() + own.bindAddress().hashCode();
@@ -67,14 +69,21 @@ final class EnginePort {
         }
     }
 
-    /** The engine of an operator that died may hold the port; it is ended before the next one starts. */
+    /**
+     * Returns whether the engine of a crashed operator is still running. That engine may hold the port, but it is
+     * terminated before the next one starts.
+     */
     private static boolean earlierEngineRuns(NodeLayout layout) {
         return PidFile.read(layout.enginePid()).stream()
                 .anyMatch(
                         pid -> ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false));
     }
 
-    /** @param port 0: any */
+    /**
+     * Returns the bound port if {@code port} is free, or empty otherwise.
+     *
+     * @param port the port to test, or 0 for any free port
+     */
     private static Optional<Integer> free(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

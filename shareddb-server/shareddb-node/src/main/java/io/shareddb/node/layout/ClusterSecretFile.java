@@ -9,22 +9,22 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * The secret of a cluster that was given none: {@code cluster.secret} in the directory of a node that began alone, or
- * of {@code up}. Stateless.
+ * The file {@code cluster.secret}, which holds a generated secret if none was configured. It is in the directory of a
+ * node that started as a single node, or of a cluster that {@code up} created. Stateless.
  */
 public final class ClusterSecretFile {
     private static final String NAME = "cluster.secret";
 
     private ClusterSecretFile() {}
 
-    /** The file in {@code directory}, if there is one. */
+    /** Returns the secret file in {@code directory}, if it exists. */
     public static Optional<Path> find(Path directory) {
         return Optional.of(directory.resolve(NAME)).filter(Files::exists);
     }
 
     /**
-     * The file in {@code directory}, which nobody else makes meanwhile; with a new secret, for its owner alone, if it
-     * was missing.
+     * Returns the secret file in {@code directory}. If it is missing, creates it with a new secret, accessible only to
+     * its owner. The caller must ensure that the file is not created concurrently.
      */
     public static Path findOrMake(Path directory) throws IOException {
         Path file = directory.resolve(NAME);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** A live process uses the directory. */
+/** Thrown when a running process already uses the directory. */
 public final class DirectoryInUseException extends IOException {
     private static final long serialVersionUID = 1;
 

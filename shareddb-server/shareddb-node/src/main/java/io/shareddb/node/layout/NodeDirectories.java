@@ -9,16 +9,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where nodes of this machine keep their files, for commands that are run beside them.
+ * Locates the data directories of the nodes on this machine, for commands that run locally.
  *
- * @param places a {@code DATA_DIR}, or the directory of a cluster that {@code up} made
+ * @param places the directories to search; each is a {@code DATA_DIR} or the directory of a cluster that {@code up}
+ *     created
  */
 public record NodeDirectories(List<Path> places) {
     public NodeDirectories {
         places = List.copyOf(places);
     }
 
-    /** {@code given}, or else {@code $DATA_DIR}, or else {@code ./data} and {@code ./shareddb-data}. */
+    /**
+     * Returns a locator that searches {@code given}, or else {@code $DATA_DIR}, or else {@code ./data} and
+     * {@code ./shareddb-data}.
+     */
     public static NodeDirectories of(@Nullable Path given) {
         String setting = System.getenv("DATA_DIR");
         if (given != null) {
@@ -28,7 +32,7 @@ public record NodeDirectories(List<Path> places) {
                 setting != null ? List.of(Path.of(setting)) : List.of(Path.of("data"), Path.of("shareddb-data")));
     }
 
-    /** The nodes that are or were there, running or not. */
+    /** Returns the nodes in these directories, whether or not they are running. */
     public List<NodeLayout> nodes() throws IOException {
         List<NodeLayout> nodes = new ArrayList<>();
         for (Path place : places) {

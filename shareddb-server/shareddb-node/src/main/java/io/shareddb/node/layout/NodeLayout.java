@@ -7,31 +7,31 @@ import java.nio.file.Path;
  *
  * <pre>
  * data/          the engine's data
- * log/           the replicated log's segments
- * archive/       the committed history's indexes, and who made its transactions
- * files/         the only place where SQL may read and write files (secure_file_priv)
- * dumps/         backups, unless BACKUP_DIR names another place
- * scratch/       temporary engines of restores and branches
- * former/        log and indexes that were given up, until their successors are whole
- * operator.pid   the operator's process id, locked while it runs
- * engine.pid     the engine's process id
+ * log/           the segments of the Raft log
+ * archive/       the indexes of the transaction history, and the origin of each transaction
+ * files/         the only directory in which SQL may read and write files (secure_file_priv)
+ * dumps/         backups, unless BACKUP_DIR names another directory
+ * scratch/       scratch engines for restores and branches
+ * former/        a retired log and its indexes, kept until their replacements are complete
+ * operator.pid   the operator's process ID, locked while it runs
+ * engine.pid     the engine's process ID
  * operator.log   the operator's messages
  * engine.log     the engine's messages
- * engine.port    the engine's port, when nobody configured one
- * engine.family  which kind an engine is that somebody else runs
- * engine.account the password of the operator's account on such an engine, for the operator's user alone
- * engine.owner   the id of the node from which this node inherited such an engine
+ * engine.port    the engine's port, if none is configured
+ * engine.family  the flavor of an external engine
+ * engine.account the operator's password on an external engine; readable only by the operator's user
+ * engine.owner   the ID of the node from which this node inherited an external engine
  * password.request, password.answer  see {@link PasswordInbox}
- * disk.probe     a line that is written once a second, to see whether that can be done
- * settings.json  settings that were changed while nodes ran
- * events.jsonl   what happened in the cluster lately, one JSON object per line
- * audit.spool    audit entries that the database does not have yet
- * client.crt     the certificate that clients see, when nobody gave one; PEM
- * client.key     its private key, for the operator's user alone
- * api.token      what proves to the management API that a client may read this directory, for the operator's user alone
+ * disk.probe     a line written once per second to test that the disk is writable
+ * settings.json  settings that were changed at runtime
+ * events.jsonl   recent cluster events, one JSON object per line
+ * audit.spool    audit entries that are not in the database yet
+ * client.crt     the PEM certificate presented to clients, if none is configured
+ * client.key     the private key of client.crt; readable only by the operator's user
+ * api.token      the management API token for local clients; readable only by the operator's user
  * </pre>
  *
- * @param directory of this node alone
+ * @param directory the data directory, which only this node uses
  */
 public record NodeLayout(Path directory) {
     public Path data() {

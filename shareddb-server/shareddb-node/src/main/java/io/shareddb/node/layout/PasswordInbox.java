@@ -11,40 +11,44 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How somebody who has lost all passwords asks a running node for a new one: with a file in the node's directory, which
- * only the node's own user and root can write there. The answer is a file as well; both are readable by that user
- * alone. Thread-safe.
+ * Exchanges password reset requests with a running node through files, for an administrator who has lost all passwords.
+ * The request is a file in the node's directory, to which only the node's user and root can write. The response is also
+ * a file. Both files are readable only by the node's user. Thread-safe.
  *
- * @param layout of the node
+ * @param layout the node's files
  */
 public record PasswordInbox(NodeLayout layout) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /**
-     * What became of a request.
+     * The outcome of a request.
      *
-     * @param error why nothing was changed; null if it was done
-     * @param created there was no such account before
+     * @param error the reason why nothing was changed, or null on success
+     * @param created whether the account did not exist before
      */
     public record Answer(@Nullable String error, boolean created) {}
 
-    /** Asks; an answer to an earlier request is forgotten. */
+    /** Submits a request, and discards any response to an earlier request. */
     public void ask(PasswordRequest request) throws IOException {
         Files.deleteIfExists(layout.passwordAnswer());
         write(layout.passwordRequest(), request);
     }
 
-    /** The node's answer, once it is there. It is taken away. */
+    /** Returns and deletes the node's response, or returns empty if there is none yet. */
     public Optional<Answer> answer() throws IOException {
         return take(layout.passwordAnswer(), Answer.class);
     }
 
-    /** Gives up a request that the node has not taken; false if it has. */
+    /** Withdraws the pending request. Returns false if the node has already consumed it. */
     public boolean withdraw() throws IOException {
         return Files.deleteIfExists(layout.passwordRequest());
     }
 
-    /** For the node: a request, once there is one. It is taken away. */
+    /**
+     * Returns and deletes the pending request, if any. Called by the node.
+     *
+     * @throws IOException if the request is unreadable or is not owned by the node's user
+     */
     public Optional<PasswordRequest> request() throws IOException {
         Path file = layout.passwordRequest();
         if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(layout.operatorPid()))) {
@@ -54,7 +58,7 @@ public record PasswordInbox(NodeLayout layout) {
         return take(file, PasswordRequest.class);
     }
 
-    /** For the node: answers the request that it took. */
+    /** Writes the response to the consumed request. Called by the node. */
     public void reply(Answer answer) throws IOException {
         write(layout.passwordAnswer(), answer);
     }
@@ -66,13 +70,13 @@ public record PasswordInbox(NodeLayout layout) {
         try {
             return Optional.of(JSON.readValue(Files.readAllBytes(file), type));
         } catch (JsonProcessingException e) {
-            throw new IOException(file + " cannot be read", e); // without its content
+            throw new IOException(file + " cannot be read", e); // The message omits the file's content.
         } finally {
             Files.delete(file);
         }
     }
 
-    /** Whole or not at all, and the node's even if root writes it. */
+    /** Writes the file atomically. The node's user owns it even if root writes it. */
     private void write(Path file, Object value) throws IOException {
         DurableFiles.write(file, JSON.writeValueAsBytes(value), draft -> {
             if (!Files.getOwner(draft).equals(Files.getOwner(layout.operatorPid()))) {

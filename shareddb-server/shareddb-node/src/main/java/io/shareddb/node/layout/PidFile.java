@@ -13,8 +13,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that holds the id of the one process that uses a directory, locked as long as that process lives: the lock
- * ends with the process however it dies, so an old file is never in the way. Thread-safe: immutable.
+ * A locked file that holds the ID of the only process that may use a directory. The lock is released however the
+ * process terminates, so a stale file never blocks a start. Immutable and thread-safe.
  */
 public final class PidFile implements AutoCloseable {
     private final FileChannel channel;
@@ -24,9 +24,9 @@ public final class PidFile implements AutoCloseable {
     }
 
     /**
-     * Takes the directory of {@code file} for this process.
+     * Locks {@code file}, and thereby its directory, and writes this process's ID to it.
      *
-     * @throws DirectoryInUseException if a live process has it
+     * @throws DirectoryInUseException if a running process holds the lock
      * @throws IOException if the file cannot be written
      */
     public static PidFile take(Path file) throws IOException {
@@ -50,11 +50,14 @@ public final class PidFile implements AutoCloseable {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // another node in this JVM
+            return null; // Another node in this JVM holds the lock.
         }
     }
 
-    /** The process id in {@code file}, whether it lives or not; empty without a readable one. */
+    /**
+     * Returns the process ID in {@code file}, whether or not that process is running. Returns empty if no ID can be
+     * read.
+     */
     public static OptionalLong read(Path file) {
         try {
             return OptionalLong.of(Long.parseLong(Files.readString(file).strip()));
@@ -63,7 +66,7 @@ public final class PidFile implements AutoCloseable {
         }
     }
 
-    /** Whether a live process holds the lock of {@code file}. */
+    /** Returns whether a running process holds the lock on {@code file}. */
     public static boolean taken(Path file) {
         if (!Files.exists(file)) {
             return false;
@@ -72,13 +75,13 @@ public final class PidFile implements AutoCloseable {
                 FileLock lock = lock(channel)) {
             return lock == null;
         } catch (IOException e) {
-            return false; // whoever wants the directory meets the same error and names it
+            return false; // A later attempt to acquire the lock fails with the same error and reports it.
         }
     }
 
     @Override
     public void close() throws IOException {
-        channel.truncate(0); // not deleted: somebody may have opened it and wait for the lock
+        channel.truncate(0); // Keep the file, because another process may have opened it and be about to lock it.
         channel.close();
     }
 }

@@ -1,4 +1,4 @@
-/** Where a node keeps its files, and how it is made sure that one process uses them. */
+/** The layout of a node's files, and the lock that ensures that only one process uses them. */
 @NullMarked
 package io.shareddb.node.layout;
 

@@ -5,7 +5,9 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes what was opened, last first, whatever one of them throws. One thread at a time. */
+/**
+ * Closes resources in the reverse order of their registration, and continues if one of them throws. Not thread-safe.
+ */
 public final class Cleanup implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Cleanup.class);
 
@@ -13,12 +15,13 @@ public final class Cleanup implements AutoCloseable {
 
     private record Part(String name, AutoCloseable part) {}
 
+    /** Registers {@code part} and returns it. The name identifies the resource in the log if closing it fails. */
     public <T extends AutoCloseable> T add(String name, T part) {
         parts.push(new Part(name, part));
         return part;
     }
 
-    /** Somebody else closes the parts. */
+    /** Unregisters all resources without closing them, after their ownership has been transferred. */
     public void forget() {
         parts.clear();
     }

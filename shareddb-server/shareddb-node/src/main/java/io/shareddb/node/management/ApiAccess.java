@@ -34,10 +34,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Who may ask the management API of a node, and the features about that.
+ * The access control of a node's management API, and the endpoints related to it.
  *
- * @param access for the server
- * @param endpoints logins, tokens, secrets and the audit log
+ * @param access the access rules for the HTTP server
+ * @param endpoints the endpoints for logins, API tokens, application secrets and the audit log
  */
 record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
     ApiAccess {
@@ -45,11 +45,11 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
     }
 
     /**
-     * As the node's settings say.
+     * Creates the access control from the node's settings.
      *
-     * @param data sessions at the node's own MySQL endpoint
+     * @param data opens sessions through the node's own client port
      * @param monitor records events
-     * @param cleanup gets what has to be closed
+     * @param cleanup receives the resources to close
      */
     static ApiAccess of(
             ManagementApi.Node node, SqlConnections data, NodeRequests nodes, ClusterMonitor monitor, Cleanup cleanup)

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * This node's log for those who ask by time. Thread-safe.
+ * Looks up the transactions in this node's log by time. Thread-safe.
  *
- * @param archive empty before the node is a member
+ * @param archive supplies the archive, or empty before the node has joined a cluster
  */
 record ArchivedLog(Supplier<Optional<LogArchive>> archive) implements LoggedTransactions {
     private static final Duration READ = Duration.ofMillis(100);

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the management API tells of the cluster, and does with it. Thread-safe.
+ * The management API features that monitor and administer the cluster. Thread-safe.
  *
- * @param monitor watches from its start on
+ * @param monitor monitors the cluster once it is started
  * @param registry runs the operations of this node
- * @param operations where anybody can start something long
- * @param groups of endpoints
+ * @param operations the endpoints through which other features start long-running operations
+ * @param groups the endpoint groups of these features
  */
 record ClusterFeatures(
         ClusterMonitor monitor, OperationRegistry registry, OperationEndpoints operations, List<EndpointGroup> groups) {
@@ -34,7 +34,11 @@ record ClusterFeatures(
         groups = List.copyOf(groups);
     }
 
-    /** @param cleanup closes what runs */
+    /**
+     * Creates the features.
+     *
+     * @param cleanup receives the resources to close
+     */
     static ClusterFeatures of(
             ManagementService service,
             NodeCounters counters,

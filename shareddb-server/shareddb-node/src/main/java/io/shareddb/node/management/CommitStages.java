@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * The stages of a commit in their order. Thread-safe.
+ * Provides the latency of each commit stage, in stage order. Thread-safe.
  *
- * @param capture of the engine's transactions; empty where this node never led
- * @param log of appends; empty before the node is a member
- * @param proxy of answers to clients
+ * @param capture supplies the timings of the capture, or empty if this node has never been the leader
+ * @param log supplies the timings of log appends, or empty before the node has joined a cluster
+ * @param proxy supplies the timings of responses to clients
  */
 record CommitStages(
         Supplier<Optional<CommitTimings>> capture, Supplier<Optional<LogTimings>> log, Supplier<ProxyMetrics> proxy)

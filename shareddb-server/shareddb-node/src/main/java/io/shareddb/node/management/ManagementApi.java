@@ -52,20 +52,20 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * The management API of a node, put together from its features. Thread-safe.
+ * The management API of a node, assembled from its features. Thread-safe.
  *
- * @param server listens already
- * @param monitor is the node's to start
- * @param audit records changes
+ * @param server the HTTP server, which is already listening
+ * @param monitor the cluster monitor, which the node must start
+ * @param audit records changes in the audit log
  */
 public record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit) {
 
     /**
-     * What the API needs of its node.
+     * The parts of a node on which the API depends.
      *
-     * @param member empty until the node has joined its cluster
-     * @param clients who may connect
-     * @param tls for the admin port; empty if it speaks only plain HTTP
+     * @param member supplies the cluster member, or empty until the node has joined its cluster
+     * @param clients the addresses that may connect
+     * @param tls the TLS context of the admin port; empty if the port serves only plain HTTP
      */
     public record Node(
             RuntimeSettings settings,
@@ -125,7 +125,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         }
     }
 
-    /** Starts the API, and adds its parts to {@code cleanup}. */
+    /** Starts the API, and registers its parts with {@code cleanup}. */
     public static ManagementApi start(Node node, Cleanup cleanup) throws IOException {
         ManagementService service = node.service();
         MySqlProxy proxy = node.proxy();
@@ -136,7 +136,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 () -> node.member().get().map(ClusterMember::logTimings),
                 proxy::metrics);
         ClusterFeatures cluster = clusterFeatures(node, nodes, timings, cleanup);
-        // With sessions of its own, so that long queries hold up neither logins nor the audit log.
+        // Access control has its own sessions, so that long queries delay neither logins nor the audit log.
         ApiAccess access = ApiAccess.of(node, connections(node, cleanup), nodes, cluster.monitor(), cleanup);
         NodeActivity activity = cleanup.add(
                 "activity", new NodeActivity(node.own(), proxy, node.view()::activity, nodes, node::nameOf));

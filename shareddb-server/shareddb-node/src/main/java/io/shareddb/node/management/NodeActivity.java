@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What a node tells of its clients and their statements. Thread-safe. */
+/** Provides the endpoints and metrics that report a node's client sessions and statements. Thread-safe. */
 final class NodeActivity implements AutoCloseable {
     private final String name;
     private final MySqlProxy proxy;
@@ -29,11 +29,11 @@ final class NodeActivity implements AutoCloseable {
     private final SlowStatementWatch watch;
 
     /**
-     * Begins to watch slow statements.
+     * Creates the component and starts sampling slow statements.
      *
-     * @param name of the node
-     * @param engine where it tells what it does; empty while it does not run
-     * @param names of nodes, for people
+     * @param name the node's name
+     * @param engine supplies the engine to monitor, or empty while it is not running
+     * @param names maps node IDs to display names
      */
     NodeActivity(
             String name,
@@ -58,7 +58,7 @@ final class NodeActivity implements AutoCloseable {
         return new StatementEndpoints(new CountedStatements(name, proxy.statistics(), rights), nodes, names);
     }
 
-    /** The caller's to close. */
+    /** Creates the node's metrics. The caller must close them. */
     NodeMetrics metrics(ManagementService service, TimingsSource timings) {
         return new NodeMetrics(
                 new NodeMetrics.Sources(service::status, service::peers, proxy::clientCount, proxy.metrics(), engine),

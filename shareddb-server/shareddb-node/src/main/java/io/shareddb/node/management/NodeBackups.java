@@ -25,7 +25,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** What backups and restores get from their node. Thread-safe. */
+/** Gives backups and restores access to their node. Thread-safe. */
 record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) implements BackupHost {
     @Override
     public BackupSettings settings() {

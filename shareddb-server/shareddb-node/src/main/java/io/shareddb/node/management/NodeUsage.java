@@ -18,7 +18,7 @@ import org.HdrHistogram.Histogram;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this node's clients do, and the room that its engine takes. Asked by one thread. */
+/** Reports this node's client activity and the disk usage of its engine. Not thread-safe. */
 final class NodeUsage implements NodeCounters {
     private static final Logger log = LoggerFactory.getLogger(NodeUsage.class);
     private static final Duration MEASURE_AGAIN = Duration.ofMinutes(1);
@@ -30,10 +30,10 @@ final class NodeUsage implements NodeCounters {
     private long measuredNanos = System.nanoTime() - MEASURE_AGAIN.toNanos();
 
     /**
-     * Of this node.
+     * Creates the counters of this node.
      *
-     * @param member empty before it is one
-     * @param data the engine's files; there are none if somebody else runs the engine
+     * @param member supplies the cluster member, or empty before the node has joined
+     * @param data the engine's data directory, which does not exist for an external engine
      */
     NodeUsage(MySqlProxy proxy, Supplier<Optional<ClusterMember>> member, Path data) {
         this.proxy = proxy;
@@ -86,7 +86,7 @@ final class NodeUsage implements NodeCounters {
                 }
 
                 @Override
-                public FileVisitResult visitFileFailed(Path file, IOException e) { // the engine has deleted it
+                public FileVisitResult visitFileFailed(Path file, IOException e) { // The engine has deleted the file.
                     return FileVisitResult.CONTINUE;
                 }
             });
@@ -99,7 +99,7 @@ final class NodeUsage implements NodeCounters {
     @Override
     public long oldestSeq() {
         return member.get()
-                .filter(joined -> joined.keeper().members().isPresent()) // the log runs
+                .filter(joined -> joined.keeper().members().isPresent()) // The Raft log is running.
                 .map(joined -> joined.archive().firstSeq())
                 .orElse(0L);
     }

@@ -22,7 +22,10 @@ final class SecretRotation implements AutoCloseable {
     private static final String DOCUMENT = "secret-fingerprint";
     private static final int POLL_SECONDS = 5;
 
-    /** After so many polls a follower assumes that a leader has published the event, and will not repeat it. */
+    /**
+     * The number of polls after which a follower assumes that a leader has published the event, so that it does not
+     * publish it again.
+     */
     private static final int FOLLOWER_POLLS = 12;
 
     private final String fingerprint;
@@ -32,19 +35,19 @@ final class SecretRotation implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("secret-rotation", true));
 
-    private long agreedPolls; // in a row; the polling thread only
+    private long agreedPolls; // The number of consecutive polls with agreement. Confined to the polling thread.
 
-    /** The cluster as a rotation needs it. All methods may block. */
+    /** The cluster operations that a rotation needs. All methods may block. */
     interface Cluster {
         boolean leads();
 
-        /** Returns the fingerprints of the current secrets of the other members that answer. */
+        /** Returns the fingerprints of the current secrets of all peers that respond. */
         List<String> peerFingerprints();
 
-        /** Encrypts everything with this node's current secret. */
+        /** Re-encrypts all stored data with this node's current secret. */
         void reencrypt();
 
-        /** Tells administrators that the previous secret is no longer needed. */
+        /** Notifies administrators that the previous secret is no longer needed. */
         void announce();
     }
 
@@ -84,7 +87,7 @@ final class SecretRotation implements AutoCloseable {
                     cluster.announce();
                 }
             }
-        } catch (RuntimeException e) { // for example, the leader has changed
+        } catch (RuntimeException e) { // For example, the leader has changed.
             log.info("cannot re-encrypt the stored secrets; will retry: {}", e.getMessage());
         }
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Connects this node's engine to its log when it leads. Thread-safe. */
+/** Connects this node's engine to the Raft log while the node is the leader. Thread-safe. */
 final class CaptureLink implements Captures {
     private static final long CONNECT_SECONDS = 5;
 
@@ -33,7 +33,11 @@ final class CaptureLink implements Captures {
     private final LogArchive archive;
     private volatile @Nullable CommitTimings timings;
 
-    /** @param loops of which one loop is used at a time, best the log's own */
+    /**
+     * Creates the connector.
+     *
+     * @param loops the event loops, of which one is used at a time; ideally the log's own loop
+     */
     CaptureLink(NodeId own, MySqlProcess process, EventLoopGroup loops, ReplicatedLog log, LogArchive archive) {
         this.own = own;
         this.process = process;
@@ -42,7 +46,7 @@ final class CaptureLink implements Captures {
         this.archive = archive;
     }
 
-    /** Of the newest session; empty before the first. */
+    /** Returns the timings of the latest capture session, or empty before the first session. */
     Optional<CommitTimings> timings() {
         return Optional.ofNullable(timings);
     }
@@ -52,7 +56,8 @@ final class CaptureLink implements Captures {
         MySqlFlavor family = process.family();
         EngineAccess engine = process.access();
         Committed committed = archive.committed();
-        EnginePosition base = committed.epoch() == 0 // what it begins with was judged before it could lead
+        // The engine's initial data was validated before this node could become the leader.
+        EnginePosition base = committed.epoch() == 0
                 ? family.administer(engine).state().applied()
                 : committed.position();
         AtomicBoolean connected = new AtomicBoolean();

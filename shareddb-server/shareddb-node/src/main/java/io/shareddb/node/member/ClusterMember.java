@@ -83,13 +83,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node consists of once it is a member of a cluster: its log, the archive in it, its engine, capture and relay
- * between them, and the role that moves them. Thread-safe.
+ * The components of a node that has joined a cluster: the Raft log, its archive, the engine, the capture and relay that
+ * connect log and engine, and the role that controls them. Thread-safe.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(ClusterMember.class);
 
-    /** An engine replays so much in a few seconds. */
+    /** The amount of log that an engine replays in a few seconds. */
     private static final long SENT_LOG_BYTES = 64L << 20;
 
     private static final int HEARTBEATS_PER_TIMEOUT = 5;
@@ -120,13 +120,13 @@ public final class ClusterMember implements AutoCloseable {
     private final Role role;
     private final NodeStatusSource status;
     private final LogReplacement replacement;
-    private long leftNanos = System.nanoTime() - TRY_TO_LEAVE.toNanos(); // the poll thread's
+    private long leftNanos = System.nanoTime() - TRY_TO_LEAVE.toNanos(); // Confined to the poll thread.
     private final NodeId own;
     private final boolean beganEmpty;
     private final RetiredLog former;
     private final Consumer<Throwable> failed;
     private final StaleReadPolicy withoutLeader;
-    private volatile Set<String> allowedDonors = Set.of(); // member ids; none: all
+    private volatile Set<String> allowedDonors = Set.of(); // Member IDs. An empty set allows all members.
     private volatile boolean logRuns;
     private volatile boolean formerKept = true;
     private final LogRetentionAdapter history;
@@ -136,12 +136,13 @@ public final class ClusterMember implements AutoCloseable {
     private final FileIdentity logLock;
 
     /**
-     * Puts the parts together; nothing runs before {@link #start}.
+     * Assembles the components. Nothing runs until {@link #start} is called.
      *
-     * @param engine closed with this; empty for a witness
-     * @param opened gets each part that holds something; closed by the caller if this fails, dropped if not
-     * @param clients what sessions do at this engine
-     * @param failed hears why the log cannot go on; on any thread, must not block
+     * @param engine the engine, which is closed with this member; empty for a witness
+     * @param opened receives each component that holds resources; the caller closes it if this constructor fails, and
+     *     discards it otherwise
+     * @param clients the client sessions that use this engine
+     * @param failed receives the cause if the log fails permanently; called on any thread, and must not block
      */
     public ClusterMember(
             NodeConfig config,
@@ -267,7 +268,10 @@ public final class ClusterMember implements AutoCloseable {
                 config.cluster().engineSyncs() ? "" : MachineBoot.id());
     }
 
-    /** A process keeps writing to files that were deleted, but its commits would not survive a restart. */
+    /**
+     * Detects deleted log or engine files. A process can keep writing to deleted files, but its commits would not
+     * survive a restart.
+     */
     private void checkFiles(NodeLayout layout) {
         if (logRuns && logLock.isLost()) {
             failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
@@ -296,7 +300,10 @@ public final class ClusterMember implements AutoCloseable {
                 Optional.of(port));
     }
 
-    /** A disk that does not let a log be opened may be well again later; what it has lost or damaged will not. */
+    /**
+     * Starts the log. A corrupt log is replaced, because lost or damaged data does not recover. Any other failure leads
+     * to a restart, because the disk may recover.
+     */
     private void startLog(RaftReplicatedLog opened, LocalNode local) {
         try {
             if (local.logBegun()) {
@@ -318,7 +325,10 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** The node says for a while what is wrong; then its process ends, to be started again. */
+    /**
+     * Schedules the node's failure and returns {@code cause}. The node reports the problem for a while, and then its
+     * process exits so that it can be restarted.
+     */
     private RuntimeException failsSoon(RuntimeException cause) {
         var unused = pollThread.schedule(() -> failed.accept(cause), TRY_DISK_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
         return cause;
@@ -339,7 +349,7 @@ public final class ClusterMember implements AutoCloseable {
         return RaftReplicatedLog.open(settings, layout.log(), transport);
     }
 
-    /** From the log to the role. The role is there before the log starts. */
+    /** Forwards leadership events from the log to the role. The role is set before the log starts. */
     private static final class Leadership implements LeadershipListener {
         private final LocalNode local;
         private final LogReplacement replacement;
@@ -389,9 +399,9 @@ public final class ClusterMember implements AutoCloseable {
         public void onFatal(Throwable cause) {
             tell(told -> told.onFatal(cause));
             if (cause instanceof RemovedException gone) {
-                removed(gone.why()); // the node stays up to say so
+                removed(gone.why()); // The node stays up to report its removal.
             } else if (cause instanceof LogCorruptException) {
-                replacement.want(String.valueOf(cause.getMessage())); // and until it is replaced
+                replacement.want(String.valueOf(cause.getMessage())); // The node stays up until the log is replaced.
             } else {
                 failed.accept(cause);
             }
@@ -406,7 +416,7 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Starts the engine, the log and the role; returns at once. */
+    /** Starts the engine, the log and the role. Returns immediately. */
     public void start() {
         poller.start(pollThread, POLL_PEERS);
         var unused = pollThread.scheduleWithFixedDelay(
@@ -421,7 +431,7 @@ public final class ClusterMember implements AutoCloseable {
     private static void lookAtStorage(Runnable look) {
         try {
             look.run();
-        } catch (RuntimeException e) { // the log is closing, or a file cannot be read: the next look may do better
+        } catch (RuntimeException e) { // The log is closing, or a file is unreadable. The next run may succeed.
             logger.warn("cannot clean up: {}", FailureText.of(e));
         }
     }
@@ -440,10 +450,10 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Stores the present and future voters on an external engine. Operators that lose their data directories rely on
+     * Stores the current and future voters on an external engine. Operators that lose their data directories rely on
      * this list to rule out a cluster that runs elsewhere, so a leader promotes only the nodes that its engine lists.
      *
-     * @return the nodes that this node may promote
+     * @return a predicate for the nodes that this node may promote
      */
     private Predicate<NodeId> recordVoters() {
         if (!logRuns || engine().filter(process -> !process.managed()).isEmpty()) {
@@ -459,12 +469,12 @@ public final class ClusterMember implements AutoCloseable {
                 .distinct()
                 .sorted()
                 .toList();
-        boolean serving = role.view().readable() && state.members().has(own); // a reseed must not be disturbed
+        boolean serving = role.view().readable() && state.members().has(own); // A reseed must not be disturbed.
         boolean recorded = serving && engine().orElseThrow().recordVoters(ids);
         return node -> recorded && state.committedMembers().has(node);
     }
 
-    /** What the node had before it came back under another id is of no use once it serves again. */
+    /** Deletes the log that the node used before it rejoined under a new ID, once the node serves again. */
     private void deleteFormer() throws IOException {
         if (formerKept
                 && (role.view().readable() || side.isEmpty())
@@ -475,8 +485,9 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * So that the others can do without this node, whose disk is nearly full; tried now and then, since there may be
-     * none that can lead. What clients are at is cut off: it may be commits for which an engine waits for room.
+     * Transfers the leadership, so that the cluster can continue without this node, for example when its disk is nearly
+     * full. Attempts are rate-limited, because there may be no eligible successor. Running client work is aborted,
+     * because it may include commits for which the engine is waiting for disk space.
      */
     private void leaveLeadership() {
         long now = System.nanoTime();
@@ -503,7 +514,7 @@ public final class ClusterMember implements AutoCloseable {
                 .toList();
     }
 
-    /** Empty on a witness. */
+    /** Returns the engine as the self-check uses it, or empty on a witness. */
     public Optional<CheckedEngine> checkedEngine() {
         return side.map(with -> new CheckedEngine(
                 with.engine(), archive, with.relay().gate(), donors -> allowedDonors = donors, unchecked));
@@ -534,30 +545,36 @@ public final class ClusterMember implements AutoCloseable {
         return view.writable() ? view.epoch() : 0;
     }
 
-    /** On the leader: the seq up to which everything is committed that was committed anywhere before this call. */
+    /** Returns a sequence number that covers every transaction committed anywhere before this call. Leader only. */
     public CompletionStage<Long> readBarrier() {
         return log.readBarrier().thenCompose(archive::whenApplied).thenApply(applied -> archive.committed()
                 .seq());
     }
 
-    /** Empty on a witness. */
+    /** Returns the engine, or empty on a witness. */
     public Optional<MySqlProcess> engine() {
         return side.map(EngineReplication::engine);
     }
 
-    /** Does not block. */
+    /** Returns the node's status, including its disk. Does not block. */
     public NodeStatus status() {
         NodeStatus now = roleStatus().with(storage.status());
         NodeStatus because = storage.trouble().map(now::because).orElse(now);
         return replacement.status().map(because::because).orElse(because);
     }
 
-    /** Its role and its engine, without its disk. Cheap enough for each read. */
+    /**
+     * Returns the status of the role and the engine, without the disk. This method is cheap enough to call for each
+     * read.
+     */
     public NodeStatus roleStatus() {
         return status.status();
     }
 
-    /** Why this node, leading, must execute no more writes for now. Cheap. */
+    /**
+     * Returns the reason why this node must currently refuse writes as the leader, or empty if there is none. This
+     * method is cheap.
+     */
     public Optional<String> writesRefused() {
         return storage.refusal();
     }
@@ -578,7 +595,7 @@ public final class ClusterMember implements AutoCloseable {
         return own;
     }
 
-    /** With this one, in order of id. */
+    /** Returns all members including this node, ordered by ID. */
     public List<Member> members() {
         return directory.members();
     }
@@ -596,8 +613,9 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * A copy of the engine while it is whole. It breaks off when this node comes to lead, since its applier may have to
-     * wait for the copy.
+     * Returns a source for a snapshot of the engine, or empty if the engine is not readable or does not support the
+     * format. The snapshot is aborted if this node is becoming the leader, because the applier might have to wait for
+     * the snapshot.
      */
     public Optional<SnapshotSource> snapshot(CopyForm form) {
         return engine().filter(running -> role.view().readable())
@@ -617,7 +635,7 @@ public final class ClusterMember implements AutoCloseable {
         };
     }
 
-    /** The engine, while it is whole and no promotion would have to wait for a copy of it. */
+    /** Returns the engine if it is readable and a snapshot of it would not delay a promotion. */
     public Optional<MySqlProcess> copyableEngine() {
         return engine().filter(running -> role.view().readable() && !takesOver());
     }
@@ -627,7 +645,7 @@ public final class ClusterMember implements AutoCloseable {
         return view.leader().filter(own::equals).isPresent() && !view.writable();
     }
 
-    /** Hands over, stops the engine, then everything else. */
+    /** Transfers the leadership, stops the engine, and then closes all other components. */
     @Override
     public void close() {
         role.close();

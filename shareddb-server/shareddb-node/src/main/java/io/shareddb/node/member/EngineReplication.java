@@ -9,7 +9,7 @@ import io.shareddb.node.config.NodeConfig;
 import io.shareddb.protocol.transport.EventLoops;
 import java.util.concurrent.TimeUnit;
 
-/** A node's engine, and what connects it to the log: capture while it leads, relay while it follows. Thread-safe. */
+/** A node's engine and its connections to the log: the capture on a leader and the relay on a follower. Thread-safe. */
 final class EngineReplication implements AutoCloseable {
     private final MySqlProcess engine;
     private final EventLoopGroup loops;
@@ -17,10 +17,10 @@ final class EngineReplication implements AutoCloseable {
     private final CaptureLink captures;
 
     /**
-     * Puts together; nothing runs.
+     * Creates the components without starting replication.
      *
-     * @param engine closed with this
-     * @param logLoop the log's own, for the capture
+     * @param engine closed by {@link #close}
+     * @param logLoop the log's event loop, on which the capture runs
      */
     EngineReplication(
             NodeConfig config,
@@ -48,7 +48,7 @@ final class EngineReplication implements AutoCloseable {
         return captures;
     }
 
-    /** Of connections to the engine; the log goes on. */
+    /** Closes the relay and its connections to the engine. The log keeps running. */
     void closeRelay() {
         relay.close();
     }

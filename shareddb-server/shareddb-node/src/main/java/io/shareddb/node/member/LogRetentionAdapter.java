@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's log, and its engine's binlog while it leads. Thread-safe; reads and writes files. */
+/** Applies retention to a node's log and, on the leader, to its engine's binlogs. Thread-safe; performs file I/O. */
 final class LogRetentionAdapter implements Storage.History, AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LogRetentionAdapter.class);
 
@@ -30,9 +30,9 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
     private volatile long trimmingSinceNanos;
 
     /**
-     * Wraps what there is.
+     * Creates an adapter for the given log and engine.
      *
-     * @param engine empty if the node has none
+     * @param engine empty if the node has no engine
      */
     LogRetentionAdapter(String node, ReplicatedLog log, LogArchive archive, Optional<MySqlProcess> engine) {
         this.log = log;
@@ -61,8 +61,8 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
     }
 
     /**
-     * On a thread of its own, for an engine whose disk is full answers only when there is room again. Others may need
-     * the binlogs of an engine that they run.
+     * Purges old binlogs on a separate thread, because an engine with a full disk blocks until space is freed. Skips an
+     * external engine, whose owner may need its binlogs.
      */
     @Override
     public void trimEngine() {
@@ -84,15 +84,15 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
     }
 
     /**
-     * The engine does not even tell which binlogs it has: it writes a very large transaction, or waits for room on its
-     * disk.
+     * Returns whether the engine is too busy even to list its binlogs. This happens while it writes a very large
+     * transaction or waits for disk space.
      */
     boolean engineIsStuck() {
         long since = trimmingSinceNanos;
         return trimming.get() && System.nanoTime() - since > STUCK.toNanos();
     }
 
-    /** Trims no more. */
+    /** Stops purging binlogs. */
     @Override
     public void close() {
         trimmer.shutdownNow();

@@ -17,9 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * What people ask of the cluster at this node: done here, or passed on to the node whose business it is. Thread-safe.
- */
+/** Executes administrative requests on this node, or forwards them to the responsible node. Thread-safe. */
 public final class Operations {
     private final Member own;
     private final ClusterMember member;
@@ -31,12 +29,12 @@ public final class Operations {
         this.peers = peers;
     }
 
-    /** Passed on if another node leads. */
+    /** Transfers the leadership. Forwards the request if another node is the leader. */
     public CompletionStage<TransferResult> transfer(TransferRequest request) {
         return atLeader(() -> transferHere(request), leader -> peers.transfer(leader.api(), request));
     }
 
-    /** Fails if another node leads. */
+    /** Transfers the leadership without forwarding the request. Fails if another node is the leader. */
     public CompletionStage<TransferResult> transferHere(TransferRequest request) {
         Optional<NodeId> to = Optional.empty();
         if (request.to() != null) {
@@ -52,7 +50,7 @@ public final class Operations {
         return member.role().handOver(to, request.force()).thenApply(TransferResult::new);
     }
 
-    /** Passed on if it is about another node. */
+    /** Starts or stops draining a node. Forwards the request if it names another node. */
     public CompletionStage<DrainRequest> drain(DrainRequest request) {
         Optional<Member> named = named(request.node());
         if (named.isEmpty()) {
@@ -63,7 +61,7 @@ public final class Operations {
                 : peers.drain(named.get().api(), request);
     }
 
-    /** Fails if it is about another node. */
+    /** Starts or stops draining this node. Fails if the request names another node. */
     public CompletionStage<DrainRequest> drainHere(DrainRequest request) {
         if (named(request.node()).filter(node -> node.id().equals(own.id())).isEmpty()) {
             return refused("this node is " + own.describe() + ", not " + request.node());
@@ -72,12 +70,15 @@ public final class Operations {
         return CompletableFuture.completedFuture(request);
     }
 
-    /** Passed on if another node leads. The leader itself hands over first. */
+    /**
+     * Removes a member. Forwards the request if another node is the leader. To remove itself, the leader first
+     * transfers the leadership.
+     */
     public CompletionStage<RemoveRequest> remove(RemoveRequest request) {
         return atLeader(() -> removeHere(request), leader -> peers.remove(leader.api(), request));
     }
 
-    /** Fails if another node leads. */
+    /** Removes a member on the leader. Fails if another node is the leader. */
     public CompletionStage<RemoveRequest> removeHere(RemoveRequest request) {
         String replacing = request.replacing();
         if (replacing != null) {
@@ -101,7 +102,7 @@ public final class Operations {
                         .thenApply(members -> request);
     }
 
-    /** Passed on, once, if another node leads. */
+    /** Adds a node to the cluster. Forwards the request, at most once, if another node is the leader. */
     public CompletionStage<JoinResult> join(JoinRequest request) {
         return request.forwarded()
                 ? member.keeper().join(request)

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Where this node looks for others and for clients, as its settings say. Stateless. */
+/** Creates the configured sources of peer addresses and client addresses. Stateless. */
 public final class Peers {
     private static final Duration ASK_DNS = Duration.ofSeconds(2);
     private static final Duration ASK_FOR_NODES = Duration.ofSeconds(10);
@@ -28,7 +28,7 @@ public final class Peers {
 
     private Peers() {}
 
-    /** The listed ones and those that a directory names. */
+    /** Returns a discovery that combines the static peer list with the configured DNS and Flux lookups. */
     public static Discovery discovery(ClusterConfig config, Cleanup cleanup) {
         List<Discovery> all = new ArrayList<>(List.of(new StaticPeers(Set.copyOf(config.peers()))));
         Optional<PeerAddress> dns = config.discovery().dns();
@@ -40,7 +40,7 @@ public final class Peers {
         return () -> all.stream().flatMap(each -> each.addresses().stream()).collect(Collectors.toSet());
     }
 
-    /** Those of the machines on which instances of {@code application} run. */
+    /** Returns a filter that accepts the addresses of the machines on which instances of {@code application} run. */
     public static ClientAddresses clients(FluxApplication application, Cleanup cleanup) {
         FluxInstances instances = cleanup.add("clients' application", instances(application, ASK_FOR_CLIENTS));
         return address -> instances.addresses().contains(address);

@@ -22,9 +22,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binlog server of this node, where its engine can reach it: on loopback for an engine on loopback, else on the
- * address from which packets to the engine come. That may change when the engine moves, and then the relay does too.
- * Thread-safe.
+ * Runs this node's binlog server on an address that the engine can reach. Thread-safe.
+ *
+ * <p>The server listens on loopback for a local engine, and otherwise on the source address of packets to the engine.
+ * If that address changes because the engine has moved, the server binds to the new one.
  */
 final class RelayLink implements AppliedWait, AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
@@ -38,7 +39,11 @@ final class RelayLink implements AppliedWait, AutoCloseable {
     private @Nullable BinlogServer relay; // guarded by this
     private String bound = ""; // guarded by this
 
-    /** @param configured the address that the engine is told, if it is not the one that is found out */
+    /**
+     * Creates a link that does not listen yet.
+     *
+     * @param configured the address to advertise to the engine instead of the detected one
+     */
     RelayLink(MySqlProcess engine, Optional<String> configured, TransactionArchive archive, EventLoopGroup loops) {
         this.engine = engine;
         this.configured = configured;
@@ -46,7 +51,10 @@ final class RelayLink implements AppliedWait, AutoCloseable {
         this.loops = loops;
     }
 
-    /** Where the engine finds the relay, which listens from now on; the engine runs. May block to look up a name. */
+    /**
+     * Starts the relay if necessary and returns the address to which the engine connects. The engine must be running.
+     * May block on a DNS lookup.
+     */
     synchronized RelayAddress address() {
         try {
             String own = engine.managed() ? LOOPBACK : towards(engine.access());
@@ -102,7 +110,7 @@ final class RelayLink implements AppliedWait, AutoCloseable {
         engine.syncDefinitions();
     }
 
-    /** The address that packets to the engine have as their source; none is sent. */
+    /** Returns the source address of packets to the engine, without sending any. */
     private static String towards(EngineAccess access) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.getByName(access.host()), access.port()));

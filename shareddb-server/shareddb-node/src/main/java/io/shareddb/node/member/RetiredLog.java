@@ -12,15 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log and the indexes that a node has given up: laid aside before it begins others, deleted when it votes again.
- * One thread.
+ * The log and indexes that a node has abandoned. They are moved aside before the node starts new ones, and deleted when
+ * it becomes a voter again. Not thread-safe.
  */
 public record RetiredLog(NodeLayout layout) {
     private static final Logger logger = LoggerFactory.getLogger(RetiredLog.class);
 
     /**
-     * Makes room for the log of a node that comes back under another id. Can be repeated: what lies there then is only
-     * what an attempt to come back had begun.
+     * Moves the log and indexes aside so that the node can rejoin under a new id.
+     *
+     * <p>The call can be repeated. Any files in the original location then belong to an unfinished attempt to rejoin,
+     * and are deleted.
      */
     public void layAside(LocalNode.Former former) throws IOException {
         Path place = layout.former().resolve(former.id().value());
@@ -42,7 +44,7 @@ public record RetiredLog(NodeLayout layout) {
         }
     }
 
-    /** Its successor is whole. */
+    /** Deletes the retired log. Called once the new log is complete. */
     void delete() throws IOException {
         if (Files.exists(layout.former())) {
             try (Stream<Path> kept = Files.list(layout.former())) {

@@ -6,7 +6,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.auth.ClientAddresses;
 import io.shareddb.proxy.mysql.auth.ClientTls;
 
-/** How the MySQL endpoint is to be, from the node's configuration. */
+/** Derives the configuration of the MySQL proxy from the node's configuration. */
 public final class ProxySettings {
     private ProxySettings() {}
 

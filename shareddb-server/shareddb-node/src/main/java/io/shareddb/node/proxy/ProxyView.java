@@ -36,12 +36,15 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** What the proxy sees of the node, from before it is a member. Thread-safe; nothing blocks. */
+/** The proxy's view of the node, usable even before the node has joined a cluster. Thread-safe and non-blocking. */
 public final class ProxyView implements ClusterAccess, CommitGate {
     private static final RoleView FORMING =
             new RoleView(NodeState.STARTING, "forming the cluster", 0, Optional.empty(), false, false, false);
 
-    /** How long a login waits for changes of accounts at most; then it is judged by those that the engine has. */
+    /**
+     * The maximum time that a login waits for account changes to be applied. After that, the login is checked against
+     * the engine's current accounts.
+     */
     private static final Duration ACCOUNTS_WAIT = Duration.ofSeconds(2);
 
     private final NodeId own;
@@ -55,13 +58,13 @@ public final class ProxyView implements ClusterAccess, CommitGate {
         this.own = own;
     }
 
-    /** The node is a member from now on. */
+    /** Connects this view to the cluster member once the node has joined. */
     public void joined(ClusterMember joined) {
         member = joined;
         joined.statements().onDefinition(definition -> programs.defined(definition.sql()));
         joined.role().addListener(view -> {
             if (!view.writable()) {
-                programs.invalidate(); // the engine may get a copy before it leads again
+                programs.invalidate(); // The engine may be reseeded before it leads again.
             }
         });
         joined.role().addListener(view -> listeners.forEach(listener -> listener.accept(view)));
@@ -255,7 +258,10 @@ public final class ProxyView implements ClusterAccess, CommitGate {
                                 engine.family())));
     }
 
-    /** What the others' engines are like: the kind that writes the history, in the version that one of them has. */
+    /**
+     * Describes the engines of the other nodes, for a node that has no engine. The family comes from the transaction
+     * history and the version from one of the peers.
+     */
     @Override
     public Optional<LocalEngine> enginesElsewhere() {
         ClusterMember joined = member;
@@ -283,7 +289,7 @@ public final class ProxyView implements ClusterAccess, CommitGate {
     private static Optional<EngineAccess> place(MySqlProcess engine) {
         try {
             return Optional.of(engine.access());
-        } catch (EngineException e) { // it ended at this moment
+        } catch (EngineException e) { // The engine has just stopped.
             return Optional.empty();
         }
     }
@@ -292,7 +298,7 @@ public final class ProxyView implements ClusterAccess, CommitGate {
         return engine.managed() ? "127.0.0.1" : access.host();
     }
 
-    /** The accounts of this node's engine, empty while it does not run. */
+    /** Returns the source of this node's database accounts, or empty if the engine is not running. */
     public Optional<EngineAccounts.Source> accounts() {
         return running().flatMap(engine -> place(engine)
                 .map(access -> new EngineAccounts.Source(
@@ -302,14 +308,17 @@ public final class ProxyView implements ClusterAccess, CommitGate {
                         awaitAccounts(engine))));
     }
 
-    /** Where this node's engine tells what its connections do; empty while it does not run. */
+    /** Returns the source of the engine's connection activity, or empty if the engine is not running. */
     public Optional<EngineMonitor.Source> activity() {
         return running().flatMap(engine -> place(engine)
                 .map(access -> new EngineMonitor.Source(
                         access.administration(), engine.family().activity())));
     }
 
-    /** On a follower whose engine may not have applied the last change of accounts yet: what waits until it has. */
+    /**
+     * Returns a statement that waits until a follower's engine has applied the latest account change, or empty if no
+     * wait is needed.
+     */
     private Optional<String> awaitAccounts(MySqlProcess engine) {
         CommittedHistory history = history();
         return role().writable() || history.accountsSeq() <= history.appliedSeq()

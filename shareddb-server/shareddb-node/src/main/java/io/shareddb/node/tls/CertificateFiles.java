@@ -23,19 +23,19 @@ import java.util.List;
 /**
  * A certificate and its private key in two PEM files.
  *
- * @param certificate the owner's certificate first, then those of who issued it
- * @param key without a password
+ * @param certificate the certificate chain, starting with the leaf certificate
+ * @param key the unencrypted private key
  */
 public record CertificateFiles(Path certificate, Path key) {
-    /** Clients that keep a self-made certificate shall not have to do so often. */
+    /** Long, so that clients that pin a self-signed certificate rarely need to update it. */
     private static final Duration VALID = Duration.ofDays(3650);
 
     private static final Duration CLOCKS_DIFFER = Duration.ofDays(1);
 
     /**
-     * What the files hold.
+     * The parsed content of the files.
      *
-     * @param chain the owner's certificate first
+     * @param chain the certificate chain, starting with the leaf certificate
      */
     record Content(List<X509Certificate> chain, PrivateKey key) {
         Content {
@@ -48,9 +48,10 @@ public record CertificateFiles(Path certificate, Path key) {
     }
 
     /**
-     * Reads both.
+     * Reads both files.
      *
-     * @throws IOException if one cannot be read or the key is not that of the certificate, naming the file
+     * @throws IOException if a file cannot be read or the key does not match the certificate; the message names the
+     *     file
      */
     Content read() throws IOException {
         Content content = new Content(PemFiles.certificates(certificate), PemFiles.key(key));
@@ -80,7 +81,7 @@ public record CertificateFiles(Path certificate, Path key) {
         }
     }
 
-    /** When either was changed last. */
+    /** Returns the later of the two modification times. */
     FileTime changed() throws IOException {
         FileTime first = Files.getLastModifiedTime(certificate);
         FileTime second = Files.getLastModifiedTime(key);
@@ -92,11 +93,11 @@ public record CertificateFiles(Path certificate, Path key) {
     }
 
     /**
-     * Writes a new key and a certificate that nobody but its owner vouches for. The key is written first: who finds a
-     * certificate finds its key.
+     * Writes a new key and a self-signed certificate. The key is written first, so a reader that finds the certificate
+     * also finds its key.
      *
-     * @param name of the owner
-     * @param hosts names and addresses of the owner
+     * @param name the subject's common name
+     * @param hosts the subject's host names and addresses
      */
     void make(String name, List<String> hosts) throws IOException {
         KeyPair keys = CertificateMaker.newKeys();

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate that clients see: a given one, or one that the node makes and keeps. Files that change are read
- * again; sessions that are open do not notice. Thread-safe.
+ * The TLS certificate that this node presents to clients, either supplied or self-signed. Thread-safe.
+ *
+ * <p>The files are reloaded when they change. Open sessions are not affected.
  */
 public final class ClientCertificate implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClientCertificate.class);
@@ -41,28 +42,30 @@ public final class ClientCertificate implements AutoCloseable {
         this.seen = files.changed();
         this.keys = new CurrentKeyManager(files.read(), peers.orElse(null));
         this.context = SslContextBuilder.forServer(keys)
-                .sslProvider(SslProvider.JDK) // session resumption keeps working when the key manager changes its mind
+                // Keeps session resumption working when the key manager switches certificates.
+                .sslProvider(SslProvider.JDK)
                 .protocols("TLSv1.3", "TLSv1.2")
                 .build();
         var unused = watch.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
     /**
-     * Shows a certificate that somebody else made.
+     * Loads a supplied certificate.
      *
-     * @param peers what other nodes are shown; empty for the same
-     * @throws IOException if the files are not what they should be, naming them
+     * @param peers provides the certificate for other nodes; if empty, they get the same one as clients
+     * @throws IOException if the files are missing or invalid; the message names the file
      */
     public static ClientCertificate given(CertificateFiles files, Optional<PeerTls> peers) throws IOException {
         return new ClientCertificate(files, peers);
     }
 
     /**
-     * Shows one that this node makes for itself and keeps in {@code files}; remove them to get a new one.
+     * Loads a self-signed certificate from {@code files}, generating it first if necessary. Delete the files to get a
+     * new one.
      *
-     * @param name of the node
-     * @param hosts names and addresses under which clients reach it
-     * @param peers what other nodes are shown; empty for the same
+     * @param name the node's name
+     * @param hosts the host names and addresses at which clients reach the node
+     * @param peers provides the certificate for other nodes; if empty, they get the same one as clients
      */
     public static ClientCertificate selfMade(
             CertificateFiles files, String name, List<String> hosts, Optional<PeerTls> peers) throws IOException {
@@ -70,7 +73,7 @@ public final class ClientCertificate implements AutoCloseable {
         return new ClientCertificate(files, peers);
     }
 
-    /** Makes what {@link #selfMade} shows, unless {@code files} hold it. */
+    /** Generates the certificate for {@link #selfMade}, unless {@code files} already hold one that has not expired. */
     public static void makeUnlessThere(CertificateFiles files, String name, List<String> hosts) throws IOException {
         if (!files.exist() || isExpired(files.read())) {
             files.make(name, hosts);
@@ -78,7 +81,10 @@ public final class ClientCertificate implements AutoCloseable {
         }
     }
 
-    /** What a certificate of this machine names: {@code advertised}, the machine's own name, and loopback. */
+    /**
+     * Returns the names for this machine's certificate: {@code advertised}, the local host name and the loopback
+     * addresses.
+     */
     public static List<String> hosts(String advertised) {
         Set<String> hosts = new LinkedHashSet<>();
         hosts.add(advertised);
@@ -95,17 +101,17 @@ public final class ClientCertificate implements AutoCloseable {
         return content.certificate().getNotAfter().toInstant().isBefore(Instant.now());
     }
 
-    /** The server's side of TLS with it. */
+    /** Returns the server-side TLS context that uses this certificate. */
     public SslContext context() {
         return context;
     }
 
-    /** The same as the JDK has it. */
+    /** Returns the JDK context that underlies {@link #context()}. */
     public SSLContext jdkContext() {
         return ((JdkSslContext) context).context();
     }
 
-    /** Reads the files again if they have changed; keeps what there is if they are wrong. */
+    /** Reloads the files if they have changed. Keeps the current certificate if they are invalid. */
     synchronized void look() {
         try {
             FileTime now = files.changed();

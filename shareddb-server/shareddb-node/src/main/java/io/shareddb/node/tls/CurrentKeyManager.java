@@ -9,17 +9,21 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the certificate of the moment, and to other nodes, who ask as {@link PeerTls} does, the node's own. Connections
- * that are open keep theirs. Thread-safe.
+ * Presents the current certificate to clients, and the node certificate to peers that request it through
+ * {@link PeerTls}. Open connections keep their certificate. Thread-safe.
  */
 final class CurrentKeyManager extends X509ExtendedKeyManager {
-    private static final String NODE_PREFIX = "node:"; // no serial number has a colon
+    private static final String NODE_PREFIX = "node:"; // Cannot clash with a serial number, which has no colon.
 
     private final @Nullable PeerTls peers;
     private volatile CertificateFiles.Content current;
-    private volatile CertificateFiles.Content previous; // of handshakes that began before the change
+    private volatile CertificateFiles.Content previous; // Used by handshakes that began before the last change.
 
-    /** @param peers what other nodes are shown; {@code null} for the same */
+    /**
+     * Creates a key manager with an initial certificate.
+     *
+     * @param peers provides the certificate for other nodes; if {@code null}, they get the same one as clients
+     */
     CurrentKeyManager(CertificateFiles.Content first, @Nullable PeerTls peers) {
         this.peers = peers;
         current = first;

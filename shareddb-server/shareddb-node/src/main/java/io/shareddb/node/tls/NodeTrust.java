@@ -20,20 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node shows to other nodes, and what it asks of them.
+ * The credentials with which nodes authenticate each other.
  *
- * @param tls between operators; empty: anybody who reaches the ports is taken for a node
- * @param peers between proxies
- * @param secrets the cluster's, and another one while it is changed
+ * @param tls the TLS setup between operators; if empty, every connection to the cluster's ports is trusted as a node
+ * @param peers the credentials between proxies
+ * @param secrets the current cluster secret, followed by the previous one during a rotation
  */
 public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<ClusterSecret> secrets) {
     private static final Logger log = LoggerFactory.getLogger(NodeTrust.class);
     private static final Duration EXPIRES_SOON = Duration.ofDays(30);
 
     /**
-     * As its settings say; a node alone that has no secret makes one. Takes some tenths of a second.
+     * Creates the credentials from the configuration. A standalone node without a secret generates one. Takes a few
+     * hundred milliseconds.
      *
-     * @throws IOException if there are certificates that cannot be used, naming the file, or no secret can be kept
+     * @throws IOException if a configured certificate is unusable (the message names the file), or if the secret cannot
+     *     be stored
      */
     public static NodeTrust of(NodeConfig config) throws IOException {
         TrustConfig trust = config.trust();
@@ -64,12 +66,12 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
                 Stream.concat(Stream.of(secret), previous.stream()).toList());
     }
 
-    /** Returns a text that identifies the current secret, and reveals no key. */
+    /** Returns a string that identifies the current secret without revealing any key. */
     public String fingerprint() {
         return HexFormat.of().formatHex(secrets.get(0).key(Purpose.FINGERPRINT), 0, 8);
     }
 
-    /** Encrypts for nodes of the cluster alone. */
+    /** Returns a cipher whose output only nodes of this cluster can decrypt. */
     public Sealer sealer(Purpose purpose) {
         return new Sealer(secrets.stream().map(secret -> secret.key(purpose)).toList());
     }

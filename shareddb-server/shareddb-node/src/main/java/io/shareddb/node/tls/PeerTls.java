@@ -16,21 +16,23 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * TLS of a node's sessions with another node's MySQL endpoint, whose certificate for clients need not be known here: it
- * is asked for the one that nodes show each other. A client that does not ask by the name of peers sees the one for
- * clients. The login then proves who asks. Immutable, thread-safe.
+ * TLS for connections from this node to the client port of another node. Immutable and thread-safe.
  *
- * @param tls this node's
- * @param user as whom nodes log in at each other
+ * <p>This node need not know the certificate that the other node presents to clients. It sends a special SNI server
+ * name to request the node certificate instead. A client that does not send this name gets the certificate for clients.
+ * The login then authenticates the connecting node.
+ *
+ * @param tls this node's TLS setup
+ * @param user the user name with which nodes log in to each other
  */
 public record PeerTls(NodeTls tls, String user) {
-    private static final String NO_DOMAIN = ".invalid"; // a server name needs one, and no host has this one
+    private static final String NO_DOMAIN = ".invalid"; // An SNI name needs a domain, and no real host has this one.
 
     private SNIServerName serverName() {
         return new SNIHostName(user + NO_DOMAIN);
     }
 
-    /** The client's side: trusts nodes of the cluster and nobody else. */
+    /** Returns the client-side TLS context, which trusts only nodes of the cluster. */
     public SslContext client() {
         SSLParameters parameters = tls.parameters();
         SslContext plain = new JdkSslContext(
@@ -52,7 +54,7 @@ public record PeerTls(NodeTls tls, String user) {
         };
     }
 
-    /** Whether the client of {@code engine}, which is shaking hands, asks as a node does. */
+    /** Returns whether the client of {@code engine} requested the node certificate in the current handshake. */
     boolean isAskedFor(SSLEngine engine) {
         return engine.getHandshakeSession() instanceof ExtendedSSLSession session
                 && session.getRequestedServerNames().contains(serverName());

@@ -64,7 +64,7 @@ class NodeMetricsTest {
         engine.close();
     }
 
-    /** Names as queries use them. */
+    /** Returns the metric names as they appear in queries. */
     private Set<String> names() {
         return metrics.text()
                 .lines()
@@ -115,8 +115,8 @@ class NodeMetricsTest {
         JsonNode dashboard = JsonMapper.builder()
                 .build()
                 .readTree(DEPLOY.resolve("grafana-dashboard.json").toFile());
-        System.gc(); // the JVM's pauses are there from the first one on
-        while (!names().contains("jvm_gc_pause_seconds_max")) { // the JVM reports a pause on another thread
+        System.gc(); // The pause metrics appear only after the first collection.
+        while (!names().contains("jvm_gc_pause_seconds_max")) { // The JVM reports a pause on another thread.
             System.gc();
         }
         assertThat(asked(dashboard.findValuesAsText("expr").stream()))
@@ -165,7 +165,7 @@ class NodeMetricsTest {
         return rows.toString();
     }
 
-    /** The text of the {@code HELP} or {@code TYPE} lines of Shared DB's own metrics, sorted by metric. */
+    /** Returns the text of the {@code HELP} or {@code TYPE} lines of Shared DB's own metrics, sorted by metric name. */
     private static Map<String, String> comments(List<String> lines, String kind) {
         return new TreeMap<>(lines.stream()
                 .filter(line -> line.startsWith("# " + kind + " shareddb_"))

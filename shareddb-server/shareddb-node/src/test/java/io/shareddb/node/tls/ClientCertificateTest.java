@@ -86,7 +86,7 @@ class ClientCertificateTest {
         Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() + seconds * 1000L));
     }
 
-    /** What a client would be shown. */
+    /** Performs a handshake and returns the certificate that the client receives. */
     private static X509Certificate shown(ClientCertificate certificate) throws Exception {
         ByteBufAllocator alloc = UnpooledByteBufAllocator.DEFAULT;
         SSLEngine server = certificate.context().newEngine(alloc);

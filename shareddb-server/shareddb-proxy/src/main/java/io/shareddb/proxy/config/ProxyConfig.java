@@ -6,16 +6,17 @@ import io.shareddb.proxy.mysql.sql.Consistency;
 import java.time.Duration;
 
 /**
- * How the proxy listens and what it allows. Start with {@link #of} and change with the {@code with} methods.
+ * The address, limits and timeouts of the proxy. Create an instance with {@link #of} and adjust it with the
+ * {@code with} methods.
  *
- * @param host address to listen on
- * @param port TCP port; 0 takes a free one
- * @param clients where they may come from
- * @param eventLoops threads
- * @param consistency of reads on followers, where neither session nor statement says otherwise
- * @param limits how much clients may ask for
- * @param times how long anything may take
- * @param tls with clients
+ * @param host the address to listen on
+ * @param port the TCP port; 0 selects a free port
+ * @param clients the addresses from which clients may connect
+ * @param eventLoops the number of event loop threads
+ * @param consistency the consistency level of reads on followers, unless the session or the statement overrides it
+ * @param limits the limits on connections and command size
+ * @param times the timeouts
+ * @param tls the TLS settings for client connections
  */
 public record ProxyConfig(
         String host,
@@ -27,25 +28,27 @@ public record ProxyConfig(
         Times times,
         ClientTls tls) {
     /**
-     * How much clients may ask for.
+     * The limits on client connections and command size.
      *
-     * @param maxConnections clients at a time; further ones get 1040
-     * @param maxPerAddress clients at a time from one address; further ones get 1226; 0 for no such limit
-     * @param maxUnauthenticated connections at a time that have not logged in yet; further ones get 1040
-     * @param maxPayloadBytes longest command of a client
+     * @param maxConnections the maximum number of concurrent clients; further clients get error 1040
+     * @param maxPerAddress the maximum number of concurrent clients from one address, or 0 for no limit; further
+     *     clients get error 1226
+     * @param maxUnauthenticated the maximum number of connections that have not logged in yet; further connections get
+     *     error 1040
+     * @param maxPayloadBytes the maximum size of a command
      */
     public record Limits(int maxConnections, int maxPerAddress, int maxUnauthenticated, long maxPayloadBytes) {}
 
     /**
-     * How long anything may take.
+     * The timeouts of the proxy.
      *
-     * @param handshake from the connection to the end of the login
-     * @param idle from one statement to the next, after which the client is hung up on
-     * @param interactiveIdle the same for clients with {@code INTERACTIVE}
-     * @param slowReader for which a client takes nothing of what waits for it, after which it is hung up on
-     * @param engineIdle from one statement to the next, after which the session gives its connections to engines back
-     * @param leaderWait how long a statement waits for a leader before it gets an error
-     * @param ownWriteWait how long a local read waits for what it must see before the leader serves it
+     * @param handshake the maximum time from connecting to the end of the login
+     * @param idle the time without a statement after which a client is disconnected
+     * @param interactiveIdle the idle timeout for clients with {@code INTERACTIVE}
+     * @param slowReader the time after which a client that reads none of its pending output is disconnected
+     * @param engineIdle the time without a statement after which a session releases its backend connections
+     * @param leaderWait how long a statement waits for a leader before it fails
+     * @param ownWriteWait how long a local read waits for the writes that it must see before it is routed to the leader
      */
     public record Times(
             Duration handshake,
@@ -57,8 +60,9 @@ public record ProxyConfig(
             Duration ownWriteWait) {}
 
     /**
-     * Defaults: no TLS, 6000 connections, 1000 before the login, 10 s for logins and for a leader, 8 h idle and 10 s
-     * with a connection to the engine, a minute for slow readers, 256 MB.
+     * Returns the default configuration: no TLS, 6000 connections of which 1000 may be unauthenticated, and commands of
+     * up to 256 MB. The timeouts are 10 s for a login and for finding a leader, 8 h for an idle client, 10 s for an
+     * idle backend connection and 1 min for a slow reader.
      */
     public static ProxyConfig of(String host, int port, ClientAddresses clients) {
         return new ProxyConfig(
@@ -126,7 +130,7 @@ public record ProxyConfig(
                 limits.maxConnections(), limits.maxPerAddress(), maxUnauthenticated, limits.maxPayloadBytes()));
     }
 
-    /** For clients that do not read, and for sessions that keep a connection to the engine without using it. */
+    /** Returns a copy with new timeouts for clients that do not read and for unused backend connections. */
     public ProxyConfig withPatience(Duration slowReader, Duration engineIdle) {
         return with(new Times(
                 times.handshake(),

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** What the proxy counts and times. Thread-safe; counters only grow. */
+/** The counters and timers of the proxy. Thread-safe. Counters only increase unless noted otherwise. */
 public final class ProxyMetrics {
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -31,10 +31,10 @@ public final class ProxyMetrics {
     public final LongAdder unknownOutcomes = new LongAdder();
     public final LongAdder rollbacks = new LongAdder();
     public final LongAdder leaderTimeouts = new LongAdder();
-    public final LongAdder waitingForLeader = new LongAdder(); // now
+    public final LongAdder waitingForLeader = new LongAdder(); // A gauge of the current number.
     public final LongAdder retried = new LongAdder();
     public final LongAdder resolvedCommits = new LongAdder();
-    public final LongAdder lostWithEngine = new LongAdder(); // since a role last asked
+    public final LongAdder lostWithEngine = new LongAdder(); // Reset whenever the node's role reads it.
 
     private final Map<SessionPin.Reason, LongAdder> ties = new EnumMap<>(SessionPin.Reason.class);
 
@@ -51,14 +51,17 @@ public final class ProxyMetrics {
         }
     }
 
-    /** How many sessions became tied to the leader, by what tied them first; every reason is there. */
+    /**
+     * Returns the number of sessions that were pinned to the leader, by the first reason for pinning. The map contains
+     * every reason.
+     */
     public Map<SessionPin.Reason, Long> ties() {
         Map<SessionPin.Reason, Long> counts = new EnumMap<>(SessionPin.Reason.class);
         ties.forEach((reason, counter) -> counts.put(reason, counter.sum()));
         return counts;
     }
 
-    /** Who commits on this node's engine. */
+    /** Returns the counter of the sessions that commit on this node's engine. */
     public WriterCount writers() {
         return writers;
     }
@@ -68,14 +71,14 @@ public final class ProxyMetrics {
     }
 
     /**
-     * How long OKs of commits were held between their arrival from the engine and the log's word that they are
-     * committed, nanoseconds; those that did not wait count as 0. A copy.
+     * Returns a copy of the histogram of commit waits, in nanoseconds. A wait lasts from the arrival of the engine's OK
+     * until the log confirms the commit. A commit that did not wait counts as 0.
      */
     public Histogram gateWaitNanos() {
         return gateNanos.copy();
     }
 
-    /** All counters at one instant. */
+    /** Returns a snapshot of the counters. */
     public Counters counters() {
         return new Counters(
                 connections.sum(),
@@ -100,27 +103,28 @@ public final class ProxyMetrics {
     }
 
     /**
-     * Counters since the start.
+     * The values of the counters since the proxy started.
      *
-     * @param connections accepted
-     * @param refused turned away for their address or their number
-     * @param deniedLogins wrong user or password
-     * @param idleCuts clients that were hung up on because they asked for nothing
-     * @param slowReaders clients that were hung up on because they did not take their answers
-     * @param rests times that an idle session gave its connections to engines back
-     * @param reused connections to engines that a session took over from one before it
-     * @param localStatements served by a read-only connection to this node's engine
-     * @param leaderStatements served by the leader, which may be this node
-     * @param rerouted sent to the leader after the local engine refused them
-     * @param ownWriteWaits local reads that had to ask whether the session's last write was applied
-     * @param ownWriteTimeouts those of them that the leader served
-     * @param passedOks commits that the log had when the engine's OK came
-     * @param heldOks commits whose OK was held for the log
-     * @param unknownOutcomes clients that were told so
-     * @param rollbacks clients that were told so because a leader was lost
-     * @param leaderTimeouts statements that found no leader in time
-     * @param retried statements sent again since the leader had not executed them, or reads whose connection was lost
-     * @param resolvedCommits commits under way at the end of an epoch that the log could answer for
+     * @param connections accepted connections
+     * @param refused connections rejected because of their address or a connection limit
+     * @param deniedLogins logins with a wrong user or password
+     * @param idleCuts clients disconnected by the idle timeout
+     * @param slowReaders clients disconnected because they did not read their responses
+     * @param rests the number of times that an idle session released its backend connections
+     * @param reused backend connections that a session reused from an earlier session
+     * @param localStatements statements served by a read-only connection to this node's engine
+     * @param leaderStatements statements served by the leader, which may be this node
+     * @param rerouted statements sent to the leader after the local engine rejected them
+     * @param ownWriteWaits local reads that had to check whether the session's last write was applied
+     * @param ownWriteTimeouts local reads that the leader served because that wait timed out
+     * @param passedOks commits that were already in the log when the engine's OK arrived
+     * @param heldOks commits whose OK was held until the log had them
+     * @param unknownOutcomes commands reported to the client as having an unknown outcome
+     * @param rollbacks transactions reported as rolled back because the leader was lost
+     * @param leaderTimeouts statements that timed out while waiting for a leader
+     * @param retried statements retried because the leader had not executed them, and reads retried after a lost
+     *     connection
+     * @param resolvedCommits commits that were in flight at the end of an epoch and whose outcome the log determined
      */
     public record Counters(
             long connections,

@@ -3,14 +3,19 @@ package io.shareddb.proxy.config;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many sessions commit on this node's engine, each counted once between two looks. Thread-safe. */
+/** Counts the distinct sessions that commit on this node's engine between two polls. Thread-safe. */
 public final class WriterCount {
     private final LongAdder count = new LongAdder();
     private final AtomicInteger round = new AtomicInteger();
 
     WriterCount() {}
 
-    /** A session has committed. @return the round in which it was counted, for its next commit */
+    /**
+     * Records a commit. A session is counted at most once per round.
+     *
+     * @param countedIn the value that this method returned for the session's previous commit
+     * @return the current round, which the session passes with its next commit
+     */
     public int add(int countedIn) {
         int now = round.get();
         if (countedIn != now) {
@@ -19,7 +24,10 @@ public final class WriterCount {
         return now;
     }
 
-    /** How many committed since the last call; one thread calls. */
+    /**
+     * Returns the number of sessions that committed since the previous call, and starts a new round. Only one thread
+     * may call this method.
+     */
     public int take() {
         round.incrementAndGet();
         return (int) Math.min(count.sumThenReset(), Integer.MAX_VALUE);

@@ -3,7 +3,7 @@ package io.shareddb.proxy.core;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** A number of bytes for which sessions wait in order of arrival. Thread-safe. */
+/** A memory budget from which sessions reserve bytes in order of arrival. Thread-safe. */
 public final class ByteBudget {
     private final long maxBytes;
     private final Set<Reservation> waiting = new LinkedHashSet<>(); // guarded by this
@@ -18,11 +18,11 @@ public final class ByteBudget {
     }
 
     /**
-     * Requests room. The caller releases the result, whether or not it was granted.
+     * Requests a reservation. The caller must release the result, whether or not it was granted.
      *
-     * @param urgent whether the session may hold locks for which other holders of room wait. It then passes the queue,
-     *     and may use twice the budget
-     * @param granted runs on any thread if the room is granted later; must not block
+     * @param urgent whether the session may hold locks for which holders of other reservations wait. An urgent request
+     *     bypasses the queue and may use up to twice the budget
+     * @param granted runs on any thread if the reservation is granted later; must not block
      */
     public synchronized Reservation reserve(long bytes, boolean urgent, Runnable granted) {
         Reservation reservation = new Reservation(bytes, urgent, granted);
@@ -63,7 +63,7 @@ public final class ByteBudget {
         return !waiting.isEmpty();
     }
 
-    /** The room for one command. */
+    /** The bytes reserved for one command. */
     public final class Reservation {
         private final long bytes;
         private final boolean urgent;
@@ -79,12 +79,12 @@ public final class ByteBudget {
             return !waits(this);
         }
 
-        /** Tells whether any session waits for this budget. */
+        /** Returns whether any session is waiting for this budget. */
         public boolean isContended() {
             return hasWaiters();
         }
 
-        /** Frees the room or leaves the queue. The caller does this once. */
+        /** Returns the bytes to the budget, or cancels the request if it is still queued. Call this exactly once. */
         public void release() {
             ByteBudget.this.release(this);
         }

@@ -7,11 +7,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Statements that engines were executing when they ended. One that was there twice, and was never answered in between,
- * is refused for a while: clients often repeat what failed, and each time another engine would end. After that while it
- * may try again, once; if it is answered it was none, else it is refused for twice as long. Thread-safe.
+ * Blocks statements that are suspected of crashing engines. Thread-safe.
  *
- * <p>Statements are known by their fingerprints.
+ * <p>Clients often retry a failed statement, and each retry could crash another engine. A statement that was running
+ * during two crashes, without completing in between, is therefore blocked for a while. Afterwards, one attempt is
+ * allowed. If that attempt completes, the statement is no longer a suspect. Otherwise it is blocked for twice as long.
+ *
+ * <p>Statements are identified by their fingerprints.
  */
 public final class CrashSuspects {
     private static final int ENDINGS = 2;
@@ -19,7 +21,10 @@ public final class CrashSuspects {
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
     private static final int MAX_DOUBLINGS = 6;
 
-    /** Sessions lose what they execute at about the same time when one engine ends. */
+    /**
+     * Failures within this window count as one crash, because all sessions lose a crashed engine at about the same
+     * time.
+     */
     private static final Duration SAME_ENDING = Duration.ofMillis(500);
 
     private static final Duration MEMORY = Duration.ofHours(1);
@@ -29,11 +34,11 @@ public final class CrashSuspects {
     private volatile long lastLossNanos;
 
     /**
-     * One statement.
+     * The crash history of one statement.
      *
-     * @param endings engines that ended over it, perhaps
-     * @param endedNanos when the last one did
-     * @param pausedNanos since when it has been refused
+     * @param endings the number of engine crashes while the statement was running
+     * @param endedNanos the time of the last crash
+     * @param pausedNanos the time at which the current block started
      */
     private record Suspect(int endings, long endedNanos, long pausedNanos) {
         Duration pause() {
@@ -41,12 +46,16 @@ public final class CrashSuspects {
         }
     }
 
-    /** @param nanoTime as {@link System#nanoTime} */
+    /**
+     * Creates a guard without suspects.
+     *
+     * @param nanoTime a monotonic clock, such as {@link System#nanoTime}
+     */
     public CrashSuspects(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    /** Nothing is suspected: fingerprints need not be taken. */
+    /** Returns whether no statement is suspected, in which case callers need not compute fingerprints. */
     public boolean isEmpty() {
         if (!suspects.isEmpty() && nanoTime.getAsLong() - lastLossNanos > MEMORY.toNanos()) {
             suspects.clear();
@@ -54,7 +63,7 @@ public final class CrashSuspects {
         return suspects.isEmpty();
     }
 
-    /** An engine, here or elsewhere, ended while it executed the statement. */
+    /** Records that an engine on any node terminated while it was executing the statement. */
     public void lost(long fingerprint) {
         long now = nanoTime.getAsLong();
         lastLossNanos = now;
@@ -70,12 +79,15 @@ public final class CrashSuspects {
                         : new Suspect(known.endings() + 1, now, now));
     }
 
-    /** An engine has executed it, and lives. */
+    /** Records that an engine executed the statement without crashing, which clears the suspicion. */
     public void answered(long fingerprint) {
         suspects.remove(fingerprint);
     }
 
-    /** For how long it is refused; empty if it may be executed now. */
+    /**
+     * Returns how long the statement remains blocked, or empty if it may run now. When a block has expired, only one
+     * caller is admitted, and the block restarts for all other callers.
+     */
     public Optional<Duration> refused(long fingerprint) {
         Suspect known = suspects.get(fingerprint);
         if (known == null || known.endings() < ENDINGS) {

@@ -1,8 +1,8 @@
 package io.shareddb.proxy.core;
 
-/** Decides the fate of a command whose connection is lost, or leads to a former leader. Stateless. */
+/** Decides how to handle a command whose connection is lost or points to a former leader. Stateless. */
 public final class FailurePolicy {
-    /** The result that the client is told when its command gets no answer. */
+    /** The outcome that is reported to the client when its command gets no response. */
     public enum Outcome {
         KILLED,
         /** The command may have committed. */
@@ -15,7 +15,7 @@ public final class FailurePolicy {
     /** The treatment of a connection to a former leader. */
     public enum Drain {
         CLOSE,
-        /** The command neither writes nor belongs to a transaction, so its answer is still valid. */
+        /** The command neither writes nor belongs to a transaction, so its response is still valid. */
         FINISH,
         /** The former leader gets a short time to report whether it executed the write. */
         AWAIT_OUTCOME
@@ -35,7 +35,7 @@ public final class FailurePolicy {
     }
 
     /**
-     * Returns the treatment of a former leader's connection on which a command awaits its answer.
+     * Returns how to drain a connection to a former leader on which a command awaits its response.
      *
      * @param remote whether the former leader is another node
      */

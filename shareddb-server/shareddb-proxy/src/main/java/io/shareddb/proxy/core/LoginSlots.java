@@ -7,18 +7,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The connections that have not logged in yet, by session id. Thread-safe. */
+/** Tracks the connections that have not logged in yet, by session id. Thread-safe. */
 public final class LoginSlots {
     private final Set<Long> pending = ConcurrentHashMap.newKeySet();
-    private final Map<Long, InetAddress> strangers = new ConcurrentHashMap<>(); // a subset of the pending ones
+    private final Map<Long, InetAddress> strangers = new ConcurrentHashMap<>(); // A subset of the pending connections.
 
-    /** Takes a slot. {@code stranger} is the connection's address if that belongs to no known client or node. */
+    /**
+     * Acquires a slot for a connection.
+     *
+     * @param stranger the connection's address if it belongs to no known client or node
+     */
     public void take(long id, Optional<InetAddress> stranger) {
         pending.add(id);
         stranger.ifPresent(address -> strangers.put(id, address));
     }
 
-    /** Frees the slot of a connection that has logged in or ended. Idempotent. */
+    /** Releases the slot of a connection that has logged in or closed. Idempotent. */
     public void free(long id) {
         pending.remove(id);
         strangers.remove(id);
@@ -28,7 +32,10 @@ public final class LoginSlots {
         return pending.size();
     }
 
-    /** Unknown addresses get half of the {@code slots} together, and each of them a tenth. */
+    /**
+     * Returns whether a connection from an unknown address is within its quota. Unknown addresses share half of the
+     * {@code slots}, and each address may use a tenth of the {@code slots}.
+     */
     public boolean hasRoomForStranger(InetAddress address, int slots) {
         return strangers.size() <= slots / 2 && Collections.frequency(strangers.values(), address) <= slots / 10;
     }

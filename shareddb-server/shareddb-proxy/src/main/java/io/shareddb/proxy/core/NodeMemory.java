@@ -11,7 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class NodeMemory {
 
-    /** The most that waits for one slow client: the channel's high-water mark and two reads from the engine. */
+    /**
+     * The maximum output that is buffered for one slow client: the channel's high-water mark plus two reads from the
+     * engine.
+     */
     static final int STALLED_RESPONSE_BYTES = 160 << 10;
 
     private final ByteBudget commands;
@@ -34,7 +37,7 @@ public final class NodeMemory {
         return new Semaphore((int) Math.min(count, Integer.MAX_VALUE));
     }
 
-    /** Returns the budget of commands from their arrival to their answer. */
+    /** Returns the budget that a command occupies from its arrival until its response. */
     public ByteBudget commands() {
         return commands;
     }
@@ -44,12 +47,12 @@ public final class NodeMemory {
         return longStatements;
     }
 
-    /** Returns a permit for each response that may wait for a slow client. */
+    /** Returns a semaphore with one permit for each response that may wait for a slow client. */
     public Semaphore stalledResponses() {
         return stalledResponses;
     }
 
-    /** Returns a permit for each KB that unfinished compressed packets may hold. */
+    /** Returns a semaphore with one permit for each KB that incomplete compressed packets may hold. */
     public Semaphore decompressionKilobytes() {
         return decompressionKilobytes;
     }

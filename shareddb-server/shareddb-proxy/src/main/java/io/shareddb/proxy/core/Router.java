@@ -8,7 +8,7 @@ public final class Router {
         /** The node still leads, but a switchover has begun. */
         SWITCHING,
         FOLLOWER,
-        /** The node does not lead, and its engine serves no reads. */
+        /** The node is not the leader, and its engine serves no reads. */
         UNREADABLE
     }
 
@@ -32,12 +32,12 @@ public final class Router {
 
     /** The facts about a session and its connections. The router reads only those that it needs. */
     public interface Facts {
-        /** Tells whether the client is another node's proxy. */
+        /** Returns whether the client is another node's proxy. */
         boolean isPeer();
 
         boolean inTransaction();
 
-        /** Tells whether the session has state that exists only on the leader's engine. */
+        /** Returns whether the session has state that exists only on the leader's engine. */
         boolean isPinned();
 
         boolean lastUsedLeader();
@@ -46,7 +46,10 @@ public final class Router {
 
         boolean hasLocalConnection();
 
-        /** Tells whether this node's engine runs. This is costly, so the router asks only if it lacks a connection. */
+        /**
+         * Returns whether this node's engine is running. The check is expensive, so the router calls it only if the
+         * session has no connection.
+         */
         boolean engineRuns();
 
         boolean knowsLeader();
@@ -57,13 +60,13 @@ public final class Router {
     /** Returns the destination of a command. The connection to it need not be open yet. */
     public static Route route(Role role, Need need, Facts session) {
         if (role == Role.SWITCHING && !session.inTransaction()) {
-            return Route.WAIT; // open transactions may finish, but no new one begins
+            return Route.WAIT; // Open transactions may finish, but no new one starts.
         }
         if (role == Role.LEADER || role == Role.SWITCHING) {
             return session.hasLeaderConnection() || session.engineRuns() ? Route.LEADER : Route.WAIT;
         }
         if (session.isPeer()) {
-            return Route.WAIT; // a command is never forwarded twice
+            return Route.WAIT; // A command is never forwarded twice.
         }
         if (role == Role.FOLLOWER
                 && allowsFollower(need, session)

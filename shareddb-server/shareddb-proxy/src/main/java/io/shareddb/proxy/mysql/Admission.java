@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets one client in: address, number of connections, password; then opens its first engine connection and hands over
- * to {@link ProxySession}. Event loop only.
+ * Handles the login of one client. It checks the address, the connection limits and the password, opens the first
+ * backend and then passes the channel to {@link ProxySession}. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 final class Admission implements Authenticator {
-    /** Until an engine was there once. */
+    /** The server version to announce until an engine's version is known. */
     private static final String UNKNOWN_VERSION = "11.4.5-MariaDB-log";
 
     private static final RefusalLog REFUSALS =
@@ -56,14 +56,14 @@ final class Admission implements Authenticator {
         this.context = context;
     }
 
-    /** Greets the client of {@code channel}, or turns it away. */
+    /** Sends the greeting to the client of {@code channel}, or rejects the client if a connection limit is reached. */
     void accept(Channel channel) {
         ProxyMetrics metrics = context.metrics();
         metrics.connections.increment();
         ProxyConfig.Limits limits = context.config().limits();
         Optional<InetAddress> stranger = Optional.of(((InetSocketAddress) channel.remoteAddress()).getAddress())
                 .filter(this::isStranger);
-        // peers come on top of the clients, and nobody has said yet which of the two he is
+        // Peers do not count toward maxConnections, and they cannot be told from clients before the login.
         if (context.sessions().all().size() >= 2L * limits.maxConnections()
                 || context.sessions().unauthenticated() >= limits.maxUnauthenticated()
                 || (stranger.isPresent()
@@ -106,7 +106,7 @@ final class Admission implements Authenticator {
                 });
     }
 
-    /** Tells whether {@code address} belongs to no known client or node. A new node can have such an address. */
+    /** Returns whether {@code address} belongs to no known client or node. A new node can have such an address. */
     private boolean isStranger(InetAddress address) {
         return !address.isLoopbackAddress()
                 && !context.config().clients().allows(address)
@@ -127,7 +127,7 @@ final class Admission implements Authenticator {
         if (peerKey.isPresent()) {
             return CompletableFuture.completedFuture(peerKey.map(Credential.PlainPassword::new));
         }
-        boolean api = context.api().isOwn(attempt.login().attributes()); // which has let its caller in already
+        boolean api = context.api().isOwn(attempt.login().attributes()); // The API has already admitted its caller.
         if (!api && !context.config().clients().allows(address)) {
             REFUSALS.refused(
                     "this node",
@@ -160,7 +160,7 @@ final class Admission implements Authenticator {
             delayed.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
         }
         return account.thenCombine(delayed, (found, waited) -> {
-            entry = found.orElse(null); // before the event loop goes on
+            entry = found.orElse(null); // This write happens before the event loop resumes the login.
             return found.map(Accounts.Entry::credential);
         });
     }

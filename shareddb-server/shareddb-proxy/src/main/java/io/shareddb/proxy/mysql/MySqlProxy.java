@@ -62,11 +62,11 @@ import org.slf4j.LoggerFactory;
  * }
  * </pre>
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 public final class MySqlProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MySqlProxy.class);
     private static final int LOW_WATER_BYTES = 8 << 10;
-    private static final int HIGH_WATER_BYTES = 32 << 10; // the kernel's socket buffer smooths the rest
+    private static final int HIGH_WATER_BYTES = 32 << 10; // The kernel's socket buffer absorbs larger bursts.
     private static final int BACKLOG = 1024;
     private static final int MAX_DIGESTS = 1_000;
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(3);
@@ -94,9 +94,9 @@ public final class MySqlProxy implements AutoCloseable {
     }
 
     /**
-     * Starts to listen.
+     * Creates a proxy and opens its port. The caller closes the proxy.
      *
-     * @throws IOException naming the address when it cannot be had
+     * @throws IOException if the address is not available; the message names it
      */
     public static MySqlProxy start(
             ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers)
@@ -157,8 +157,8 @@ public final class MySqlProxy implements AutoCloseable {
     }
 
     /**
-     * Opens the port, unless it is open or the proxy is closed. The first call blocks briefly, and must not come from
-     * an event loop of this proxy.
+     * Opens the port, unless it is already open or the proxy is closed. The first call blocks briefly and must not come
+     * from an event loop of this proxy.
      *
      * @throws IOException if the address is not available; the message names it
      */
@@ -173,7 +173,10 @@ public final class MySqlProxy implements AutoCloseable {
         }
     }
 
-    /** One thread bounds the heap that checks take. The budget of long statements bounds the queue. */
+    /**
+     * Creates the executor for statement checks. A single thread bounds their heap usage, and the memory budget for
+     * long statements bounds the queue.
+     */
     private static Executor checker() {
         return new ThreadPoolExecutor(
                 0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
@@ -211,7 +214,8 @@ public final class MySqlProxy implements AutoCloseable {
     private void roleChanged(RoleView view) {
         context.pool().clear();
         if (!view.writable()) {
-            context.progress().seen(context.cluster().history().committedSeq()); // what it acknowledged while it led
+            // Reads must see the commits that this node acknowledged as leader.
+            context.progress().seen(context.cluster().history().committedSeq());
         }
         if (!view.readable()) {
             context.progress().engineLost();
@@ -221,22 +225,22 @@ public final class MySqlProxy implements AutoCloseable {
         }
     }
 
-    /** Takes limits, times and the consistency of reads from {@code other}; connected clients stay. */
+    /** Applies the limits, timeouts and read consistency of {@code other}. Clients stay connected. */
     public void change(ProxyConfig other) {
         config.updateAndGet(now -> now.with(other.limits()).with(other.times()).with(other.consistency()));
     }
 
-    /** Returns the TCP port. If the configuration leaves the choice to the system, it is 0 before {@link #listen}. */
+    /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */
     public synchronized int port() {
         return port != 0 || listener == null ? port : ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
-    /** How the management API of this node logs in here. */
+    /** Returns the credentials with which this node's management API logs in to this proxy. */
     public ApiLogin apiLogin() {
         return context.api();
     }
 
-    /** What sessions are at on this node's engine. */
+    /** Returns a view of the work that sessions do on this node's engine. */
     public Clients clients() {
         WorkCount work = new WorkCount(context.sessions());
         return new Clients() {
@@ -265,37 +269,37 @@ public final class MySqlProxy implements AutoCloseable {
         };
     }
 
-    /** What its sessions do. */
+    /** Returns a monitor for the activity of this proxy's sessions. */
     public SessionMonitor monitor() {
         return new SessionMonitor(context.sessions());
     }
 
-    /** Who may log in, and do what to others' sessions. */
+    /** Returns the accounts, which decide logins and access to the sessions of other accounts. */
     public Accounts accounts() {
         return context.accounts();
     }
 
-    /** What statements cost. */
+    /** Returns the execution statistics of statements. */
     public StatementStatistics statistics() {
         return context.statistics();
     }
 
-    /** What it counts and times. */
+    /** Returns the counters and timers of this proxy. */
     public ProxyMetrics metrics() {
         return context.metrics();
     }
 
-    /** Clients that have logged in; peers are none. */
+    /** Returns the number of logged-in clients, excluding peers. */
     public int clientCount() {
         return context.sessions().clients();
     }
 
-    /** Clients and peers that are logged in or about to be. */
+    /** Returns the number of client and peer sessions, including those that are still logging in. */
     public int sessions() {
         return context.sessions().all().size();
     }
 
-    /** Stops listening, lets each client have the answer that it waits for, three seconds at most, and hangs up. */
+    /** Stops listening, waits up to three seconds for pending responses, and closes all connections. */
     @Override
     public void close() {
         registration.close();

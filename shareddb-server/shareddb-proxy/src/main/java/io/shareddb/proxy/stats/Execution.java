@@ -1,14 +1,14 @@
 package io.shareddb.proxy.stats;
 
 /**
- * One statement that has ended.
+ * The measurements of one completed statement.
  *
- * @param micros from its arrival to the end of its answer
- * @param leader the leader executed it, and not this follower
- * @param failed the client got an error
- * @param fullScan the engine says that it found no index for it
- * @param rowsSent to the client
- * @param rowsChanged as the engine counts them
+ * @param micros the time from its arrival to the end of its response
+ * @param leader whether the leader executed it rather than this follower
+ * @param failed whether the client received an error
+ * @param fullScan whether the engine reported that it used no index
+ * @param rowsSent the number of rows sent to the client
+ * @param rowsChanged the number of affected rows, as counted by the engine
  */
 public record Execution(
         long micros, boolean leader, boolean failed, boolean fullScan, long rowsSent, long rowsChanged) {}

@@ -1,20 +1,21 @@
 package io.shareddb.proxy.stats;
 
 /**
- * Buckets for durations of 1 µs to 71 minutes, four to each doubling, so that a percentile is at most 12% off: a
- * hundredth of what an exact histogram takes, since there is one for each kind of statement. Stateless.
+ * Defines histogram buckets for durations from 1 µs to 71 minutes. There are four buckets per doubling, so a percentile
+ * is off by at most 12%. This takes a hundredth of the memory of an exact histogram, which matters because each kind of
+ * statement has its own. Stateless.
  */
 public final class Latencies {
     private static final int SUB_BITS = 2;
     private static final int SUB_BUCKETS = 1 << SUB_BITS;
     private static final int MAX_BITS = 32;
 
-    /** How many buckets there are. */
+    /** The number of buckets. */
     public static final int BUCKETS = (MAX_BITS - SUB_BITS + 1) * SUB_BUCKETS;
 
     private Latencies() {}
 
-    /** The bucket for {@code micros}. */
+    /** Returns the index of the bucket for {@code micros}. */
     static int bucket(long micros) {
         if (micros < SUB_BUCKETS) {
             return (int) Math.max(0, micros);
@@ -25,7 +26,7 @@ public final class Latencies {
         return Math.min(bucket, BUCKETS - 1);
     }
 
-    /** The first duration that is too long for {@code bucket}, in microseconds. */
+    /** Returns the exclusive upper bound of {@code bucket}, in microseconds. */
     public static long end(int bucket) {
         if (bucket < SUB_BUCKETS) {
             return bucket + 1L;
@@ -34,7 +35,7 @@ public final class Latencies {
         return (SUB_BUCKETS + bucket % SUB_BUCKETS + 1L) << (exponent - SUB_BITS);
     }
 
-    /** What those in {@code bucket} took, roughly, in microseconds. */
+    /** Returns the midpoint of {@code bucket}, in microseconds. */
     public static double middle(int bucket) {
         return ((bucket == 0 ? 0 : end(bucket - 1)) + end(bucket)) / 2.0;
     }

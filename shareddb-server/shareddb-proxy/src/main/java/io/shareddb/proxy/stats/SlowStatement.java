@@ -3,15 +3,15 @@ package io.shareddb.proxy.stats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One statement that took long.
+ * One slow execution of a statement.
  *
- * @param atMillis when it ended, since 1970
- * @param session that it came from
- * @param peer that one is another node's, which knows more of the client and less of the engine
- * @param connection session or connection that executed it, on the other side; 0 for none
+ * @param atMillis the completion time, in milliseconds since 1970
+ * @param session the id of the session that sent it
+ * @param peer whether the session belongs to another node, which knows more about the client and less about the engine
+ * @param connection the id of the remote session or connection that executed it; 0 for none
  * @param user the account
- * @param text its beginning
- * @param waits what it waited for
+ * @param text the beginning of the statement
+ * @param waits the time that it spent waiting
  */
 public record SlowStatement(
         long atMillis,
@@ -24,13 +24,13 @@ public record SlowStatement(
         Execution execution,
         Waits waits) {
     /**
-     * What a statement waited for, in microseconds; what its engine did in between was looked at each second.
+     * The wait times of a statement, in microseconds. The engine's activity is sampled once per second.
      *
-     * @param node a leader, or what it had to see to arrive at this node
-     * @param majority its commit had to be on more disks
-     * @param lock another transaction, or a change of the table
-     * @param blocker who held that, as far as it was seen; null for nobody known
-     * @param rowsRead as the engine said last; null where it did not
+     * @param node the wait for a leader, or for required transactions to reach this node
+     * @param majority the wait for the commit to reach a quorum of disks
+     * @param lock the wait for another transaction or for DDL on the table
+     * @param blocker the observed holder of the lock; null if unknown
+     * @param rowsRead the number of rows read, as last reported by the engine; null if it reported none
      */
     public record Waits(
             long node,
@@ -38,7 +38,7 @@ public record SlowStatement(
             long lock,
             @Nullable String blocker,
             @Nullable Long rowsRead) {
-        /** For nothing. */
+        /** The waits of a statement that did not wait. */
         public static final Waits NONE = new Waits(0, 0, 0, null, null);
     }
 }

@@ -10,19 +10,19 @@ import java.util.function.LongSupplier;
 
 /** The slowest statements of each hour of the last week. Thread-safe. */
 public final class SlowStatements {
-    /** Faster ones are nobody's business. */
+    /** The minimum duration of a slow statement. */
     public static final Duration LIMIT = Duration.ofMillis(100);
 
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
     private static final int HOURS = 7 * 24;
-    private static final int KEPT_NEW = 100; // of this hour and the last one
+    private static final int KEPT_NEW = 100; // This applies to the current and the previous hour.
     private static final int KEPT_OLD = 20;
 
     private static final Comparator<SlowStatement> FASTER =
             Comparator.comparingLong(statement -> statement.execution().micros());
 
     private final LongSupplier clock;
-    private final Deque<Hour> hours = new ArrayDeque<>(); // guarded by this, the newest first
+    private final Deque<Hour> hours = new ArrayDeque<>(); // Guarded by this. The newest hour is first.
 
     private record Hour(long number, PriorityQueue<SlowStatement> slowest) {
         void keep(int most) {
@@ -32,17 +32,21 @@ public final class SlowStatements {
         }
     }
 
-    /** @param clock as {@link System#currentTimeMillis} */
+    /**
+     * Creates an empty log.
+     *
+     * @param clock the wall clock, like {@link System#currentTimeMillis}
+     */
     public SlowStatements(LongSupplier clock) {
         this.clock = clock;
     }
 
-    /** Whether a statement that took this long is one of them. */
+    /** Returns whether a statement with this duration counts as slow. */
     public static boolean isSlow(long micros) {
         return micros >= LIMIT.toNanos() / 1_000;
     }
 
-    /** Remembers {@code statement}, if it is one of the slowest. */
+    /** Records {@code statement} if it is among the slowest of its hour. */
     public synchronized void add(SlowStatement statement) {
         long number = statement.atMillis() / HOUR_MILLIS;
         Hour newest = hours.peekFirst();
@@ -58,7 +62,7 @@ public final class SlowStatements {
         newest.keep(KEPT_NEW);
     }
 
-    /** Those that ended within {@code range}, the last one first. */
+    /** Returns the statements that completed within the last {@code range}, newest first. */
     public synchronized List<SlowStatement> since(Duration range) {
         long from = clock.getAsLong() - range.toMillis();
         return hours.stream()

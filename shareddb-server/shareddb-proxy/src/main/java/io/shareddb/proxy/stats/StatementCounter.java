@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the executions of one digest; only grows. Thread-safe, but for {@link #take}. */
+/** Counts the executions of one digest. The counts never decrease. Thread-safe, except for {@link #take}. */
 public final class StatementCounter {
-    /** Stands for several databases. */
+    /** The value of {@code database} after executions in different databases. */
     private static final String SEVERAL = "";
 
     private final String text;
@@ -20,19 +20,22 @@ public final class StatementCounter {
     private volatile @Nullable String database;
     private volatile boolean retired;
 
-    private final long[] taken = new long[Latencies.BUCKETS]; // guarded by whoever takes
+    private final long[] taken = new long[Latencies.BUCKETS]; // Guarded by the caller of take().
     private final long[] takenSums = new long[6];
 
     StatementCounter(String text) {
         this.text = text;
     }
 
-    /** The digest. */
+    /** Returns the digest. */
     public String text() {
         return text;
     }
 
-    /** Others were used more, so this one is counted with the rest from now on. */
+    /**
+     * Returns whether this counter was evicted in favor of more frequent digests. Further executions count as other
+     * statements.
+     */
     public boolean isRetired() {
         return retired;
     }
@@ -66,9 +69,9 @@ public final class StatementCounter {
     }
 
     /**
-     * What was added since the last call with {@code keep}.
+     * Returns the totals added since the last call with {@code keep} set.
      *
-     * @param keep false: the next call tells it as well
+     * @param keep whether to start a new interval; if false, the next call includes these totals again
      */
     Totals take(boolean keep) {
         long[] counts = new long[Latencies.BUCKETS];

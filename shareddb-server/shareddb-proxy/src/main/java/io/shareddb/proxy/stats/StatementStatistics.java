@@ -13,35 +13,36 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Counts statements by their {@linkplain StatementDigest digest}, for the last week. Thread-safe; counting takes some
- * ten nanoseconds and does not block.
+ * Counts the statements of the last week by their {@linkplain StatementDigest digest}. Thread-safe; counting takes tens
+ * of nanoseconds and does not block.
  *
- * <p>Memory is bounded: the least used digests are counted as {@link #OTHERS}. Each interval of the past has its sums:
- * five minutes long in the last hour, and an hour long before.
+ * <p>Memory is bounded, because the least used digests are counted as {@link #OTHERS}. Totals are kept per interval. An
+ * interval is five minutes long within the last hour, and one hour long before that.
  */
 public final class StatementStatistics {
-    /** The digest of all that have none of their own. */
+    /** The digest for all statements that have no counter of their own. */
     public static final String OTHERS = "(other statements)";
 
     private static final long SHORT_MILLIS = Duration.ofMinutes(5).toMillis();
     private static final long LONG_MILLIS = Duration.ofHours(1).toMillis();
     private static final int SHORT_INTERVALS = 12;
     private static final int LONG_INTERVALS = 7 * 24;
-    private static final int KEPT_SHORT = 200; // digests of an interval
+    private static final int KEPT_SHORT = 200; // This is the number of digests per interval.
     private static final int KEPT_LONG = 100;
     private static final int MAX_KNOWN = 2_000;
-    private static final int MAX_KEY = 1_000; // characters
+    private static final int MAX_KEY = 1_000;
 
     private final int maxDigests;
     private final LongSupplier clock;
     private final Map<String, StatementCounter> counters = new ConcurrentHashMap<>();
-    private final Map<String, StatementCounter> known = new ConcurrentHashMap<>(); // by shape or text
+    // The key is the normalized or the original SQL.
+    private final Map<String, StatementCounter> known = new ConcurrentHashMap<>();
     private final StatementCounter others = new StatementCounter(OTHERS);
     private final StatementCounter atLeader = new StatementCounter("leader");
     private final StatementCounter atFollower = new StatementCounter("follower");
     private final SlowStatements slow;
 
-    private final Deque<Interval> shortOnes = new ArrayDeque<>(); // this and the next ones guarded by this
+    private final Deque<Interval> shortOnes = new ArrayDeque<>(); // This field and the following are guarded by this.
     private final Deque<Interval> longOnes = new ArrayDeque<>();
     private Map<String, Totals> retired = new HashMap<>();
     private Map<String, Totals> hour = new HashMap<>();
@@ -49,10 +50,10 @@ public final class StatementStatistics {
     private long start;
 
     /**
-     * What happened in some time.
+     * The totals of one time interval, by digest.
      *
-     * @param startMillis since 1970
-     * @param endMillis the same; that of the last one is now
+     * @param startMillis the start, in milliseconds since 1970
+     * @param endMillis the end, in milliseconds since 1970; the current time for the last interval
      */
     public record Interval(long startMillis, long endMillis, Map<String, Totals> totals) {
         public Interval {
@@ -61,10 +62,10 @@ public final class StatementStatistics {
     }
 
     /**
-     * Begins to count.
+     * Creates empty statistics.
      *
-     * @param maxDigests with counters of their own at a time
-     * @param clock as {@link System#currentTimeMillis}
+     * @param maxDigests the maximum number of digests that have their own counter at one time
+     * @param clock the wall clock, like {@link System#currentTimeMillis}
      */
     public StatementStatistics(int maxDigests, LongSupplier clock) {
         this.maxDigests = maxDigests;
@@ -75,10 +76,10 @@ public final class StatementStatistics {
     }
 
     /**
-     * The counter for a statement, to be used until the next one of the same session at most.
+     * Returns the counter for a statement. The caller may use it at most until the session's next statement.
      *
-     * @param key what is the same for statements with the same digest, perhaps the text itself
-     * @param sql its text, one character for each byte
+     * @param key a cache key that only statements with the same digest share, possibly the text itself
+     * @param sql the text, with one character per byte
      */
     public StatementCounter counter(String key, String sql, boolean backslashEscapes) {
         StatementCounter found = known.get(key);
@@ -92,7 +93,7 @@ public final class StatementStatistics {
         }
         if (key.length() <= MAX_KEY) {
             if (known.size() >= MAX_KNOWN) {
-                known.clear(); // those that are used are back soon
+                known.clear(); // Entries that are still in use will soon be added again.
             }
             known.put(key, counter);
         }
@@ -106,7 +107,7 @@ public final class StatementStatistics {
         return counters.computeIfAbsent(digest, StatementCounter::new);
     }
 
-    /** Makes room for a tenth. */
+    /** Retires the least used tenth of the counters. */
     private void retireSome() {
         Map<StatementCounter, Long> used = new HashMap<>();
         counters.values()
@@ -122,25 +123,28 @@ public final class StatementStatistics {
                 });
     }
 
-    /** Single ones that took long. */
+    /** Returns the log of individual slow statements. */
     public SlowStatements slow() {
         return slow;
     }
 
-    /** A statement has ended. */
+    /** Records a completed statement. */
     public void count(StatementCounter counter, String database, Execution execution) {
         (counter.isRetired() ? others : counter).add(database, execution);
         (execution.leader() ? atLeader : atFollower).add("", execution);
     }
 
-    /** What all statements add up to since the start, where the leader executed them or where this follower did. */
+    /**
+     * Returns the totals since startup of all statements that the leader executed, or of those that this follower
+     * executed.
+     */
     public synchronized Totals all(boolean leader) {
         return (leader ? atLeader : atFollower).take(false);
     }
 
     /**
-     * What happened from {@code range} ago on, in order of time; longer ago than that only as far as the first interval
-     * reaches.
+     * Returns the intervals that overlap the last {@code range}, oldest first. Only the first interval may start before
+     * the range.
      */
     public synchronized List<Interval> since(Duration range) {
         long now = clock.getAsLong();
@@ -174,7 +178,7 @@ public final class StatementStatistics {
         }
     }
 
-    /** Closes what is over; to be called now and then. */
+    /** Closes the intervals that have ended. Call this method periodically. */
     public synchronized void roll() {
         roll(clock.getAsLong());
     }
@@ -203,7 +207,7 @@ public final class StatementStatistics {
         }
     }
 
-    /** Those that took the most time; the rest together. */
+    /** Returns the {@code kept} digests with the highest total time, and merges the rest into {@link #OTHERS}. */
     public static Map<String, Totals> most(Map<String, Totals> totals, int kept) {
         Map<String, Totals> most = new HashMap<>();
         totals.entrySet().stream()

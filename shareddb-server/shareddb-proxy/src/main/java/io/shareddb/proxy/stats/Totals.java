@@ -4,15 +4,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the executions of one digest add up to, over some time.
+ * The totals of the executions of one digest over a period.
  *
- * @param database the default one of the sessions; null if they had several, or none
- * @param micros all durations together
- * @param leader how many the leader executed
- * @param fullScans how many found no index
- * @param latencies how many ended in each bucket of {@link Latencies}, from {@code firstBucket} on
+ * @param database the default database of the sessions; null if they had several or none
+ * @param micros the sum of all durations
+ * @param leader the number of executions on the leader
+ * @param fullScans the number of executions that used no index
+ * @param latencies the number of executions in each bucket of {@link Latencies}, starting at {@code firstBucket}
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares it
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record Totals(
         @Nullable String database,
         long micros,
@@ -23,10 +23,10 @@ public record Totals(
         long rowsChanged,
         int firstBucket,
         long[] latencies) {
-    /** Of nothing. */
+    /** The totals of no executions. */
     public static final Totals NONE = new Totals(null, 0, 0, 0, 0, 0, 0, 0, new long[0]);
 
-    /** How many executions there were. */
+    /** Returns the number of executions. */
     public long count() {
         long count = 0;
         for (long bucket : latencies) {
@@ -35,14 +35,14 @@ public record Totals(
         return count;
     }
 
-    /** By bucket, from the first one on. */
+    /** Returns the counts of all buckets, starting at bucket 0. */
     public long[] allLatencies() {
         long[] all = new long[Latencies.BUCKETS];
         System.arraycopy(latencies, 0, all, firstBucket, latencies.length);
         return all;
     }
 
-    /** Both together. */
+    /** Returns the sum of these totals and {@code other}. */
     public Totals plus(Totals other) {
         if (latencies.length == 0) {
             return other;
@@ -65,7 +65,11 @@ public record Totals(
                 all);
     }
 
-    /** @param all by bucket, from the first one on */
+    /**
+     * Creates totals without the empty buckets at both ends.
+     *
+     * @param all the counts of all buckets, starting at bucket 0
+     */
     static Totals of(
             @Nullable String database,
             long micros,

@@ -1,4 +1,7 @@
-/** What statements cost, by their digest and one by one. Start at {@link StatementStatistics}. */
+/**
+ * Statistics on the cost of statements, by digest and for individual slow statements. Start at
+ * {@link StatementStatistics}.
+ */
 @NullMarked
 package io.shareddb.proxy.stats;
 

@@ -31,6 +31,6 @@ final class ProxyAlone {
                 engine,
                 engine,
                 Accounts.single(account),
-                PeerCredentials.of(UUID.randomUUID().toString(), Optional.empty())); // no peer knows this key
+                PeerCredentials.of(UUID.randomUUID().toString(), Optional.empty())); // No peer knows this key.
     }
 }

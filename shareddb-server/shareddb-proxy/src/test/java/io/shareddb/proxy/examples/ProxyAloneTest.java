@@ -48,7 +48,8 @@ class ProxyAloneTest {
 
                     assertThat(value(onProxy, "SELECT name FROM shop.items")).isEqualTo("lamp");
                     assertThat(value(onEngine, "SELECT name FROM shop.items")).isEqualTo("lamp");
-                    assertThat(onProxy.execute("SHOW SHAREDDB STATUS")).isTrue(); // the engine would refuse this
+                    // The engine would reject this statement.
+                    assertThat(onProxy.execute("SHOW SHAREDDB STATUS")).isTrue();
                 }
             }
         }

@@ -1,4 +1,4 @@
-/** The compiled example of the proxy without a node. */
+/** An example that runs the proxy without a node. */
 @NullMarked
 package io.shareddb.proxy.examples;
 

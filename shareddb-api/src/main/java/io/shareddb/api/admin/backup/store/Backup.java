@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The manifest of a backup or of an uploaded dump.
  *
- * @param at when its state was current, or when it was uploaded; ISO 8601, UTC
- * @param seq the last transaction in it; null for an uploaded dump, as {@code source} is
- * @param database takes the statements before the first {@code USE}; may be empty
- * @param sha256 of the file, hexadecimal
- * @param node that wrote it
- * @param tables left out of lists
+ * @param at the time of the backed-up state or of the upload, in ISO 8601 format and UTC
+ * @param seq the last transaction in the backup; null for an uploaded dump, like {@code source}
+ * @param database the default database for statements before the first {@code USE}; may be empty
+ * @param sha256 the file's hash, in hexadecimal
+ * @param node the node that wrote the backup
+ * @param tables the table checksums; omitted in listings
  */
 public record Backup(
         String id,
@@ -45,17 +45,19 @@ public record Backup(
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** Retention deletes only scheduled backups. */
+    /** The origin of a backup. Retention deletes only scheduled backups. */
     public enum Kind {
         manual,
         scheduled,
         uploaded
     }
 
-    /** The id of its cluster, the product and version of its engine, and that engine's GTID position. */
+    /** The source of a backup: the cluster's id, the engine's product and version, and the engine's GTID position. */
     public record Source(String cluster, String engine, String position) {}
 
-    /** The last attempt to load it; {@code state} is {@code none}, {@code ok} or {@code failed}. */
+    /**
+     * The result of the last attempt to load a backup. The {@code state} is {@code none}, {@code ok} or {@code failed}.
+     */
     public record Verification(
             String state, @Nullable String at, @Nullable String reason) {
         public static final Verification NONE = new Verification("none", null, null);

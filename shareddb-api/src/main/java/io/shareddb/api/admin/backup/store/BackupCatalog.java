@@ -15,24 +15,24 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The backups of the whole cluster. Nothing is indexed: each question asks all places, so a new cluster finds the
- * backups of a lost one. Thread-safe; blocks.
+ * The backups of the whole cluster. There is no index: every lookup queries all stores, so a new cluster finds the
+ * backups of a lost one. Thread-safe; methods block.
  *
- * @param names of nodes
+ * @param names maps a node's id to its name
  */
 public record BackupCatalog(
         DirectoryStore directory, Optional<S3Store> bucket, NodeRequests nodes, Function<NodeId, String> names) {
     /**
-     * What was found.
+     * The backups found in all stores.
      *
-     * @param items newest first
-     * @param warnings one for each place that did not answer
+     * @param items the backups, newest first
+     * @param warnings one message for each store that did not respond
      */
     public record Listing(List<StoredBackup> items, List<String> warnings) {}
 
     private record Source(BackupStore store, Contents contents) {}
 
-    /** The backups of one store. A peer's request is already under way. */
+    /** The pending listing of one store. For a peer, the request has already been sent. */
     private interface Contents {
         List<Backup> await() throws IOException;
     }
@@ -65,9 +65,9 @@ public record BackupCatalog(
     }
 
     /**
-     * The backup with this id or file name, or the only one with this name.
+     * Returns the backup with the given id or file name, or else the only backup with the given name.
      *
-     * @throws ProblemException if there is none
+     * @throws ProblemException if no backup matches, or if the name is ambiguous
      */
     public StoredBackup find(String wanted) {
         Listing listing = list();
@@ -93,7 +93,7 @@ public record BackupCatalog(
                         ("shareddb backup list shows all backups. " + String.join(" ", listing.warnings())).strip())));
     }
 
-    /** Writes a changed manifest to those of {@code stores} that this node can write to. */
+    /** Writes a changed manifest to each of {@code stores} that this node can write to. */
     public void update(Backup backup, List<BackupStore> stores) throws IOException {
         if (stores.contains(directory)) {
             directory.update(backup);

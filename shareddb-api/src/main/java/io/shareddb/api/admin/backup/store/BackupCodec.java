@@ -28,48 +28,51 @@ import org.bouncycastle.openpgp.operator.bc.BcPGPDataEncryptorBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
 
 /**
- * The layers of a backup's file: SQL, in gzip, in OpenPGP with a passphrase (AES-256 with integrity protection). So
- * {@code gpg -d FILE | gunzip} gives the SQL. Immutable.
+ * Encodes and decodes backup files. A file contains SQL, compressed with gzip and then encrypted with an OpenPGP
+ * passphrase (AES-256 with integrity protection), so {@code gpg -d FILE | gunzip} prints the SQL. Immutable.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc4880#section-5.13">RFC 4880, section 5.13</a>
  */
 public final class BackupCodec {
-    /** Suffix of a file in OpenPGP. */
+    /** The suffix of an OpenPGP file. */
     public static final String ENCRYPTED = ".gpg";
 
-    /** Suffix of a file in gzip. */
+    /** The suffix of a gzip file. */
     public static final String COMPRESSED = ".gz";
 
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /** The passphrase is hashed over 16 MB. */
+    /** The encoded string-to-key count: key derivation hashes 16 MB. */
     private static final int S2K_COUNT = 0xe0;
 
     private final String key;
 
-    /** An empty {@code key} switches encryption off. */
+    /** Creates a codec. An empty {@code key} disables encryption. */
     public BackupCodec(String key) {
         this.key = key;
     }
 
-    /** What {@link #encrypt} adds to a file's name. */
+    /** Returns the file name suffix for the output of {@link #encrypt}; empty if encryption is disabled. */
     public String suffix() {
         return key.isEmpty() ? "" : ENCRYPTED;
     }
 
-    /** The suffix of the outermost layer, by the first byte, which stays to be read; empty for plain SQL. */
+    /**
+     * Detects a file's outermost format from its first byte, without consuming that byte. Returns the format's suffix,
+     * or an empty string for plain SQL.
+     */
     public static String layerOf(BufferedInputStream in) throws IOException {
         in.mark(1);
         int first = in.read();
         in.reset();
         return switch (first) {
             case 0x1f -> COMPRESSED;
-            case 0x8c, 0xc3 -> ENCRYPTED; // a session key packet, in the old and the new format
+            case 0x8c, 0xc3 -> ENCRYPTED; // These bytes start a session key packet in the old and the new format.
             default -> "";
         };
     }
 
-    /** Closing the result closes {@code out}. */
+    /** Returns a stream that compresses into {@code out}. Closing it closes {@code out}. */
     public static OutputStream compress(OutputStream out) throws IOException {
         return new FastGzip(out);
     }
@@ -81,7 +84,10 @@ public final class BackupCodec {
         }
     }
 
-    /** Closing the result closes {@code file}. */
+    /**
+     * Returns a stream that encrypts into {@code file}, or {@code file} itself if encryption is disabled. Closing it
+     * closes {@code file}.
+     */
     public OutputStream encrypt(OutputStream file) throws IOException {
         if (key.isEmpty()) {
             return file;
@@ -109,9 +115,11 @@ public final class BackupCodec {
     }
 
     /**
-     * The SQL in a file. Damage may show only at its end, so nothing may rely on what was read before.
+     * Returns a stream of the SQL in {@code file}. Corruption may be detected only at the end of the stream, so callers
+     * must not trust the data before they reach it.
      *
-     * @throws DumpException also from reads, if the file is damaged; a wrong key is no fault of the file
+     * @throws DumpException if the file is corrupt, also from later reads; a wrong key causes a plain
+     *     {@link IOException}, because the file is not at fault
      */
     public InputStream decode(InputStream file) throws IOException {
         try {
@@ -119,7 +127,8 @@ public final class BackupCodec {
             BufferedInputStream plain = layerOf(outer).equals(ENCRYPTED) ? buffered(decrypt(outer)) : outer;
             InputStream sql = layerOf(plain).equals(COMPRESSED) ? new GZIPInputStream(plain, BUFFER_BYTES) : plain;
             return checked(sql, () -> {
-                plain.transferTo(OutputStream.nullOutputStream()); // so that each layer sees its end
+                // Drain each layer so that it reaches its end and runs its checks.
+                plain.transferTo(OutputStream.nullOutputStream());
                 outer.transferTo(OutputStream.nullOutputStream());
             });
         } catch (EOFException | ZipException e) {
@@ -127,7 +136,10 @@ public final class BackupCodec {
         }
     }
 
-    /** The JDK looks for a further member of a gzip file only if bytes are said to be available. */
+    /**
+     * Returns a buffered stream that always reports available bytes. Otherwise, the JDK would not read the next member
+     * of a multi-member gzip file.
+     */
     private static BufferedInputStream buffered(InputStream in) {
         return new BufferedInputStream(in, BUFFER_BYTES) {
             @Override

@@ -3,18 +3,23 @@ package io.shareddb.api.admin.backup.store;
 import java.io.IOException;
 import java.util.List;
 
-/** One place that has backups. Thread-safe; blocks. */
+/** A location that stores backups. Thread-safe; methods block. */
 public interface BackupStore {
-    /** A node's name, or {@code s3://bucket/prefix}. */
+    /** Returns a node's name, or {@code s3://bucket/prefix}. */
     String name();
 
-    /** Without their tables. */
+    /** Returns the manifests of all backups, without their table checksums. */
     List<Backup> list() throws IOException;
 
-    /** With its tables. */
+    /** Returns the manifest of a backup, including its table checksums. */
     Backup manifest(String id) throws IOException;
 
-    /** Some bytes of the file from {@code offset} on, which lies before its end; none if the file is truncated. */
+    /**
+     * Reads a chunk of a backup's file.
+     *
+     * @param offset the position of the first byte, less than the size in the manifest
+     * @return the bytes; empty if the file is truncated
+     */
     byte[] read(Backup backup, long offset) throws IOException;
 
     void delete(Backup backup) throws IOException;

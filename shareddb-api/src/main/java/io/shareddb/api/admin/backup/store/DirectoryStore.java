@@ -17,12 +17,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The backups of this node, readable by its user alone. Several nodes may share the directory. Thread-safe. */
+/**
+ * Stores backups in a local directory that only the node's user can read. Several nodes may share the directory.
+ * Thread-safe.
+ */
 public record DirectoryStore(String name, Path directory) implements BackupStore {
     private static final Logger log = LoggerFactory.getLogger(DirectoryStore.class);
     private static final int CHUNK_BYTES = 256 << 10;
 
-    /** Deletes what this node was writing when it was killed. */
+    /** Deletes the files that this node was writing when it was killed. */
     public void deleteUnfinished() throws IOException {
         Folders.delete(unfinished());
     }
@@ -31,12 +34,12 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
         return directory.resolve(".unfinished-" + name);
     }
 
-    /** An empty file; the caller passes it to {@link #add} or deletes it. */
+    /** Creates an empty temporary file. The caller must pass it to {@link #add} or delete it. */
     public Path newFile() throws IOException {
         return Files.createTempFile(DurableFiles.createDirectories(unfinished()), "", "");
     }
 
-    /** Makes {@code written} the file of {@code backup}, durably. */
+    /** Durably moves {@code written} into place as the file of {@code backup}, and writes the manifest. */
     public void add(Backup backup, Path written) throws IOException {
         DurableFiles.move(written, file(backup));
         try {
@@ -52,7 +55,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
         DurableFiles.move(Files.write(newFile(), backup.toJson()), directory.resolve(backup.id() + Backup.MANIFEST));
     }
 
-    /** Of its disk, also before the directory is made. */
+    /** Returns the free space of the directory's disk, in bytes, even if the directory does not exist yet. */
     public long freeBytes() {
         return Stream.iterate(directory, Objects::nonNull, Path::getParent)
                 .filter(Files::exists)

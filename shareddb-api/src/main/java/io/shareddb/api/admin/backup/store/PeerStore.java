@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The directory of another node. It answers the routes of backups for itself alone if they have {@link #HERE}. */
+/** The backup directory of another node, accessed through that node's backup endpoints. */
 public record PeerStore(String name, NodeId node, NodeRequests nodes) implements BackupStore {
-    /** Name of the parameter. */
+    /** The query parameter that restricts a backup request to the receiving node's own directory. */
     public static final String HERE = "here";
 
     private static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
@@ -29,7 +29,7 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
         return request("GET", "", Map.of(HERE, "true"));
     }
 
-    /** Waits for this node's response to {@link #listRequest}. */
+    /** Waits for the peer's response to {@link #listRequest} and parses it. */
     List<Backup> listed(CompletableFuture<ForwardedResponse> response) throws IOException {
         return List.of(ClusterJson.mapper().readValue(body(response), Backup[].class));
     }

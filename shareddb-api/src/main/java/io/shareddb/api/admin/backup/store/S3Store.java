@@ -20,25 +20,25 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Backups in a bucket of S3 or of a compatible server, addressed by path. Thread-safe. */
+/** Stores backups in a bucket of S3 or a compatible server, using path-style addressing. Thread-safe. */
 public final class S3Store implements BackupStore {
     private static final Logger log = LoggerFactory.getLogger(S3Store.class);
     private static final int CHUNK_BYTES = 2 << 20;
     private static final int MIN_PART_BYTES = 5 << 20;
     private static final int MAX_PARTS = 10_000;
 
-    /** A part is in memory twice while it is sent. */
+    /** An upload holds two copies of a part in memory. */
     private static final long MAX_PART_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private final Bucket bucket;
     private final Client client;
-    private volatile Map<String, Backup> listed = Map.of(); // by key and version
+    private volatile Map<String, Backup> listed = Map.of(); // The key is the backup's id and the object's version.
 
     /**
-     * Where the bucket is.
+     * The location and credentials of a bucket.
      *
-     * @param prefix of all keys; empty, or with a slash at its end
-     * @param endpoint the server's URL, with a slash at its end
+     * @param prefix the prefix of all keys; either empty or with a trailing slash
+     * @param endpoint the server's URL, with a trailing slash
      */
     public record Bucket(
             String name, String prefix, String endpoint, String region, String accessKey, String secretKey) {
@@ -48,7 +48,7 @@ public final class S3Store implements BackupStore {
         }
     }
 
-    /** Connects when it is asked. */
+    /** Creates a store. No connection is opened until the first request. */
     public S3Store(Bucket bucket) {
         this.bucket = bucket;
         this.client = Client.s3()
@@ -101,7 +101,7 @@ public final class S3Store implements BackupStore {
                     .header("Content-Type", "application/xml")
                     .requestBody(parts + "</CompleteMultipartUpload>")
                     .responseAsUtf8());
-            if (answer.contains("<Error>")) { // S3 has sent 200 before it knew
+            if (answer.contains("<Error>")) { // S3 sends status 200 before it knows the outcome.
                 throw new IOException(name() + ": " + answer);
             }
         } catch (IOException e) {

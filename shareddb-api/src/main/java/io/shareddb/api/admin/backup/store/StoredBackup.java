@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * A backup and the places that have it.
+ * A backup and the stores that hold it.
  *
- * @param backup without its tables
- * @param stores at least one, the nearest first
+ * @param backup the manifest, without its table checksums
+ * @param stores at least one store, the nearest first
  */
 public record StoredBackup(Backup backup, List<BackupStore> stores) {
     private static final int ROUNDS = 3;
@@ -23,12 +23,12 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
         T ask(BackupStore store) throws IOException;
     }
 
-    /** With its tables. */
+    /** Reads the full manifest, including its table checksums. */
     public Backup manifest() throws IOException {
         return firstAnswer(store -> store.manifest(backup.id()));
     }
 
-    /** As the API shows it. */
+    /** Returns the JSON representation that the API uses. */
     public ObjectNode view() {
         return ClusterJson.mapper()
                 .<ObjectNode>valueToTree(backup)
@@ -41,7 +41,13 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
         }
     }
 
-    /** The bytes of the file from {@code from} to before {@code to}; {@code reached} hears offsets. Holds nothing. */
+    /**
+     * Opens a byte range of the backup's file. The stream holds no resources.
+     *
+     * @param from the start offset, inclusive
+     * @param to the end offset, exclusive
+     * @param reached receives the current offset whenever a chunk is fetched
+     */
     public InputStream open(long from, long to, LongConsumer reached) {
         return new BulkInputStream() {
             private ByteBuffer chunk = ByteBuffer.allocate(0);

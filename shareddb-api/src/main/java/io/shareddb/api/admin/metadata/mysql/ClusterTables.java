@@ -22,8 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tables that the cluster keeps for itself, in a database of its own: replicated, copied and dumped as everybody's
- * data. They are made when something is first written. Thread-safe; blocks.
+ * Provides access to the cluster's metadata tables. The tables have their own database, which is replicated and
+ * included in snapshots and dumps like user data. The first write creates them.
+ *
+ * <p>Thread-safe. Methods block unless documented otherwise.
  */
 final class ClusterTables implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterTables.class);
@@ -66,7 +68,10 @@ final class ClusterTables implements AutoCloseable {
     private final SqlConnections connections;
     private final ThreadPoolExecutor notes;
 
-    /** Does something in a session, as one transaction. Repeated if the database asks for it. */
+    /**
+     * A unit of work that runs on one connection. A write runs as one transaction and is repeated after a retryable
+     * error.
+     */
     @FunctionalInterface
     interface Work<T> {
         T in(Connection connection) throws SQLException;
@@ -89,7 +94,10 @@ final class ClusterTables implements AutoCloseable {
         notes.allowCoreThreadTimeOut(true);
     }
 
-    /** The same as {@link #write}, soon, for what nobody waits for and may be lost; does not block. */
+    /**
+     * Runs {@link #write} in the background and returns immediately. The write is lost if it fails or the queue is
+     * full.
+     */
     void note(Work<?> work) {
         notes.execute(() -> {
             try {
@@ -106,10 +114,10 @@ final class ClusterTables implements AutoCloseable {
     }
 
     /**
-     * Reads.
+     * Runs a read. Falls back to {@link #readLocally} if there is no leader.
      *
-     * @param empty if there are no tables yet
-     * @throws ProblemException if the database does not answer
+     * @param empty the result if the tables do not exist yet
+     * @throws ProblemException if the database is unavailable
      */
     <T> T read(T empty, Work<T> work) {
         try {
@@ -119,10 +127,14 @@ final class ClusterTables implements AutoCloseable {
                 throw unavailable(e);
             }
         }
-        return readLocally(empty, work); // there is no leader: what this node has is better than nothing
+        return readLocally(empty, work); // There is no leader, so accept possibly stale data.
     }
 
-    /** The same as {@link #read}, from what this node has: it waits neither for replication nor for a leader. */
+    /**
+     * Runs a read on this node's data, without waiting for replication or for a leader.
+     *
+     * @param empty the result if the tables do not exist yet
+     */
     <T> T readLocally(T empty, Work<T> work) {
         try {
             return read(READING_ANY, empty, work);
@@ -143,9 +155,11 @@ final class ClusterTables implements AutoCloseable {
     }
 
     /**
-     * Reads and writes in one transaction. Returns when a majority has it.
+     * Runs {@code work} in one transaction and returns once a quorum has stored it. Creates missing tables, and retries
+     * after a deadlock or a lock wait timeout.
      *
-     * @throws ProblemException if the database does not take it; with {@code work}'s own, nothing was changed
+     * @throws ProblemException if the database rejects the write, or if {@code work} throws one; in the latter case the
+     *     transaction is rolled back
      */
     <T> T write(Work<T> work) {
         for (int attempt = 1; ; attempt++) {
@@ -172,7 +186,7 @@ final class ClusterTables implements AutoCloseable {
         }
     }
 
-    /** Executes {@code sql} with {@code values} for its question marks; returns the number of affected rows. */
+    /** Executes {@code sql} with {@code values} as its parameters, and returns the number of affected rows. */
     static int update(Connection connection, String sql, Object... values) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(statement, values);

@@ -12,8 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What other threads may know: written by the log's thread, read and waited on by any. The lock makes a
- * {@link LogState} one instant's, and lets readers wait for commits.
+ * The log state that is visible to other threads. The log thread writes it, and any thread can read it or wait for it.
+ * The lock makes each {@link LogState} a consistent snapshot and lets readers wait for commits.
  */
 public final class PublishedLogState {
     private final ReentrantLock lock = new ReentrantLock();
@@ -59,7 +59,7 @@ public final class PublishedLogState {
         }
     }
 
-    /** Indexes never go back. */
+    /** Advances the commit index and the applied index. Neither index ever decreases. */
     public void progress(long nowCommitted, long nowApplied) {
         lock.lock();
         try {
@@ -102,8 +102,8 @@ public final class PublishedLogState {
     }
 
     /**
-     * Waits until {@code index} is committed, the log is closed, or {@code nanos} have passed; returns the rest of
-     * them.
+     * Waits until {@code index} is committed, the log is closed, or {@code nanos} have elapsed. Returns the remaining
+     * nanoseconds.
      */
     long awaitCommitted(long index, long nanos) throws InterruptedException {
         lock.lockInterruptibly();
@@ -121,8 +121,8 @@ public final class PublishedLogState {
     }
 
     /**
-     * Waits a millisecond, or less; for what becomes readable a moment after it was committed. Returns the rest of
-     * {@code nanos}.
+     * Waits at most one millisecond, for an entry that becomes readable shortly after its commit. Returns the remainder
+     * of {@code nanos}.
      */
     long awaitBriefly(long nanos) throws InterruptedException {
         long brief = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(1));

@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SingleWriterRecorder;
 
-/** Recorded by the log's thread alone, asked for by any. */
+/** Latency histograms for the stages of an append. Only the log thread records values, and any thread can read them. */
 public final class RecordedTimings implements LogTimings {
-    /** One stage; values in microseconds, at most a minute. */
+    /** The latencies of one stage, in microseconds and capped at one minute. */
     public static final class Stage {
         private static final long MAX_MICROS = 60_000_000;
 

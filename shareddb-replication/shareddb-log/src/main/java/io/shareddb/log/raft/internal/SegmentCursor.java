@@ -14,14 +14,17 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads committed entries from the segment files, old and new alike. One thread. */
+/** Reads committed entries, both old and recent, from the segment files. Not thread-safe. */
 public final class SegmentCursor implements LogCursor {
     private final SegmentLog segments;
     private final SegmentReader reader;
     private final PublishedLogState board;
     private final Consumer<LogCorruptException> onDamage;
 
-    /** {@code onDamage} hears what cannot be read, on the reader's thread, before the reader does. */
+    /**
+     * Creates a cursor. If an entry is corrupt, {@code onDamage} is called on the reading thread before the exception
+     * is thrown.
+     */
     public SegmentCursor(
             SegmentLog segments, PublishedLogState board, long fromIndex, Consumer<LogCorruptException> onDamage) {
         this.segments = segments;
@@ -47,7 +50,7 @@ public final class SegmentCursor implements LogCursor {
             }
             left = board.awaitCommitted(index, left);
         }
-        // A leader may learn that others have an entry before it has written its own copy.
+        // A leader can learn that an entry is committed before it has written the entry itself.
         while (segments.writtenIndex() < index) {
             if (left <= 0 || board.isClosed()) {
                 return null;
@@ -74,6 +77,6 @@ public final class SegmentCursor implements LogCursor {
 
     @Override
     public void close() {
-        // The files belong to the log.
+        // The log owns the files, so there is nothing to close.
     }
 }

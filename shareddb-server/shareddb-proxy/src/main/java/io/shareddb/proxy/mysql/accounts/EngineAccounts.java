@@ -41,12 +41,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The accounts of the engine may log in. This node's engine is asked for each login, so that what was granted, changed
- * or taken away counts at once; while it does not answer, another node is asked. Passwords are checked here against
- * what the engine stores; all else (locks, expiry, limits, rights) the engine judges itself when the session's
- * connection logs in on it as that account.
+ * Authenticates clients against the accounts of the engine. Each login queries this node's engine, so changes to
+ * accounts take effect immediately. If the engine does not respond, another node is queried.
  *
- * <p>Thread-safe. Asks on threads of its own.
+ * <p>The proxy verifies the password against the engine's stored hash. The engine enforces locks, expiry, limits and
+ * privileges itself when the session's backend logs in with that account.
+ *
+ * <p>Thread-safe. Queries run on this object's own threads.
  */
 public final class EngineAccounts implements Accounts, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EngineAccounts.class);
@@ -54,7 +55,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     private static final int MAX_WAITING = 1000;
     private static final int QUERY_SECONDS = 5;
 
-    /** An engine that works answers within some milliseconds. */
+    /** The delay before another node is queried too. A healthy engine responds within a few milliseconds. */
     private static final int PATIENCE_MILLIS = 500;
 
     private static final ErrPacket NO_ANSWER = new ErrPacket(
@@ -63,10 +64,10 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
             "cannot check the login: neither this node's engine nor another node is available;"
                     + " try again, or use another node");
 
-    /** Of MariaDB, of MySQL, and of both once. */
+    /** The privileges that allow killing other accounts' sessions: MariaDB's, MySQL's, and the legacy one of both. */
     private static final Set<String> ENDS_SESSIONS = Set.of("CONNECTION ADMIN", "CONNECTION_ADMIN", "SUPER");
 
-    /** MySQL: sessions of accounts with this are left to others with it. */
+    /** In MySQL, only an account with this privilege may kill the sessions of an account that has it. */
     private static final String SYSTEM_USER = "SYSTEM_USER";
 
     private final Predicate<String> admitted;
@@ -77,33 +78,34 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     private final ThreadPoolExecutor remote;
 
     /**
-     * Where the accounts are.
+     * The engine from which accounts are read.
      *
-     * @param administration connections to the engine as an account that may read the others
-     * @param dialect the engine's
-     * @param host where it is
-     * @param await a query that waits until the engine has applied the last change of accounts; empty if it has
+     * @param administration connections to the engine with the privilege to read all accounts
+     * @param dialect the engine's account dialect
+     * @param host the engine's host
+     * @param await a query that waits until the engine has applied the last account change; empty if it already has
      */
     public record Source(DataSource administration, AccountDialect dialect, String host, Optional<String> await) {
-        /** What a session executes before it reads accounts. */
+        /** Returns the statements to execute before reading accounts. */
         List<String> preparations() {
             return Stream.concat(dialect.showHashes().stream(), await.stream()).toList();
         }
     }
 
-    /** Accounts as another node knows them. */
+    /** Looks up accounts on another node. */
     @FunctionalInterface
     public interface Elsewhere {
-        /** As {@link AccountReader#find}; blocks. */
+        /** Calls {@link AccountReader#find} on another node. Blocks. */
         List<AccountReader.Account> find(String user) throws IOException;
     }
 
     /**
-     * Accounts of an engine.
+     * Creates the account lookup for an engine.
      *
-     * @param admitted says which names may log in
-     * @param engine this node's, empty while it does not run; called for each login on a thread of this object
-     * @param elsewhere asked while this node's engine does not answer
+     * @param admitted tests whether a user name may log in
+     * @param engine supplies this node's engine, or empty while it is not running; called for each login on a thread of
+     *     this object
+     * @param elsewhere the fallback for when this node's engine does not respond
      */
     public EngineAccounts(Predicate<String> admitted, Supplier<Optional<Source>> engine, Elsewhere elsewhere) {
         this.admitted = admitted;
@@ -125,7 +127,10 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         return threads;
     }
 
-    /** The engine may be another one, or started anew: makes it believe what it is told of clients' addresses. */
+    /**
+     * Configures the engine to trust the client addresses that this proxy reports. Call this method after the engine
+     * may have been restarted or replaced.
+     */
     public void engineChanged() {
         try {
             executor.execute(() -> {
@@ -162,10 +167,10 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     /**
-     * Asks this node's engine. If that fails or takes long, for the engine may hang or be about to start, another node
-     * is asked as well; the first answer counts.
+     * Queries this node's engine. If the query fails or is slow, another node is queried too, because the engine may be
+     * hanging or starting. The first result wins.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // what becomes of both goes into the answer
+    @SuppressWarnings("FutureReturnValueIgnored") // The outcomes of both lookups complete the returned future.
     private CompletableFuture<List<AccountReader.Account>> ask(String user) {
         CompletableFuture<List<AccountReader.Account>> answer = new CompletableFuture<>();
         CompletableFuture<List<AccountReader.Account>> here = new CompletableFuture<>();
@@ -188,7 +193,9 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         return answer;
     }
 
-    /** A failure counts once {@code other} has failed too. */
+    /**
+     * Completes {@code answer} with the outcome of one lookup. A failure counts only if {@code other} has failed too.
+     */
     private static <T> void settle(
             CompletableFuture<T> answer, T found, @Nullable Throwable failure, CompletableFuture<T> other) {
         if (failure == null) {
@@ -198,7 +205,9 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
-    /** Does not ask any more once there is an {@code answer} from elsewhere. */
+    /**
+     * Runs {@code question} on {@code threads} and completes {@code asked}. Skips it if {@code answer} is already done.
+     */
     private static <T> void complete(
             CompletableFuture<T> asked, CompletableFuture<T> answer, ThreadPoolExecutor threads, Callable<T> question) {
         try {
@@ -248,7 +257,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
-    /** As engines judge it, of privileges that are the account's own; those of roles do not count. */
+    /** Applies the engines' rules for {@code KILL}. Only the account's own privileges count, not those of its roles. */
     private boolean isGranted(Account killer, Account owner) {
         Optional<Source> source = engine.get();
         if (source.isEmpty()) {
@@ -307,7 +316,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
-    /** The accounts that a client of that name may be given, as {@code source} has them. */
+    /** Returns the accounts in {@code source} that may match a client with the given user name. */
     public static List<AccountReader.Account> read(Connection connection, Source source, String user)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
@@ -328,7 +337,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
-    /** As which address this machine reaches {@code host}; nothing is sent. */
+    /** Returns the local address through which this machine reaches {@code host}. No packet is sent. */
     private static String addressTowards(String host) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(InetAddress.getByName(host), 9);
@@ -336,7 +345,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
-    /** The account that the engine gives a client from {@code address}. */
+    /** Returns the account that the engine would choose for a client from {@code address}. */
     static Optional<StoredAccount> choose(List<StoredAccount> accounts, InetAddress address) {
         return accounts.stream()
                 .filter(account -> account.host().matches(address))

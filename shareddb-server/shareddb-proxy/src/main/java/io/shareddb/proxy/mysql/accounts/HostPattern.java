@@ -6,20 +6,20 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The host part of an account, as engines that do not resolve names read it: an address, one with {@code %} and
- * {@code _} in it, {@code address/netmask}, {@code address/bits}, or {@code localhost} for the machine itself. Other
- * names match nobody. Immutable.
+ * The host part of an account, interpreted as by an engine that does not resolve host names. It is an address, a
+ * pattern with {@code %} and {@code _}, {@code address/netmask}, {@code address/bits}, or {@code localhost} for the
+ * engine's own machine. Other host names match no client. Immutable.
  */
 record HostPattern(String text) {
     private static final String LOCAL = "localhost";
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1");
 
-    /** Whether it is for this machine only. */
+    /** Returns whether the pattern matches only the engine's own machine. */
     boolean local() {
         return text.equalsIgnoreCase(LOCAL);
     }
 
-    /** Whether clients from {@code address} are meant. */
+    /** Returns whether the pattern matches a client from {@code address}. */
     boolean matches(InetAddress address) {
         if (text.isEmpty() || text.equals("%")) {
             return true;
@@ -35,8 +35,9 @@ record HostPattern(String text) {
     }
 
     /**
-     * The engines' order: whole addresses and names, then networks, then by how late the first wildcard comes; any host
-     * last.
+     * Returns the rank in the engines' sort order; a higher rank matches first. Exact addresses and names rank highest,
+     * followed by networks, and then by patterns in order of the longest prefix before a wildcard. A pattern for any
+     * host ranks lowest.
      */
     int specificity() {
         if (text.isEmpty()) {
@@ -69,14 +70,15 @@ record HostPattern(String text) {
             return false;
         }
         for (int i = 0; i < ours.length; i++) {
-            if ((theirs[i] & bits[i]) != ours[i]) { // as engines do it: bits beyond the mask match nobody
+            // As in the engines, a network with bits set outside its mask matches no address.
+            if ((theirs[i] & bits[i]) != ours[i]) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Empty if it is no address. */
+    /** Parses an IP address. Returns an empty array if it is invalid. */
     private static byte[] bytes(String address) {
         byte[] parsed = NetUtil.createByteArrayFromIpAddressString(address);
         return parsed == null ? new byte[0] : parsed;
@@ -97,7 +99,7 @@ record HostPattern(String text) {
         return mask;
     }
 
-    /** SQL's {@code LIKE}, from these places on. */
+    /** Matches like SQL's {@code LIKE}, starting at the given offsets. */
     private static boolean like(String pattern, String value, int at, int from) {
         int p = at;
         int v = from;

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Passwords that were right, so that the next login needs neither the slow hash nor the password itself on the wire:
- * what the engine's own cache is for. In memory only; what the engine stores is the key, so that a changed password is
- * not found. Thread-safe.
+ * An in-memory cache of verified passwords, with the same purpose as the engine's own cache: the next login needs
+ * neither the slow hash nor the password on the wire. The key includes the stored hash, so a password change causes a
+ * cache miss. Thread-safe.
  */
 final class KnownPasswords {
     private static final int MAX_ACCOUNTS = 10_000;
@@ -20,7 +20,7 @@ final class KnownPasswords {
         protected boolean removeEldestEntry(Map.Entry<StoredAccount, LoginSecret.Password> eldest) {
             return size() > MAX_ACCOUNTS;
         }
-    }; // guarded by this: logins of all event loops
+    }; // Guarded by this, because logins run on all event loops.
 
     synchronized Optional<LoginSecret.Password> find(StoredAccount account) {
         return Optional.ofNullable(passwords.get(account));

@@ -12,11 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Admits clients while this node leads, and nobody else: others are told who leads. Thread-safe. */
+/**
+ * Admits clients only while this node is the leader. Otherwise the login fails with an error that names the leader.
+ * Thread-safe.
+ */
 public final class LeaderOnlyAccounts implements Accounts {
     private static final int OPTION_PREVENTS = 1290;
 
-    /** The server rejects the connection: drivers that know several hosts try the next one. */
+    /** The SQLSTATE for a rejected connection. A driver with several hosts then tries the next one. */
     private static final String REJECTED = "08004";
 
     private final Accounts accounts;
@@ -24,10 +27,10 @@ public final class LeaderOnlyAccounts implements Accounts {
     private final Supplier<Optional<InetSocketAddress>> leader;
 
     /**
-     * Wraps {@code accounts}.
+     * Wraps {@code accounts}. Both suppliers are called during a login, on its event loop.
      *
-     * @param leads asked for each login, on its event loop
-     * @param leader the MySQL endpoint of the node that leads, where that is known and another one; likewise
+     * @param leads supplies whether this node is the leader
+     * @param leader supplies the leader's MySQL endpoint, or empty if the leader is unknown or is this node
      */
     public LeaderOnlyAccounts(Accounts accounts, BooleanSupplier leads, Supplier<Optional<InetSocketAddress>> leader) {
         this.accounts = accounts;

@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when clients cannot log in any more, because no account is left for them. Looks after each change of
- * accounts. Thread-safe.
+ * Detects that no account is left with which clients can log in. The check runs after each account change. Thread-safe.
  */
 public final class LoginCheck implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoginCheck.class);
@@ -33,7 +32,7 @@ public final class LoginCheck implements AutoCloseable {
     private final LongSupplier accountsSeq;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("login-check", true));
-    private long checkedSeq = -1; // this check's thread only
+    private long checkedSeq = -1; // Accessed only by the polling thread.
     private volatile Optional<Problem> trouble = Optional.empty();
 
     /** A reason why clients cannot log in. */
@@ -45,12 +44,12 @@ public final class LoginCheck implements AutoCloseable {
     }
 
     /**
-     * Begins to look.
+     * Starts polling.
      *
-     * @param admitted says which names may log in
-     * @param remoteClients clients of other machines may connect
-     * @param engine this node's, empty while it does not run
-     * @param accountsSeq the last change of accounts in the history
+     * @param admitted tests whether a user name may log in
+     * @param remoteClients supplies whether clients on other machines may connect
+     * @param engine supplies this node's engine, or empty while it is not running
+     * @param accountsSeq supplies the sequence number of the last account change
      */
     public LoginCheck(
             Predicate<String> admitted,
@@ -64,7 +63,7 @@ public final class LoginCheck implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Why clients cannot log in; empty if they can, or while that is not known. */
+    /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
     public Optional<Problem> trouble() {
         return trouble;
     }
@@ -80,7 +79,7 @@ public final class LoginCheck implements AutoCloseable {
                 trouble = find(source.get());
                 checkedSeq = seq;
             }
-        } catch (SQLException | RuntimeException e) { // the engine ends at this moment
+        } catch (SQLException | RuntimeException e) { // The engine is shutting down.
             log.debug("accounts cannot be looked at now: {}", e.toString());
         }
     }

@@ -10,15 +10,15 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * One account as the engine stores it.
+ * An account as the engine stores it.
  *
- * @param host whom it is for
- * @param user empty for one that is for every name
- * @param method how its password is checked
- * @param stored what is kept of the password; empty for the empty password
+ * @param host the client hosts that the account matches
+ * @param user the user name; empty for an anonymous account, which matches every name
+ * @param method the authentication plugin
+ * @param stored the stored password hash; empty for the empty password
  */
 record StoredAccount(HostPattern host, String user, String method, Bytes stored) {
-    /** As engines sort them: the first one that matches is the client's. */
+    /** The engines' sort order. A client gets the first account that matches. */
     static final Comparator<StoredAccount> ORDER = Comparator.<StoredAccount>comparingInt(
                     account -> -account.host().specificity())
             .thenComparing(account -> account.user().isEmpty());
@@ -27,17 +27,20 @@ record StoredAccount(HostPattern host, String user, String method, Bytes stored)
         return new StoredAccount(new HostPattern(account.host()), account.user(), account.method(), account.stored());
     }
 
-    /** As {@code CURRENT_USER()} gives it. */
+    /** Returns the account name in the format of {@code CURRENT_USER()}. */
     String identity() {
         return user + "@" + host.text();
     }
 
-    /** Whether this proxy knows the account's method. */
+    /** Returns whether the proxy supports the account's authentication plugin. */
     boolean checkable() {
         return method.equals(NativePassword.NAME) || method.equals(CachingSha2Password.NAME);
     }
 
-    /** What to check a password against; empty if it is nobody's, such as {@code invalid}. */
+    /**
+     * Returns the credential to verify a password against. It is empty if the stored value, such as {@code invalid},
+     * matches no password.
+     */
     Optional<Credential> credential() {
         if (stored.isEmpty()) {
             return Optional.of(new Credential.PlainPassword(""));

@@ -1,4 +1,4 @@
-/** Accounts of the engine as clients log in with them. Start at {@link EngineAccounts}. */
+/** Authenticates clients against the accounts of the engine. Start at {@link EngineAccounts}. */
 @NullMarked
 package io.shareddb.proxy.mysql.accounts;
 

@@ -10,51 +10,53 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Who may log in at the proxy, and as whom he works on the engine. Thread-safe, never blocks. */
+/** The accounts that may log in to the proxy, and their identities on the engine. Thread-safe, never blocks. */
 @FunctionalInterface
 public interface Accounts {
     /**
-     * The account of that name for a client from {@code address}; empty if there is none, which the client cannot tell
-     * from a wrong password.
+     * Finds the account for {@code user} connecting from {@code address}. To the client, a missing account is
+     * indistinguishable from a wrong password.
      *
-     * @return completes on any thread; fails with {@link io.shareddb.protocol.packet.SqlException} to tell the client
-     *     something else
+     * @return the account, or empty if there is none; completes on any thread, and fails with
+     *     {@link io.shareddb.protocol.packet.SqlException} to send the client a different error
      */
     CompletionStage<Optional<Entry>> find(String user, InetAddress address);
 
     /**
-     * Whether {@code killer} may end sessions of {@code owner}, another account.
+     * Checks whether {@code killer} may kill the sessions of {@code owner}, which is a different account.
      *
-     * @return completes on any thread
+     * @return a stage that completes on any thread
      */
     default CompletionStage<Boolean> mayKill(Account killer, Account owner) {
         return CompletableFuture.completedFuture(killer.identity().isEmpty());
     }
 
-    /** The same for callers of the management API, whichever node leads. */
+    /**
+     * Returns the accounts for callers of the management API, who may log in whether or not this node is the leader.
+     */
     default Accounts forAnyNode() {
         return this;
     }
 
     /**
-     * Whether {@code account} may see the sessions of others.
+     * Checks whether {@code account} may see the sessions of other accounts.
      *
-     * @return completes on any thread
+     * @return a stage that completes on any thread
      */
     default CompletionStage<Boolean> mayWatch(Account account) {
         return CompletableFuture.completedFuture(account.identity().isEmpty());
     }
 
     /**
-     * The global privileges of {@code account} itself, without those of its roles.
+     * Returns the global privileges of {@code account}, excluding those of its roles.
      *
-     * @return completes on any thread; fails if they cannot be read now
+     * @return a stage that completes on any thread, and fails if the privileges cannot be read
      */
     default CompletionStage<Set<String>> privileges(Account account) {
         return CompletableFuture.completedFuture(Set.of());
     }
 
-    /** One account, whose engine account has the same name and password. */
+    /** Returns a single account that has the same name and password on the proxy and on the engine. */
     static Accounts single(Credentials credentials) {
         Entry entry = new Entry(
                 new Account(credentials.user(), Optional.empty(), false),
@@ -65,20 +67,20 @@ public interface Accounts {
     }
 
     /**
-     * One account.
+     * An account with which clients log in.
      *
-     * @param user as clients give it
-     * @param identity the engine's own name of it, {@code user@host}, which it gives only to clients from there; empty
-     *     for the cluster's own account, with which nodes log in from wherever they are
-     * @param local only for clients of the engine's own machine
+     * @param user the user name that clients send
+     * @param identity the engine's {@code user@host} name, which the engine grants only to clients from that host;
+     *     empty for the cluster's own account, which nodes use from any address
+     * @param local whether the account is limited to clients on the engine's machine
      */
     record Account(String user, Optional<String> identity, boolean local) {}
 
     /**
-     * How to check somebody who says that he has the account.
+     * An account together with the data to authenticate it.
      *
-     * @param credential what the password is checked against
-     * @param shown hears what a login has shown of the password when it was right; any thread
+     * @param credential the credential to verify the password against
+     * @param shown receives the secret that a successful login presented, on any thread
      */
     record Entry(Account account, Credential credential, Consumer<LoginSecret> shown) {}
 }

@@ -13,26 +13,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How the management API of a node logs in at the node's own proxy: on behalf of its callers, whose addresses count
- * instead of its own, or as the cluster itself. Immutable.
+ * The credentials with which a node's management API logs in to the node's own proxy. The API logs in either as the
+ * cluster itself or on behalf of a caller, whose address then replaces the API's own. Immutable.
  *
- * @param key known to this process alone; never logged
+ * @param key a secret that only this process knows; never logged
  */
 public record ApiLogin(String key) {
     /** The name under which the API logs in as the cluster itself; the password is {@link #key}. */
     public static final String CLUSTER = EngineAccess.OPERATOR;
 
-    /** Asks that the session may send {@code BINLOG} statements. */
+    /** The connection attribute that requests permission to send {@code BINLOG} statements. */
     public static final String REPLAY_ATTRIBUTE = "shareddb_api_replay";
 
-    // Proxies drop what clients say under such names.
+    // Proxies drop attributes with these names when a client sends them.
     private static final String KEY_ATTRIBUTE = "shareddb_api_key";
     private static final String CLIENT_ATTRIBUTE = "shareddb_api_client";
     private static final String READ_ONLY_ATTRIBUTE = "shareddb_api_read_only";
 
     private static final int KEY_BYTES = 24;
 
-    /** With a new key. */
+    /** Creates credentials with a new random key. */
     public static ApiLogin create(SecureRandom random) {
         byte[] key = new byte[KEY_BYTES];
         random.nextBytes(key);
@@ -40,10 +40,10 @@ public record ApiLogin(String key) {
     }
 
     /**
-     * The connection attributes of a login.
+     * Returns the connection attributes for a login.
      *
-     * @param client numeric address of the caller
-     * @param readOnly the session can change nothing, whatever is executed in it
+     * @param client the caller's numeric IP address
+     * @param readOnly whether to prevent all writes in the session, whatever it executes
      */
     public Map<String, String> attributes(String client, boolean readOnly) {
         Map<String, String> attributes = new HashMap<>(Map.of(KEY_ATTRIBUTE, key, CLIENT_ATTRIBUTE, client));
@@ -53,13 +53,13 @@ public record ApiLogin(String key) {
         return attributes;
     }
 
-    /** Whether it is the API that logs in with {@code attributes}. */
+    /** Returns whether {@code attributes} belong to a login of this node's API. */
     public boolean isOwn(Map<String, String> attributes) {
         byte[] shown = attributes.getOrDefault(KEY_ATTRIBUTE, "").getBytes(StandardCharsets.UTF_8);
         return MessageDigest.isEqual(shown, key.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Where the client is: the API's caller, or {@code peer}, which has connected itself. */
+    /** Returns the client's address. That is the caller's address for an API login, and {@code peer} otherwise. */
     public InetAddress client(Map<String, String> attributes, InetAddress peer) {
         return isOwn(attributes)
                 ? Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(
@@ -72,12 +72,14 @@ public record ApiLogin(String key) {
         return isOwn(attributes) && attributes.containsKey(READ_ONLY_ATTRIBUTE);
     }
 
-    /** Whether the API asks for {@link #REPLAY_ATTRIBUTE}: this node's, or another one's through a {@code peer}. */
+    /**
+     * Returns whether {@link #REPLAY_ATTRIBUTE} was set by this node's API, or by another node's API through a peer.
+     */
     public boolean replaysRows(Map<String, String> attributes, boolean peer) {
         return attributes.containsKey(REPLAY_ATTRIBUTE) && (peer || isOwn(attributes));
     }
 
-    /** The cluster's own account, if the API asks for it. */
+    /** Returns the cluster's own account if the API logs in with it. */
     public Optional<Accounts.Entry> cluster(String user, Map<String, String> attributes) {
         return user.equals(CLUSTER) && isOwn(attributes)
                 ? Optional.of(new Accounts.Entry(

@@ -6,10 +6,10 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.concurrent.Semaphore;
 
 /**
- * Counts the packets that are being decompressed against a budget of the node. Event loop only.
+ * Charges packets that are being decompressed to the node's memory budget. Event loop only.
  *
- * @param memory has a permit for each KB that all connections may use
- * @param stateKilobytes what the algorithm and one inflated piece take for any packet
+ * @param memory the budget of all connections, with one permit per KB
+ * @param stateKilobytes the memory for the algorithm's state and one decompressed chunk, regardless of the packet
  * @param hasWindow whether the sender chooses the size of the algorithm's window, which can then hold all output
  */
 record BudgetedCompression(Compression algorithm, Semaphore memory, int stateKilobytes, boolean hasWindow)
@@ -46,7 +46,7 @@ record BudgetedCompression(Compression algorithm, Semaphore memory, int stateKil
         public boolean decompress(ByteBuf in, ByteBuf out) {
             int before = out.writerIndex();
             if (decompressor.decompress(in, out)) {
-                return true; // a packet that arrives at once keeps no memory
+                return true; // A packet that arrives in one piece retains no memory.
             }
             windowBytes += hasWindow ? out.writerIndex() - before : 0;
             int missing = stateKilobytes + (int) (windowBytes >> 10) - permits;

@@ -2,13 +2,16 @@ package io.shareddb.proxy.mysql.auth;
 
 import java.net.InetAddress;
 
-/** Where clients may come from. Thread-safe, never blocks; asked for each login, so it may change its mind. */
+/**
+ * The addresses from which clients may log in. Each login checks them again, so the set may change over time.
+ * Thread-safe, never blocks.
+ */
 @FunctionalInterface
 public interface ClientAddresses {
-    /** Whether clients from {@code address} may log in. */
+    /** Returns whether clients from {@code address} may log in. */
     boolean allows(InetAddress address);
 
-    /** Those that this or {@code other} allows. */
+    /** Returns the union of these addresses and {@code other}. */
     default ClientAddresses or(ClientAddresses other) {
         return address -> allows(address) || other.allows(address);
     }

@@ -16,67 +16,69 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
-/** What the proxy makes of each capability: one table, and what follows from it. */
+/**
+ * Defines how the proxy handles each capability flag, and derives the flags for clients and backends from that table.
+ */
 public final class ClientCapabilities {
-    /** Where a capability ends that a client may have. */
+    /** The way in which the proxy handles a capability. */
     enum Position {
-        /** The engine's business: in use with the client and with the engine, or with neither. */
+        /** Passed through: the client connection and the backend both use it, or neither does. */
         ALIKE,
-        /** The same, where the engine is MariaDB; not offered where it is MySQL. */
+        /** Passed through if the engine is MariaDB, and not offered if it is MySQL. */
         MARIADB,
-        /** The same the other way round. */
+        /** Passed through if the engine is MySQL, and not offered if it is MariaDB. */
         MYSQL,
-        /** Between the client and the proxy; the engine's connection has its own. */
+        /** Used only between the client and the proxy. The backend negotiates it separately. */
         OURS,
-        /** Always in use with the engine, and answers are changed for clients without. */
+        /** Always used with the engine. The proxy translates responses for clients that lack it. */
         TRANSLATED,
-        /** Not offered, for the reason that stands beside it. */
+        /** Not offered. The table gives the reason. */
         ABSENT
     }
 
     private static final Map<Capability, Position> POSITIONS = new EnumMap<>(Capability.class);
 
     static {
-        position(Capability.LONG_PASSWORD, MYSQL); // its absence says that the other side is MariaDB
+        position(Capability.LONG_PASSWORD, MYSQL); // Its absence identifies the other side as MariaDB.
         position(Capability.FOUND_ROWS, ALIKE);
         position(Capability.LONG_FLAG, ALIKE);
-        position(Capability.CONNECT_WITH_DB, OURS); // the database is part of the session's journal
+        position(Capability.CONNECT_WITH_DB, OURS); // The proxy tracks the database as session state.
         position(Capability.NO_SCHEMA, ALIKE);
         position(Capability.COMPRESS, OURS);
-        position(Capability.ODBC, ABSENT); // without effect
+        position(Capability.ODBC, ABSENT); // It has no effect.
         position(Capability.LOCAL_FILES, ALIKE);
         position(Capability.IGNORE_SPACE, ALIKE);
         position(Capability.PROTOCOL_41, ALIKE);
         position(Capability.INTERACTIVE, ALIKE);
-        position(Capability.SSL, OURS); // offered where there is a certificate
-        position(Capability.IGNORE_SIGPIPE, ABSENT); // without effect
+        position(Capability.SSL, OURS); // It is offered only if there is a certificate.
+        position(Capability.IGNORE_SIGPIPE, ABSENT); // It has no effect.
         position(Capability.TRANSACTIONS, ALIKE);
-        position(Capability.RESERVED, ABSENT); // without effect
+        position(Capability.RESERVED, ABSENT); // It has no effect.
         position(Capability.SECURE_CONNECTION, ALIKE);
         position(Capability.MULTI_STATEMENTS, ALIKE);
         position(Capability.MULTI_RESULTS, ALIKE);
         position(Capability.PS_MULTI_RESULTS, ALIKE);
         position(Capability.PLUGIN_AUTH, OURS);
-        position(Capability.CONNECT_ATTRS, OURS); // passed on as they are, with what peers add
+        position(Capability.CONNECT_ATTRS, OURS); // Attributes are forwarded, and peers add their own.
         position(Capability.PLUGIN_AUTH_LENENC_CLIENT_DATA, OURS);
-        position(Capability.CAN_HANDLE_EXPIRED_PASSWORDS, MARIADB); // MySQL would refuse what sets a session up
-        position(Capability.SESSION_TRACK, TRANSLATED); // the engine reports GTIDs and settings in it
+        position(Capability.CAN_HANDLE_EXPIRED_PASSWORDS, MARIADB); // MySQL would reject the session setup.
+        position(Capability.SESSION_TRACK, TRANSLATED); // It reports GTIDs and variable changes.
         position(Capability.DEPRECATE_EOF, TRANSLATED);
-        position(Capability.OPTIONAL_RESULTSET_METADATA, ABSENT); // the proxy looks for the end of the definitions
+        position(Capability.OPTIONAL_RESULTSET_METADATA, ABSENT); // The proxy must find the end of the columns.
         position(Capability.ZSTD_COMPRESSION_ALGORITHM, OURS);
-        position(Capability.QUERY_ATTRIBUTES, MYSQL); // the proxy looks behind them for the statement
-        position(Capability.MULTI_FACTOR_AUTHENTICATION, ABSENT); // accounts have one password
-        position(Capability.CAPABILITY_EXTENSION, ABSENT); // reserved
-        position(Capability.SSL_VERIFY_SERVER_CERT, ABSENT); // local to clients
-        position(Capability.REMEMBER_OPTIONS, ABSENT); // local to clients
-        position(Capability.MARIADB_PROGRESS, ABSENT); // packets between those of an answer
-        position(Capability.MARIADB_COM_MULTI, ABSENT); // no engine has it any more
+        position(Capability.QUERY_ATTRIBUTES, MYSQL); // The proxy skips them to find the statement.
+        position(Capability.MULTI_FACTOR_AUTHENTICATION, ABSENT); // Accounts have one password.
+        position(Capability.CAPABILITY_EXTENSION, ABSENT); // It is reserved.
+        position(Capability.SSL_VERIFY_SERVER_CERT, ABSENT); // It is a client-side flag.
+        position(Capability.REMEMBER_OPTIONS, ABSENT); // It is a client-side flag.
+        position(Capability.MARIADB_PROGRESS, ABSENT); // It inserts packets into a response.
+        position(Capability.MARIADB_COM_MULTI, ABSENT); // No engine supports it any more.
         position(Capability.MARIADB_STMT_BULK_OPERATIONS, MARIADB);
         position(Capability.MARIADB_EXTENDED_METADATA, MARIADB);
         position(
                 Capability.MARIADB_CACHE_METADATA,
-                ABSENT); // two engines may execute one statement, and each has its cache
-        position(Capability.MARIADB_BULK_UNIT_RESULTS, ABSENT); // not in every series of the engine
+                ABSENT); // Two engines may execute one statement, and each has its own cache.
+        position(Capability.MARIADB_BULK_UNIT_RESULTS, ABSENT); // Some engine series lack it.
     }
 
     private static final Capabilities ON_MARIADB = with(ALIKE, OURS, TRANSLATED, MARIADB);
@@ -89,7 +91,7 @@ public final class ClientCapabilities {
         POSITIONS.put(capability, position);
     }
 
-    /** What becomes of {@code capability}. */
+    /** Returns how the proxy handles {@code capability}. */
     static Position of(Capability capability) {
         return POSITIONS.getOrDefault(capability, ABSENT);
     }
@@ -106,14 +108,14 @@ public final class ClientCapabilities {
         return found;
     }
 
-    /** Offered to clients. */
+    /** Returns the capabilities that the proxy offers to clients. */
     public static Capabilities offered(boolean mariaDb) {
         return mariaDb ? ON_MARIADB : ON_MYSQL;
     }
 
     /**
-     * Asked of an engine, or of another proxy, for a client that uses {@code client}; what the login itself needs is
-     * added.
+     * Returns the capabilities to request from an engine or another proxy, for a client that uses {@code client}. The
+     * result includes those that the login itself needs.
      */
     static Capabilities atEngine(Capabilities client) {
         return new Capabilities(client.bits() & ~NOT_THE_ENGINES.bits())
@@ -126,9 +128,10 @@ public final class ClientCapabilities {
     }
 
     /**
-     * Returns the compression that the client asked for. If it can do both, zlib comes first, as in MySQL.
+     * Returns the compression that the client requested. If the client supports both algorithms, zlib takes precedence,
+     * as in MySQL.
      *
-     * @param memory has a permit for each KB that all connections may use for decompression
+     * @param memory the decompression budget of all connections, with one permit per KB
      */
     public static Optional<Compression> compression(LoginAttempt attempt, Semaphore memory) {
         if (attempt.capabilities().has(Capability.COMPRESS)) {
@@ -143,7 +146,7 @@ public final class ClientCapabilities {
         return inUse.has(Capability.COMPRESS) || inUse.has(Capability.ZSTD_COMPRESSION_ALGORITHM);
     }
 
-    /** What {@link #compression} chose, for people; empty for none. */
+    /** Returns the display name of the algorithm that {@link #compression} chose, or an empty string for none. */
     public static String compressionName(Capabilities inUse) {
         if (inUse.has(Capability.COMPRESS)) {
             return "zlib";

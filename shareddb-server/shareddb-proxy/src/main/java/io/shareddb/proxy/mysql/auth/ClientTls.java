@@ -10,32 +10,32 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether clients may, or must, talk TLS, and how this node's sessions reach the leader's. Immutable.
+ * The TLS settings for client connections and for connections to other nodes' proxies. Immutable.
  *
- * @param context for the server's side; {@code null} offers none
- * @param required clients without are refused with error 3159
- * @param peers for sessions with another node's endpoint; {@code null} for none
- * @param bare where such sessions need no TLS
+ * @param context the server-side context; {@code null} if TLS is not offered
+ * @param required whether clients without TLS are rejected with error 3159
+ * @param peers the client-side context for connections to other nodes' proxies; {@code null} for no TLS
+ * @param bare tests whether a peer address may be reached without TLS
  */
 public record ClientTls(
         @Nullable SslContext context,
         boolean required,
         @Nullable SslContext peers,
         Predicate<InetAddress> bare) {
-    /** Not offered. */
+    /** The settings that offer no TLS. */
     public static final ClientTls NONE = of(null, false);
 
-    /** Between clients and this node alone. */
+    /** Returns settings that use TLS only between clients and this node. */
     public static ClientTls of(@Nullable SslContext context, boolean required) {
         return new ClientTls(context, required, null, InetAddress::isLoopbackAddress);
     }
 
-    /** The same, with {@code peers} for sessions with nodes on other machines. */
+    /** Returns a copy that uses {@code newPeers} for connections to nodes on other machines. */
     public ClientTls withPeers(SslContext newPeers) {
         return new ClientTls(context, required, newPeers, InetAddress::isLoopbackAddress);
     }
 
-    /** For a session with the node at {@code address}; {@code null} for none. */
+    /** Returns the context for a connection to the node at {@code address}, or {@code null} for no TLS. */
     @Nullable
     public SslContext towards(InetSocketAddress address) {
         InetAddress host = address.getAddress();
@@ -49,9 +49,9 @@ public record ClientTls(
     }
 
     /**
-     * The version or the cipher in use on a client's channel, as engines write them; empty without TLS.
+     * Returns the TLS version or cipher of a client's channel in the engines' notation, or an empty string without TLS.
      *
-     * @param cipher rather than the version
+     * @param cipher true for the cipher, false for the version
      */
     public static String describe(Channel channel, boolean cipher) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
@@ -63,7 +63,8 @@ public record ClientTls(
     }
 
     /**
-     * {@code TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384} is {@code ECDHE-ECDSA-AES256-GCM-SHA384}; TLS 1.3 has one name.
+     * Converts a cipher suite name such as {@code TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384} to OpenSSL's
+     * {@code ECDHE-ECDSA-AES256-GCM-SHA384}. TLS 1.3 suites have the same name in both notations.
      */
     private static String openSslName(String suite) {
         return suite.contains("_WITH_")

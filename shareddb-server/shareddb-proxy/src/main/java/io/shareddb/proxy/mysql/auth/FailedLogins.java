@@ -8,11 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Slows guessing down: how long a client waits for the news that its password was wrong. The first failure of an
- * account from an address costs {@value #FIRST_MILLIS} ms, each further one twice as much, up to {@value #MAX_MILLIS}
- * ms; a login that succeeds, or {@value #FORGET_MINUTES} minutes without failure, start over. The next attempt waits
- * for the rest of
- * that time. Thread-safe.
+ * Slows down password guessing by delaying the error for a wrong password. The first failure of a user from an address
+ * is delayed by {@value #FIRST_MILLIS} ms. Each further failure doubles the delay, up to {@value #MAX_MILLIS} ms. A
+ * successful login, or {@value #FORGET_MINUTES} minutes without a failure, resets the delay. The next attempt waits for
+ * any remainder of the delay. Thread-safe.
  */
 public final class FailedLogins {
     static final long FIRST_MILLIS = 100;
@@ -37,14 +36,18 @@ public final class FailedLogins {
         protected boolean removeEldestEntry(Map.Entry<Key, Failures> eldest) {
             return size() > MAX_ENTRIES;
         }
-    }; // guarded by this: logins of all event loops
+    }; // Guarded by this, because logins run on all event loops.
 
-    /** @param nanos a clock, as {@link System#nanoTime} */
+    /**
+     * Creates an empty record of failures.
+     *
+     * @param nanos a monotonic clock such as {@link System#nanoTime}
+     */
     public FailedLogins(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
-    /** Counts a failure; says how long to keep quiet about it. */
+    /** Records a failure and returns how long to delay the error. */
     public synchronized Duration failed(InetAddress address, String user) {
         long now = nanos.getAsLong();
         Failures next = failures.compute(new Key(address, user), (key, known) -> {
@@ -54,14 +57,14 @@ public final class FailedLogins {
         return next.delay();
     }
 
-    /** Returns how long the next attempt must wait. A client that hung up early has not served its last delay. */
+    /** Returns how long the next attempt must wait. Part of the last delay remains if the client disconnected early. */
     public synchronized Duration remainingDelay(InetAddress address, String user) {
         Failures known = failures.get(new Key(address, user));
         Duration left = known == null ? Duration.ZERO : known.delay().minusNanos(nanos.getAsLong() - known.lastNanos());
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    /** Starts over. */
+    /** Resets the delay after a successful login. */
     public synchronized void succeeded(InetAddress address, String user) {
         failures.remove(new Key(address, user));
     }

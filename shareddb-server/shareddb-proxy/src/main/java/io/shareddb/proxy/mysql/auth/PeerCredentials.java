@@ -10,36 +10,41 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How the proxies of one cluster log in at each other. A peer works as the account of its client, whose secret it
- * brings along, from any address. All peers have one name, which says nothing of their keys; which of them a peer has
- * shows when that secret is opened, so nodes can change their key one after the other.
+ * The credentials with which the proxies of a cluster log in to each other. A peer may connect from any address. It
+ * acts as its client's account and sends that account's secret in encrypted form.
  *
- * @param key derived from the cluster's secret; never logged
- * @param accepted keys whose holders may log in, this one among them
+ * <p>All peers share one user name, which does not identify a key. The receiver finds the peer's key by decrypting the
+ * secret, so nodes can rotate their keys one at a time.
+ *
+ * @param key this node's key, derived from the cluster secret; never logged
+ * @param accepted the keys with which peers may log in, including {@code key}
  */
 public record PeerCredentials(String key, List<String> accepted) {
-    /** The name of every peer; no client's account has it. */
+    /** The user name of every peer. No client account has this name. */
     public static final String USER = "shareddb-peer";
 
-    /** Connection attribute that names the account a peer's client logged in with. */
+    /** The connection attribute with the user name of the peer's client. */
     static final String ACCOUNT_ATTRIBUTE = "shareddb_account";
 
-    /** Connection attribute with the account's identity in the engine, where it has one. */
+    /** The connection attribute with the account's identity in the engine, if it has one. */
     static final String IDENTITY_ATTRIBUTE = "shareddb_account_identity";
 
-    /** Connection attribute that is there for accounts of the engine's own machine. */
+    /** The connection attribute that is present if the account is limited to the engine's machine. */
     static final String LOCAL_ATTRIBUTE = "shareddb_account_local";
 
-    /** Connection attribute with what lets the account log in on the engine, {@linkplain SealedSecret sealed}. */
+    /**
+     * The connection attribute with the {@linkplain SealedSecret encrypted} secret that logs the account in to the
+     * engine.
+     */
     static final String SECRET_ATTRIBUTE = "shareddb_account_secret";
 
-    /** Connection attribute with the client's address. */
+    /** The connection attribute with the client's address. */
     static final String ADDRESS_ATTRIBUTE = "shareddb_client_address";
 
-    /** Connection attribute that is there for clients that use TLS. */
+    /** The connection attribute that is present if the client uses TLS. */
     static final String TLS_ATTRIBUTE = "shareddb_client_tls";
 
-    /** Connection attribute of a peer that wants nothing of an engine. */
+    /** The connection attribute that marks a control connection, which needs no engine. */
     static final String ERRAND_ATTRIBUTE = "shareddb_errand";
 
     private static final String ATTRIBUTE_PREFIX = "shareddb_";
@@ -49,16 +54,16 @@ public record PeerCredentials(String key, List<String> accepted) {
     }
 
     /**
-     * Of a node with {@code key}.
+     * Returns the credentials of a node with {@code key}.
      *
-     * @param previous another key whose holders may log in as well
+     * @param previous a second key with which peers may also log in
      */
     public static PeerCredentials of(String key, Optional<String> previous) {
         return new PeerCredentials(
                 key, previous.map(other -> List.of(key, other)).orElse(List.of(key)));
     }
 
-    /** The key that {@code user} must prove to have; empty if that is no peer. */
+    /** Returns the key that {@code user} must authenticate with, or empty if the login is not a peer's. */
     public Optional<String> keyOf(String user, Map<String, String> attributes) {
         return user.equals(USER)
                 ? accepted.stream()
@@ -72,7 +77,7 @@ public record PeerCredentials(String key, List<String> accepted) {
                 attributes.getOrDefault(SECRET_ATTRIBUTE, ""), attributes.getOrDefault(ACCOUNT_ATTRIBUTE, ""), key);
     }
 
-    /** What clients say of themselves: nothing that only peers may say of them. */
+    /** Returns {@code attributes} without those that only peers may set. */
     public static Map<String, String> clients(Map<String, String> attributes) {
         if (attributes.keySet().stream().noneMatch(name -> name.startsWith(ATTRIBUTE_PREFIX))) {
             return attributes;
@@ -82,12 +87,12 @@ public record PeerCredentials(String key, List<String> accepted) {
         return others;
     }
 
-    /** Whether a peer with these attributes wants nothing of an engine. */
+    /** Returns whether these attributes mark a control connection, which needs no engine. */
     public static boolean isErrand(Map<String, String> attributes) {
         return attributes.containsKey(ERRAND_ATTRIBUTE);
     }
 
-    /** What to tell another node of {@code holder}, for whom this one works. */
+    /** Returns the connection attributes that describe {@code holder} to another node. */
     Map<String, String> attributes(SessionLogin.Holder holder) {
         Accounts.Account account = holder.account();
         Map<String, String> about = new HashMap<>(Map.of(
@@ -107,7 +112,10 @@ public record PeerCredentials(String key, List<String> accepted) {
         return about;
     }
 
-    /** For whom the peer {@code user} works; empty if it does not say so in a way that only peers can. */
+    /**
+     * Returns the principal on whose behalf the peer {@code user} acts. The result is empty if the attributes are
+     * incomplete or were not created with a peer's key.
+     */
     public Optional<SessionLogin.Holder> holder(String user, Map<String, String> attributes) {
         String name = attributes.getOrDefault(ACCOUNT_ATTRIBUTE, "");
         Accounts.Account account = new Accounts.Account(

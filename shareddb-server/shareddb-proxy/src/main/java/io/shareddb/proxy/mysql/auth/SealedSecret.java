@@ -13,10 +13,12 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * An account's secret as it travels from node to node: AES-256-GCM under a key derived from the peers' key, bound to
- * the account's name, in base 64. Stateless.
+ * Encrypts an account's secret for transfer between nodes. The cipher is AES-256-GCM with a key derived from the peer
+ * key, and the user name is the associated data. The result is encoded in Base64. Stateless.
  *
- * <pre>nonce[12] | encrypted (kind: 1 password, 2 native key | secret) | tag[16]</pre>
+ * <pre>
+ * nonce[12] | encrypted (kind: 1 password, 2 native key | secret) | tag[16]
+ * </pre>
  */
 final class SealedSecret {
     private static final String TRANSFORMATION = "AES/GCM/NoPadding";
@@ -44,7 +46,7 @@ final class SealedSecret {
         }
     }
 
-    /** Empty if it was not made with this key for this user. */
+    /** Decrypts a secret. Returns empty if it was not sealed with this key for this user. */
     static Optional<LoginSecret> open(String sealed, String user, String peerKey) {
         try {
             Bytes all = Bytes.of(Base64.getDecoder().decode(sealed));

@@ -9,44 +9,46 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * As whom a session works, and how its client wants to be talked to. Immutable.
+ * The identity of a session and the connection options of its client. Immutable.
  *
- * @param capabilities in use with the client
- * @param attributes what the client says of itself, seen in the engine's {@code session_connect_attrs}
- * @param collation of the session, 1 to 255; 0 for the engine's own
- * @param holder whose rights the session has
+ * @param capabilities the capabilities negotiated with the client
+ * @param attributes the client's connection attributes, which appear in the engine's {@code session_connect_attrs}
+ * @param collation the session's collation id, 1 to 255, or 0 for the engine's default
+ * @param holder the principal whose privileges the session has
  */
 public record SessionLogin(Capabilities capabilities, Map<String, String> attributes, int collation, Holder holder) {
-    /** The highest number of a collation that logins have room for. */
+    /** The highest collation id that fits into a login packet. */
     public static final int MAX_COLLATION = 255;
 
     /**
-     * Who has logged in.
+     * An authenticated client.
      *
-     * @param secret proves it to engines
-     * @param address where the client is
-     * @param encrypted the client uses TLS
+     * @param secret the secret with which backends log in to engines
+     * @param address the client's address
+     * @param encrypted whether the client uses TLS
      */
     public record Holder(Accounts.Account account, LoginSecret secret, InetAddress address, boolean encrypted) {}
 
-    /** What the client calls itself; empty if it does not say. */
+    /** Returns the program name that the client reported, or an empty string. */
     public String program() {
         return attributes.getOrDefault("program_name", attributes.getOrDefault("_client_name", ""));
     }
 
-    /** The same, with the engine's character set and collation. */
+    /** Returns a copy that uses the engine's default character set and collation. */
     public SessionLogin withEnginesCollation() {
         return new SessionLogin(capabilities, attributes, 0, holder);
     }
 
-    /** The same as somebody else: each engine has another password for {@link ApiLogin#CLUSTER}. */
+    /** Returns a copy with a different account. Each engine has its own password for {@link ApiLogin#CLUSTER}. */
     public SessionLogin as(String user, LoginSecret secret) {
         Accounts.Account account = new Accounts.Account(user, Optional.empty(), false);
         return new SessionLogin(
                 capabilities, attributes, collation, new Holder(account, secret, holder.address(), holder.encrypted()));
     }
 
-    /** At this node's engine. {@code database} is empty for none. */
+    /**
+     * Returns the configuration for a login to this node's engine. {@code database} is empty for no default database.
+     */
     public ClientLoginConfig atEngine(String database) {
         return with(
                 ClientLoginConfig.of(holder.account().user(), holder.secret())
@@ -55,7 +57,9 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
                 database);
     }
 
-    /** At another node's proxy. {@code database} is empty for none. */
+    /**
+     * Returns the configuration for a login to another node's proxy. {@code database} is empty for no default database.
+     */
     public ClientLoginConfig atPeer(PeerCredentials peers, String database) {
         Map<String, String> all = new HashMap<>(attributes);
         all.putAll(peers.attributes(holder));
@@ -66,7 +70,7 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
                 database);
     }
 
-    /** At another node's proxy, for what it can do without an engine. */
+    /** Returns the configuration for a control connection to another node's proxy, which needs no engine. */
     public ClientLoginConfig onErrandAt(PeerCredentials peers) {
         ClientLoginConfig config = atPeer(peers, "");
         Map<String, String> all = new HashMap<>(config.attributes());

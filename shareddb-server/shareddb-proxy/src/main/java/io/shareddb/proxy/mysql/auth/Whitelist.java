@@ -8,13 +8,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Addresses that clients may come from: single ones and blocks such as {@code 10.0.0.0/8} or {@code fd00::/8}.
- * Immutable. An IPv4 address matches its form within IPv6 ({@code ::ffff:10.0.0.1}) as well.
+ * The addresses from which clients may connect: single addresses and CIDR blocks such as {@code 10.0.0.0/8} or
+ * {@code fd00::/8}. An IPv4 address also matches its IPv4-mapped IPv6 form ({@code ::ffff:10.0.0.1}). Immutable.
  *
- * @param blocks at least one
+ * @param blocks at least one block
  */
 public record Whitelist(List<Block> blocks) implements ClientAddresses {
-    /** Everybody. */
+    /** Allows every address. */
     public static final Whitelist ALL = parse("0.0.0.0/0,::/0");
 
     public Whitelist {
@@ -22,10 +22,10 @@ public record Whitelist(List<Block> blocks) implements ClientAddresses {
     }
 
     /**
-     * One block of addresses.
+     * A CIDR block.
      *
      * @param network the first address
-     * @param prefixBits how many leading bits count, 0 to 32 or 128
+     * @param prefixBits the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
      */
     public record Block(InetAddress network, int prefixBits) {
         boolean contains(InetAddress address) {
@@ -43,16 +43,16 @@ public record Whitelist(List<Block> blocks) implements ClientAddresses {
         }
     }
 
-    /** Reads {@code entries}, each an address or a block. */
+    /** Parses {@code entries}, each of which is an address or a block. */
     public static Whitelist of(List<String> entries) {
         return parse(String.join(",", entries));
     }
 
     /**
-     * Reads addresses and blocks separated by commas; blanks around them are ignored.
+     * Parses a comma-separated list of addresses and blocks. Whitespace around an entry is ignored.
      *
-     * @throws IllegalArgumentException naming every entry that is neither; host names are among them, since an address
-     *     that a name service gives today may be somebody else's tomorrow
+     * @throws IllegalArgumentException if entries are invalid; the message names all of them. Host names are invalid,
+     *     because the address that a name resolves to can later belong to another machine.
      */
     public static Whitelist parse(String text) {
         List<Block> blocks = new ArrayList<>();
@@ -101,7 +101,6 @@ public record Whitelist(List<Block> blocks) implements ClientAddresses {
         }
     }
 
-    /** Whether a client may come from {@code address}. */
     @Override
     public boolean allows(InetAddress address) {
         for (Block block : blocks) {

@@ -10,21 +10,21 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import java.nio.ByteBuffer;
 
 /**
- * MySQL's second {@link Compression}. Native code, and so no part of the codec, which needs Netty and SLF4J only. It is
- * loaded when the first client asks for it.
+ * The zstd {@link Compression} of MySQL. It needs native code, so it is not part of the codec, which depends only on
+ * Netty and SLF4J. The native library is loaded when the first client requests zstd.
  *
  * @param level 1 to {@value #MAX_LEVEL}
  */
 record ZstdCompression(int level) implements Compression {
     /**
-     * Clients may ask for up to 22, which costs a server hundreds of megabytes and gains little in packets of this
-     * size.
+     * Clients may request up to level 22, which costs the server hundreds of megabytes and gains little on packets of
+     * this size.
      */
     private static final int MAX_LEVEL = 6;
 
     private static final ByteBuffer NO_INPUT = ByteBuffer.allocateDirect(1).limit(0);
 
-    /** Uses the level that the client asked for, up to {@value #MAX_LEVEL}. */
+    /** Returns a compression with the level that the client requested, capped at {@value #MAX_LEVEL}. */
     static ZstdCompression ofLevel(int wanted) {
         return new ZstdCompression(Math.max(1, Math.min(MAX_LEVEL, wanted)));
     }
@@ -68,7 +68,7 @@ record ZstdCompression(int level) implements Compression {
         };
     }
 
-    /** {@code out} must be direct. */
+    /** Decompresses into {@code out}, which must be a direct buffer. Returns true at the end of the frame. */
     private static boolean decompress(ZstdDecompressCtx context, ByteBuf in, ByteBuf out) {
         ByteBuf source = direct(out.alloc(), in);
         try {
@@ -86,7 +86,7 @@ record ZstdCompression(int level) implements Compression {
         }
     }
 
-    /** The bytes of {@code in} in one direct buffer, the caller's. */
+    /** Returns the bytes of {@code in} in one direct buffer, which the caller releases. */
     private static ByteBuf direct(ByteBufAllocator allocator, ByteBuf in) {
         if (in.isDirect() && in.nioBufferCount() == 1) {
             return in.retainedSlice();

@@ -1,5 +1,5 @@
 /**
- * Who may log in: client addresses, accounts, failed logins, TLS towards clients, and the credentials of other nodes.
+ * Authentication: allowed client addresses, accounts, failed logins, client TLS, and the credentials of other nodes.
  */
 @NullMarked
 package io.shareddb.proxy.mysql.auth;

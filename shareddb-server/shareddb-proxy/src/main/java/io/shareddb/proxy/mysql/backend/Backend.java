@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection to an engine or to the leader's proxy, on the event loop of its session. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+/** A connection to an engine or to the leader's proxy. It runs on the event loop of its session. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 public final class Backend extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(Backend.class);
     private static final int CLOSE_BYTES = Packets.HEADER_BYTES + 1 + 4;
     private static final byte[] QUIT = {1, 0, 0, 0, 1};
 
-    /** Hears what happens to the connection. */
+    /** Receives the events of a backend. */
     public interface Owner {
-        /** Nobody cares; who waits for an answer hears of a loss all the same. */
+        /** Ignores all events. A pending response is still cancelled if the connection is lost. */
         Owner NOBODY = new Owner() {
             @Override
             public void lost(Backend backend) {}
@@ -50,41 +50,41 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             public void writabilityChanged(Backend backend) {}
         };
 
-        /** The other side hung up or broke the protocol. */
+        /** Called when the server has closed the connection or violated the protocol. */
         void lost(Backend backend);
 
-        /** The other side says that somebody killed it. */
+        /** Called when the server reports that the connection was killed. */
         void killed(Backend backend);
 
-        /** All that was there was read. */
+        /** Called when all available bytes have been read. */
         void readComplete(Backend backend);
 
-        /** It takes bytes again, or takes no more for now. */
+        /** Called when the channel becomes writable or unwritable. */
         void writabilityChanged(Backend backend);
     }
 
     /**
-     * Where it leads.
+     * The destination of a backend.
      *
-     * @param local to this node's engine
-     * @param epoch this node's when it was opened
-     * @param leader who led then
+     * @param local whether the backend is connected to this node's engine
+     * @param epoch this node's epoch when the backend was opened
+     * @param leader the leader at that time
      */
     public record Route(ConnectionRole link, boolean local, long epoch, Optional<NodeId> leader) {}
 
     /**
-     * How it came about.
+     * The parameters with which a backend was opened.
      *
-     * @param address where the other side was looked for
-     * @param seq up to which the engine had applied the history for certain when it logged in
+     * @param address the server's address
+     * @param seq the sequence number that the engine was known to have applied at login
      */
     public record Origin(SocketAddress address, SessionLogin login, long seq) {}
 
     /**
-     * A prepared statement as the engine knows it.
+     * A prepared statement on the server.
      *
-     * @param id the engine's
-     * @param typesVersion of the parameters' types that it was given last; 0 for none
+     * @param id the server's statement id
+     * @param typesVersion the version of the parameter types that the server last received; 0 for none
      */
     public record Installed(long id, long typesVersion) {}
 
@@ -119,7 +119,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return agreed;
     }
 
-    /** The connection's id on the other side. */
+    /** Returns the server's id for this connection. */
     public long threadId() {
         return agreed.greeting().threadId();
     }
@@ -128,29 +128,32 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return channel;
     }
 
-    /** When it was logged in, as {@link System#nanoTime}. */
+    /** Returns the time of the login, as a value of {@link System#nanoTime}. */
     long openedNanos() {
         return openedNanos;
     }
 
-    /** As whom another session may use it, once it is reset; null if none may. */
+    /**
+     * Returns the login under which another session may reuse this backend after a reset, or null if it is not
+     * reusable.
+     */
     @Nullable
     Origin origin() {
         return origin;
     }
 
-    /** Other sessions with the same login may use it later. */
+    /** Allows other sessions with the same login to reuse this backend later. */
     public void reusable(Origin same) {
         origin = same;
     }
 
-    /** No other session may use it, for somebody is about to kill what it executes. */
+    /** Prevents other sessions from reusing this backend, because its statement is about to be killed. */
     public void useNoMore() {
         origin = null;
     }
 
     /**
-     * It belongs to {@code next} from now on, with nothing that the former owner had done on it but the default
+     * Transfers this backend to {@code next}. All tracked state of the former owner is cleared, except the default
      * database.
      */
     public void owner(Owner next) {
@@ -162,17 +165,17 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         restoresSettings = false;
     }
 
-    /** Nothing is under way, and all that was written is sent. */
+    /** Returns whether the backend is open and writable and has no command in progress. */
     public boolean isIdle() {
         return response == null && !closed && channel.isActive() && channel.isWritable();
     }
 
-    /** The other side hung up. */
+    /** Returns whether the server closed the connection. */
     public boolean isLost() {
         return lost;
     }
 
-    /** Whether a command is being answered. */
+    /** Returns whether a response is pending. */
     public boolean busy() {
         return response != null;
     }
@@ -190,7 +193,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         journalVersion = version;
     }
 
-    /** Its default database; empty for none. */
+    /** Returns the default database, or an empty string for none. */
     public String database() {
         return database;
     }
@@ -199,7 +202,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         database = name;
     }
 
-    /** In which it takes SQL. */
+    /** Returns the character set in which the server expects SQL text. */
     public Charset charset() {
         return charset;
     }
@@ -209,27 +212,27 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * A statement was prepared or closed since the last OK: MariaDB reports that as a change of the session's state,
-     * together with the next command's.
+     * Returns whether a statement was prepared or closed since the last OK. MariaDB reports that as a session state
+     * change in the response to the next command.
      */
     public boolean preparedSinceHeard() {
         return preparedSinceHeard;
     }
 
     /**
-     * It has executed {@code SET STATEMENT … FOR}: that the settings are as before is reported as a change, too, with a
-     * later command.
+     * Records that the backend has executed {@code SET STATEMENT … FOR}. The server reports the restored variables as a
+     * state change in the response to a later command.
      */
     public void restoresSettings() {
         restoresSettings = true;
     }
 
-    /** A change of the session's state that is reported next may be that. */
+    /** Returns whether the next reported state change may only be the restore after {@code SET STATEMENT}. */
     public boolean mayRestoreSettings() {
         return restoresSettings;
     }
 
-    /** The other side says that a command changed this in its session. */
+    /** Applies the session changes that the server reported for a command. */
     public void heard(List<SessionChange> changes) {
         preparedSinceHeard = false;
         for (SessionChange change : changes) {
@@ -243,7 +246,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Sends a command, or its beginning, which is owned by this method; {@code answer} gets what comes back. */
+    /** Sends a command or its first part, and feeds the response to {@code answer}. This method owns {@code packet}. */
     public void send(@Nullable ByteBuf packet, ResponseStream answer) {
         response = answer;
         if (packet != null) {
@@ -251,38 +254,38 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Sends bytes of a command, owned by this method. */
+    /** Sends bytes of a command. This method owns {@code bytes}. */
     public void write(ByteBuf bytes) {
         channel.writeAndFlush(bytes, channel.voidPromise());
     }
 
-    /** Ends the command, and reads again if a slow client has paused the last part of its answer. */
+    /** Ends the command, and resumes reading if a slow client paused the last part of the response. */
     public void answered() {
         response = null;
         channel.config().setAutoRead(true);
     }
 
     /**
-     * The statement with the client's id {@code clientId} is prepared here under {@code id}, without types of
-     * parameters.
+     * Records that the client's statement {@code clientId} is prepared on this backend as {@code id}. The server has no
+     * parameter types for it yet.
      */
     public void install(long clientId, long id) {
         installed.put(clientId, new Installed(id, 0));
         preparedSinceHeard = true;
     }
 
-    /** The engine has got the types of this version. */
+    /** Records that the server has received this version of the statement's parameter types. */
     public void installedTypes(long clientId, long typesVersion) {
         installed.computeIfPresent(clientId, (key, known) -> new Installed(known.id(), typesVersion));
     }
 
-    /** How the engine knows the client's statement; null if it is not prepared here. */
+    /** Returns the server's counterpart of a client's statement, or null if it is not prepared on this backend. */
     @Nullable
     public Installed installed(long clientId) {
         return installed.get(clientId);
     }
 
-    /** Closes the client's statement here, if it is prepared. */
+    /** Closes the client's statement on this backend, if it is prepared. */
     public void uninstall(long clientId) {
         Installed known = installed.remove(clientId);
         if (known != null) {
@@ -296,14 +299,20 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Hangs up, and leaves what was received with its reader; {@link Owner#lost} is not called. */
+    /**
+     * Closes the connection without cancelling the response that was already received. {@link Owner#lost} is not
+     * called.
+     */
     public void detach() {
         closed = true;
         response = null;
         channel.close();
     }
 
-    /** Hangs up, politely when nothing is under way; {@link Owner#lost} is not called. Idempotent. */
+    /**
+     * Closes the connection, with {@code COM_QUIT} if no command is in progress. {@link Owner#lost} is not called.
+     * Idempotent.
+     */
     public void close() {
         if (closed) {
             return;
@@ -328,7 +337,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         ResponseStream open = response;
         if (open == null) {
             boolean killed = isKilled(chunk);
-            chunk.release(); // engines say why before they hang up
+            chunk.release(); // An engine sends an error before it closes the connection.
             if (killed) {
                 owner.killed(this);
             }
@@ -337,7 +346,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         open.feed(chunk);
     }
 
-    /** An error packet, 1927. */
+    /** Returns whether {@code packet} is an error packet with number 1927. */
     private static boolean isKilled(ByteBuf packet) {
         int at = packet.readerIndex() + Packets.HEADER_BYTES;
         return packet.writerIndex() >= at + 3

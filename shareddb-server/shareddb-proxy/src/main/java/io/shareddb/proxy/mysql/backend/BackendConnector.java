@@ -21,18 +21,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Opens connections to engines and to other proxies. */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 public final class BackendConnector {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     private BackendConnector() {}
 
     /**
-     * Connects and logs in on {@code loop}, where the result completes too.
+     * Connects and logs in on {@code loop}, where the result also completes.
      *
-     * @param header sent ahead of everything; empty for none
-     * @return fails with {@link io.shareddb.protocol.packet.SqlException} where the other side refused, else with what
-     *     went wrong
+     * @param header the bytes to send first; empty for none
+     * @return the backend; fails with {@link io.shareddb.protocol.packet.SqlException} if the server rejects the login,
+     *     and otherwise with the underlying cause
      */
     public static CompletionStage<Backend> connect(
             EventLoop loop,
@@ -65,7 +65,7 @@ public final class BackendConnector {
         return result;
     }
 
-    /** Sends bytes as soon as the connection is there, then leaves the pipeline. */
+    /** Sends the header as soon as the channel is active, and then removes itself from the pipeline. */
     private static final class HeaderFirst extends ChannelInboundHandlerAdapter {
         private final Bytes header;
 

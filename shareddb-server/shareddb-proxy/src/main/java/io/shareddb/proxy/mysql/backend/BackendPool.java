@@ -27,13 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connections that sessions gave back, for the next session that would open one like it: a client that connects for
- * each page costs the engine no login then. Each is reset when it is taken, not before, so that it has the global
- * settings of that moment, and stays on its event loop. Thread-safe; {@link #take} and {@link #give} are called on the
- * loop of the connection.
+ * Keeps released backends for later sessions with the same login, so that a client that connects for each web page does
+ * not cost the engine a login each time. A backend is reset when it is acquired, not when it is released, so that it
+ * has the current global variables. It stays on its event loop.
  *
- * <p>Rights are those of the login, so that none is kept for longer than a minute, and none beyond a change of accounts
- * in the cluster's history.
+ * <p>A backend has the privileges from the time of its login. The pool therefore keeps none that is older than a minute
+ * or that predates an account change in the transaction history.
+ *
+ * <p>Thread-safe. {@link #take} and {@link #give} must be called on the backend's event loop.
  */
 public final class BackendPool implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(BackendPool.class);
@@ -50,12 +51,12 @@ public final class BackendPool implements Backend.Owner {
     private final AtomicInteger idle = new AtomicInteger();
 
     /**
-     * What two connections must have in common to stand for each other once they are reset.
+     * The properties that two backends must share to be interchangeable after a reset.
      *
-     * @param route the epoch of a local one for reads says nothing
-     * @param encrypted the client uses TLS, which its account may require
-     * @param client where the client is; null where the engine is not told
-     * @param database the default one; empty for none
+     * @param route the route; for a local reader, the epoch is ignored
+     * @param encrypted whether the client uses TLS, which its account may require
+     * @param client the client's address; null if the engine does not receive it
+     * @param database the default database; empty for none
      */
     private record Key(
             SocketAddress address,
@@ -74,10 +75,10 @@ public final class BackendPool implements Backend.Owner {
     private record Idle(Backend backend, long sinceNanos) {}
 
     /**
-     * Keeps nothing yet.
+     * Creates an empty pool.
      *
-     * @param maxIdle how long one is kept
-     * @param accountsSeq the last change of accounts in the history
+     * @param maxIdle how long an idle backend is kept
+     * @param accountsSeq supplies the sequence number of the last account change
      */
     public BackendPool(Duration maxIdle, ProxyMetrics metrics, LongSupplier accountsSeq) {
         this.maxIdle = maxIdle;
@@ -102,7 +103,7 @@ public final class BackendPool implements Backend.Owner {
                 database);
     }
 
-    /** One that fits, which is the caller's then, to be {@link #renew reset}. */
+    /** Removes and returns a matching backend, if there is one. The caller owns it and must {@link #renew reset} it. */
     public Optional<Backend> take(
             EventLoop loop, SocketAddress address, Backend.Route route, SessionLogin login, String database) {
         Map<Key, Deque<Idle>> mine = loops.getOrDefault(loop, Map.of());
@@ -124,7 +125,7 @@ public final class BackendPool implements Backend.Owner {
         return Optional.of(found);
     }
 
-    /** Keeps {@code backend}, which its session has no use for, if it can be of use to another one; else closes it. */
+    /** Adds {@code backend} to the pool if another session can reuse it, and otherwise closes it. */
     public void give(Backend backend) {
         Backend.Origin origin = backend.origin();
         boolean young = System.nanoTime() - backend.openedNanos() < MAX_AGE.toNanos();
@@ -140,7 +141,7 @@ public final class BackendPool implements Backend.Owner {
                 .addLast(new Idle(backend, System.nanoTime()));
     }
 
-    /** The engine has let {@code holder} in, which had applied the history up to {@code seq} then. Any thread. */
+    /** Records that the engine accepted a login of {@code holder} when it had applied up to {@code seq}. Any thread. */
     public void loggedIn(SessionLogin.Holder holder, long seq) {
         if (logins.size() >= MAX_LOGINS) {
             logins.clear();
@@ -149,8 +150,8 @@ public final class BackendPool implements Backend.Owner {
     }
 
     /**
-     * Whether the engine has let {@code holder} in not long ago, and no account was changed since, so that it would
-     * again. Any thread.
+     * Returns whether the engine accepted {@code holder} recently and no account has changed since, so that another
+     * login would succeed. Any thread.
      */
     public boolean wouldLogIn(SessionLogin.Holder holder) {
         Login last = logins.get(holder);
@@ -159,17 +160,17 @@ public final class BackendPool implements Backend.Owner {
                 && last.seq() >= accountsSeq.getAsLong();
     }
 
-    /** No account was changed since it logged in. */
+    /** Returns whether no account has changed since {@code backend} logged in. */
     private boolean hasPresentRights(Backend backend) {
         Backend.Origin origin = backend.origin();
         return origin != null && origin.seq() >= accountsSeq.getAsLong();
     }
 
     /**
-     * Makes a connection that was taken as if {@code login} had just opened it.
+     * Resets an acquired backend to the state that it would have right after {@code login}.
      *
-     * @param forgetsCharset a reset gives it the engine's character set, not that of its login
-     * @return whether it can be used; if not, it is closed
+     * @param forgetsCharset whether a reset selects the engine's default character set instead of the login's
+     * @return whether the backend is usable; if not, it has been closed
      */
     public CompletionStage<Boolean> renew(Backend backend, SessionLogin login, boolean forgetsCharset) {
         String database = backend.database();
@@ -183,8 +184,8 @@ public final class BackendPool implements Backend.Owner {
     }
 
     /**
-     * Its database may be gone meanwhile; another node's proxy goes there with the first statement that is not
-     * {@code USE}.
+     * Checks that the default database still exists. Another node's proxy selects the database on the first statement
+     * other than {@code USE}.
      */
     private static CompletionStage<InternalQuery.Answer> inDatabase(Backend backend, String database) {
         return backend.route().local() ? InternalQuery.use(backend, database) : InternalQuery.run(backend, "DO 0");
@@ -219,14 +220,14 @@ public final class BackendPool implements Backend.Owner {
         });
     }
 
-    /** Closes those that nobody has taken for long. Any thread. */
+    /** Closes the backends that have been idle too long or are too old. Any thread. */
     public void look() {
         long now = System.nanoTime();
         onEachLoop(kept -> now - kept.sinceNanos() > maxIdle.toNanos()
                 || now - kept.backend().openedNanos() > MAX_AGE.toNanos());
     }
 
-    /** Closes all: the engine has room for no more, or the role has changed. Any thread. */
+    /** Closes all pooled backends, because the engine is out of connections or the role has changed. Any thread. */
     public void clear() {
         onEachLoop(kept -> true);
     }

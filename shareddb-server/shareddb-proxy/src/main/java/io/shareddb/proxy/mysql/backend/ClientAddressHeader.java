@@ -4,7 +4,7 @@ import io.shareddb.protocol.wire.Bytes;
 import java.net.InetAddress;
 
 /**
- * The PROXY protocol's header, version 2: tells an engine on behalf of whom a connection is opened. Stateless.
+ * Builds the header of the PROXY protocol, version 2, which passes the client's address to an engine. Stateless.
  *
  * <pre>
  * 0d 0a 0d 0a 00 0d 0a 51 55 49 54 0a | 21: version 2, proxied | family | int&lt;2&gt; length, big endian
@@ -21,14 +21,14 @@ final class ClientAddressHeader {
 
     private ClientAddressHeader() {}
 
-    /** From {@code address}; its port is not told. */
+    /** Returns the header for a client at {@code address}. The ports are zero. */
     static Bytes of(InetAddress address) {
         Bytes bytes = Bytes.of(address.getAddress());
         Bytes none = Bytes.of(new byte[bytes.length()]);
         return header(bytes.length() == 4 ? 0x11 : 0x21, bytes.plus(none).plus(PORTS));
     }
 
-    /** From the machine itself, as through its Unix socket. */
+    /** Returns the header for a client on the engine's own machine, as if it used the Unix socket. */
     static Bytes local() {
         return header(0x31, Bytes.of(new byte[216]));
     }

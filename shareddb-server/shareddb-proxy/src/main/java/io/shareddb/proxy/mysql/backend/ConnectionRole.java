@@ -1,9 +1,12 @@
 package io.shareddb.proxy.mysql.backend;
 
-/** Which of its two engine connections a session uses. */
+/** Identifies one of the two backends of a session. */
 public enum ConnectionRole {
-    /** To the leader's engine: direct on the leader's node, elsewhere through the leader's proxy. */
+    /**
+     * The backend for the leader's engine. It is direct on the leader, and goes through the leader's proxy on other
+     * nodes.
+     */
     WRITER,
-    /** To this node's engine, read-only. */
+    /** The read-only backend for this node's engine. */
     READER
 }

@@ -19,13 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections to this node's engine as clients' accounts, by the first {@link EngineRoute} that is one.
+ * Opens connections to this node's engine with a client's account, using the first {@link EngineRoute} that works.
  * Thread-safe.
  */
 public final class EngineConnector {
     /**
-     * An account that exists at {@code localhost} as well is refused at the socket, and each refusal is a line in the
-     * engine's log.
+     * How long an account keeps using the fallback route. An account that also exists at {@code localhost} is rejected
+     * on the Unix socket, and each rejection adds a line to the engine's log.
      */
     private static final long ROUNDABOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -33,11 +33,12 @@ public final class EngineConnector {
     private final Map<Accounts.Account, Long> requiresTls = new ConcurrentHashMap<>();
 
     /**
-     * Connects and logs in on {@code loop}, where the result completes too.
+     * Connects and logs in on {@code loop}, where the result also completes.
      *
-     * @param database to be chosen at login; empty for none
-     * @param owner hears of the connection when it has been returned
-     * @return fails with {@link SqlException} where the engine refused, else with what went wrong
+     * @param database the default database to select at login; empty for none
+     * @param owner receives the backend's events after it has been returned
+     * @return the backend; fails with {@link SqlException} if the engine rejects the login, and otherwise with the
+     *     underlying cause
      */
     public CompletionStage<Backend> connect(
             EventLoop loop,
@@ -68,10 +69,10 @@ public final class EngineConnector {
     }
 
     /**
-     * The account may have {@code REQUIRE SSL}. Only clients that use TLS themselves get this attempt, so the engine
-     * judges as if they were connected to it.
+     * Retries with TLS, because the account may have {@code REQUIRE SSL}. Only clients that use TLS themselves get this
+     * retry, so the engine decides as if they were connected directly.
      *
-     * @param denial what the client is told if the engine offers no TLS
+     * @param denial the error for the client if the engine does not offer TLS
      */
     private CompletionStage<Backend> retryWithTls(Attempt plain, List<EngineRoute> ways, Throwable denial) {
         return connect(plain.withTls(), ways)
@@ -83,7 +84,7 @@ public final class EngineConnector {
                         cause(failure) instanceof SqlException refused ? refused : denial));
     }
 
-    /** The cluster itself has an account of its own at each engine. */
+    /** Substitutes the engine's operator account if the login is the cluster's own. */
     private static SessionLogin atEngine(SessionLogin login, LocalEngine engine) {
         return login.holder().account().user().equals(ApiLogin.CLUSTER)
                 ? engine.operator()

@@ -19,20 +19,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * A way into an engine by which a connection works as the account that the client was given, and no other one of the
- * same name. Immutable.
+ * A way to connect to an engine so that the engine selects the client's account, not another account with the same user
+ * name. Immutable.
  *
- * @param header sent ahead of the connection; empty for none
- * @param expected the account's identity where the engine must be asked whom it chose; empty for all others
+ * @param header the bytes to send before the handshake; empty for none
+ * @param expected the account identity to verify with {@code CURRENT_USER()}; empty if no verification is needed
  */
 record EngineRoute(SocketAddress address, Bytes header, String expected) {
     /**
-     * Those that {@code engine} has for {@code holder}, the one to be tried first in front; at least one. Its Unix
-     * socket comes first: TCP costs both sides half as much again for a short statement.
+     * Returns at least one route to {@code engine} for {@code holder}, in order of preference. The Unix socket comes
+     * first, because TCP costs both sides 50% more for a short statement.
      *
-     * <p>An engine that believes what it is told of the client's address chooses by that; another one judges by the
-     * node's own, or takes who comes through its socket for somebody at {@code localhost}. MariaDB does the latter also
-     * where it is told something else, so that whoever comes that way is asked for.
+     * <p>An engine that trusts the PROXY protocol header selects the account by the address in it. Other engines use
+     * the node's address, or {@code localhost} for a connection on the Unix socket. MariaDB uses {@code localhost} on
+     * the socket even if the header has another address, so the account is always verified on that route.
      */
     static List<EngineRoute> of(SessionLogin.Holder holder, LocalEngine engine) {
         Accounts.Account account = holder.account();
@@ -43,7 +43,8 @@ record EngineRoute(SocketAddress address, Bytes header, String expected) {
         boolean told = engine.family().accounts().trust().isPresent();
         Optional<SocketAddress> socket = engine.socket().map(UnixDomainSocketAddress::of);
         if (identity.isEmpty()) {
-            Bytes header = told ? ClientAddressHeader.of(NetUtil.LOCALHOST4) : Bytes.EMPTY; // as if it came over TCP
+            // Simulates a TCP connection.
+            Bytes header = told ? ClientAddressHeader.of(NetUtil.LOCALHOST4) : Bytes.EMPTY;
             return ways(
                     socket.map(path -> new EngineRoute(path, header, account.user() + "@%")),
                     new EngineRoute(engine.address(), Bytes.EMPTY, ""));
@@ -66,7 +67,9 @@ record EngineRoute(SocketAddress address, Bytes header, String expected) {
         return Stream.concat(first.stream(), Stream.of(second)).toList();
     }
 
-    /** What to tell the client of a login that failed although the password was right. */
+    /**
+     * Returns the error to report to the client when the engine rejects a login whose password the proxy has verified.
+     */
     Throwable explain(Throwable failure) {
         return !expected.isEmpty()
                         && failure instanceof SqlException refused
@@ -76,8 +79,8 @@ record EngineRoute(SocketAddress address, Bytes header, String expected) {
     }
 
     /**
-     * Asks a connection that has just logged in; fails with {@link SqlException}, and the connection is closed, if it
-     * is another's.
+     * Verifies the account of a backend that has just logged in. If the engine selected another account, the backend is
+     * closed and the result fails with {@link SqlException}.
      */
     CompletionStage<Backend> check(Backend backend) {
         if (expected.isEmpty()) {

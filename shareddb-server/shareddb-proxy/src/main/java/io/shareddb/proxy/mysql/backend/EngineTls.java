@@ -6,8 +6,8 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS with this node's own engine, for accounts that require it. The certificate is not checked: the way to the engine
- * is trusted already, and all other accounts take it without TLS.
+ * The TLS context for connections to this node's engine, for accounts that require TLS. The certificate is not
+ * verified: the path to the engine is already trusted, and all other accounts use it without TLS.
  */
 final class EngineTls {
     static final SslContext CLIENT = client();

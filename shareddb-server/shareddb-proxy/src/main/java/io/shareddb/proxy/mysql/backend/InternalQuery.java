@@ -29,9 +29,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A query that the proxy sends itself; its answer is a row of one column at most. Event loop only. */
+/**
+ * A query that the proxy itself sends. Except with {@link #rows(Backend, String)}, the result is at most one row with
+ * one column. Event loop only.
+ */
 public final class InternalQuery implements ResponseStream.Sink {
-    /** The answer when the proxy itself has given up the connection. */
+    /** The error that a query reports if the proxy itself closed the connection. */
     private static final ErrPacket GIVEN_UP = new ErrPacket(1927, "70100", "the connection was closed");
 
     private static final Set<Integer> NUMBERS =
@@ -39,26 +42,26 @@ public final class InternalQuery implements ResponseStream.Sink {
 
     private static final byte[] NOTHING = {};
 
-    /** None of them, in one set. */
+    /** Encodes zero query attributes in one parameter set. */
     private static final byte[] NO_ATTRIBUTES = {0, 1};
 
     private final Backend backend;
-    private final CompositeByteBuf packets; // ours until done or error
+    private final CompositeByteBuf packets; // Owned by this query until it completes or fails.
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private boolean rows;
     private boolean number;
     private long statementId;
     private ServerStatus status = ServerStatus.AUTOCOMMIT;
-    private @Nullable List<TextRow> table; // where all rows are wanted
+    private @Nullable List<TextRow> table; // Non-null if the caller needs all rows.
 
     /**
-     * What came back.
+     * The result of a query.
      *
-     * @param error if it failed
-     * @param value of the one column of the one row, if there was one and it is not NULL
-     * @param number the column is one of numbers
-     * @param statementId of what was prepared; else 0
-     * @param status of the session afterwards; means nothing after an error
+     * @param error the error, if the query failed
+     * @param value the single value; empty if there is no row or the value is NULL
+     * @param number whether the column is numeric
+     * @param statementId the id of the prepared statement, or 0
+     * @param status the session's status after the query; undefined after an error
      */
     public record Answer(
             Optional<ErrPacket> error, Optional<String> value, boolean number, long statementId, ServerStatus status) {
@@ -66,7 +69,7 @@ public final class InternalQuery implements ResponseStream.Sink {
             return new Answer(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
         }
 
-        /** There is none, and the connection is gone. */
+        /** Returns whether the connection closed before the response arrived. */
         public boolean isLost() {
             return error.filter(told -> told.equals(GIVEN_UP) || ProxyErrors.isConnectionLost(told))
                     .isPresent();
@@ -79,9 +82,9 @@ public final class InternalQuery implements ResponseStream.Sink {
     }
 
     /**
-     * Runs {@code sql} on {@code backend}, which is idle.
+     * Runs {@code sql} on {@code backend}, which must be idle.
      *
-     * @param sql characters up to 255 are bytes
+     * @param sql the statement; each character up to 255 is sent as one byte
      */
     public static CompletionStage<Answer> run(Backend backend, String sql) {
         ByteBuf packet =
@@ -89,7 +92,9 @@ public final class InternalQuery implements ResponseStream.Sink {
         return run(backend, packet, ResponseStream.Form.RESULTS);
     }
 
-    /** The same for an answer of several rows, all of them; fails with {@link SqlException}. */
+    /**
+     * Runs {@code sql} on an idle backend and returns all rows. The result fails with {@link SqlException} on an error.
+     */
     public static CompletionStage<List<TextRow>> rows(Backend backend, String sql) {
         ByteBuf packet =
                 queryPacket(backend.channel().alloc(), sql, backend.agreed().capabilities());
@@ -103,25 +108,25 @@ public final class InternalQuery implements ResponseStream.Sink {
         });
     }
 
-    /** Makes {@code database} the default one of {@code backend}, which is idle. */
+    /** Selects {@code database} as the default database of {@code backend}, which must be idle. */
     public static CompletionStage<Answer> use(Backend backend, String database) {
         byte[] sql = ("USE `" + database.replace("`", "``") + "`").getBytes(backend.charset());
         return run(backend, new String(sql, StandardCharsets.ISO_8859_1));
     }
 
-    /** {@code COM_RESET_CONNECTION} on {@code backend}, which is idle. */
+    /** Sends {@code COM_RESET_CONNECTION} to {@code backend}, which must be idle. */
     static CompletionStage<Answer> reset(Backend backend) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.RESET_CONNECTION, NOTHING, NOTHING);
         return run(backend, packet, ResponseStream.Form.RESULTS);
     }
 
-    /** {@code COM_PING} on {@code backend}, which is idle. The session keeps its warnings. */
+    /** Sends {@code COM_PING} to {@code backend}, which must be idle. The session keeps its warnings. */
     public static CompletionStage<Answer> ping(Backend backend) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.PING, NOTHING, NOTHING);
         return run(backend, packet, ResponseStream.Form.RESULTS);
     }
 
-    /** Prepares {@code sql} on {@code backend}, which is idle. */
+    /** Prepares {@code sql} on {@code backend}, which must be idle. */
     public static CompletionStage<Answer> prepare(Backend backend, byte[] sql) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.STMT_PREPARE, NOTHING, sql);
         return run(backend, packet, ResponseStream.Form.PREPARED);
@@ -145,7 +150,10 @@ public final class InternalQuery implements ResponseStream.Sink {
         return query.answer;
     }
 
-    /** A {@code COM_QUERY} with its header, for a connection that uses {@code capabilities}; the caller's. */
+    /**
+     * Returns a {@code COM_QUERY} packet, including its header, for a connection with {@code capabilities}. The caller
+     * owns the buffer.
+     */
     public static ByteBuf queryPacket(ByteBufAllocator allocator, String sql, Capabilities capabilities) {
         byte[] text = sql.getBytes(StandardCharsets.ISO_8859_1);
         return capabilities.has(Capability.QUERY_ATTRIBUTES)
@@ -167,7 +175,7 @@ public final class InternalQuery implements ResponseStream.Sink {
     @Override
     public void bytes(ByteBuf bytes) {
         if (answer.isDone()) {
-            bytes.release(); // they came with the error, ahead of it
+            bytes.release(); // These bytes preceded the error in the same read.
         } else {
             packets.addComponent(true, bytes);
         }
@@ -219,7 +227,7 @@ public final class InternalQuery implements ResponseStream.Sink {
         answer.complete(Answer.of(backend.isLost() ? ProxyErrors.connectionLost() : GIVEN_UP));
     }
 
-    /** The column count, the definitions, then the rows up to the end. */
+    /** Reads the column count, the column definitions and all rows. */
     private void readRows(List<TextRow> found) {
         long columns = Fields.readLengthEncodedInt(nextPacket());
         for (long i = 0; i < columns; i++) {
@@ -240,7 +248,7 @@ public final class InternalQuery implements ResponseStream.Sink {
         return packets.readSlice(length);
     }
 
-    /** The column count, one definition, then the row. */
+    /** Reads the column count, one column definition and the first row. */
     private Optional<String> firstValue() {
         packets.skipBytes(HEADER_BYTES + packets.getUnsignedMediumLE(packets.readerIndex()));
         int length = packets.readUnsignedMediumLE();
@@ -251,7 +259,7 @@ public final class InternalQuery implements ResponseStream.Sink {
         packets.skipBytes(HEADER_BYTES);
         int first = packets.getUnsignedByte(packets.readerIndex());
         if (first == Fields.NULL || first == EofPacket.HEADER) {
-            return Optional.empty(); // NULL, or no row
+            return Optional.empty(); // The value is NULL, or there is no row.
         }
         return Optional.of(Fields.readLengthEncodedString(packets));
     }

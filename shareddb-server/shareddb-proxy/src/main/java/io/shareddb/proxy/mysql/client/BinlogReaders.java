@@ -8,9 +8,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The threads that read the log for a node's binlog readers. Nobody interrupts them. Thread-safe. */
+/** The threads that read the Raft log for a node's binlog readers. They are never interrupted. Thread-safe. */
 public final class BinlogReaders {
-    /** Each holds some entries of the log in a small heap. */
+    /** The maximum number of readers. Each one holds several log entries in memory, and the heap is small. */
     public static final int MAX = 8;
 
     private final Semaphore free = new Semaphore(MAX);
@@ -18,7 +18,7 @@ public final class BinlogReaders {
     private final Executor lookups =
             new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(1000), threads);
 
-    /** Runs {@code dump} on a thread of its own; false if there are too many. */
+    /** Runs {@code dump} on a new thread. Returns false if the maximum number of readers is already running. */
     public boolean start(Runnable dump) {
         if (!free.tryAcquire()) {
             return false;
@@ -34,7 +34,7 @@ public final class BinlogReaders {
         return true;
     }
 
-    /** For short questions to the log. */
+    /** Returns the executor for short lookups in the log. */
     public Executor lookups() {
         return lookups;
     }

@@ -20,23 +20,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The channel to one client: reads its commands, writes responses, and closes. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the session
+/** The connection to one client. It reads commands, writes responses and closes the channel. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 public final class ClientConnection {
     private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
 
     /** Receives the events that begin or end the work for a client. */
     public interface Listener {
-        /** The current command is answered, and the connection stays open. */
+        /** Called when the response to the current command is complete and the connection stays open. */
         void commandAnswered();
 
-        /** The pending login is about to fail. */
+        /** Called just before the pending login fails. */
         void loginFailed();
 
-        /** A command that waited for memory may continue. */
+        /** Called when a command that waited for memory may continue. */
         void memoryGranted();
 
-        /** The connection is closed. Called once. */
+        /** Called once, when the connection is closed. */
         void closed();
     }
 
@@ -49,11 +49,11 @@ public final class ClientConnection {
     private long lastActivityNanos = System.nanoTime();
     private volatile boolean peer;
     private boolean killed;
-    private boolean dumping; // another thread writes the binlog to the client
+    private boolean dumping; // Another thread writes the binlog to the client.
     private boolean ending;
     private boolean withholds;
     private boolean closed;
-    private boolean answered; // the last command is answered, and the next one has not begun
+    private boolean answered; // The last response is complete, and the next command has not begun.
 
     public ClientConnection(Channel channel, CommandStream commands, Listener listener) {
         this.channel = channel;
@@ -70,7 +70,7 @@ public final class ClientConnection {
         return commands;
     }
 
-    /** Tells whether the client is another node's proxy. Any thread. */
+    /** Returns whether the client is another node's proxy. Any thread. */
     public boolean isPeer() {
         return peer;
     }
@@ -83,7 +83,7 @@ public final class ClientConnection {
         return closed;
     }
 
-    /** The client reads the binlog. */
+    /** Returns whether the client is reading the binlog. */
     public boolean isDumping() {
         return dumping;
     }
@@ -92,12 +92,12 @@ public final class ClientConnection {
         return killed;
     }
 
-    /** Tells whether a command has begun and the next one cannot begin yet. */
+    /** Returns whether a command has begun and the next one cannot begin yet. */
     public boolean isBusy() {
         return answered || dumping || commands.isBusy();
     }
 
-    /** Restarts the idle time. */
+    /** Restarts the idle timer. */
     public void active() {
         lastActivityNanos = System.nanoTime();
     }
@@ -108,7 +108,7 @@ public final class ClientConnection {
 
     // Reading.
 
-    /** Takes bytes from the client; {@code bytes} is owned by this method. */
+    /** Consumes bytes from the client. This method owns {@code bytes}. */
     public void read(ByteBuf bytes) {
         active();
         commands.feed(bytes);
@@ -122,7 +122,7 @@ public final class ClientConnection {
         answered = true;
     }
 
-    /** Begins the next command if the last one is answered and the client reads its responses. */
+    /** Begins the next command if the last response is complete and the client's channel is writable. */
     public void nextCommand() {
         if (answered && !closed && channel.isWritable()) {
             answered = false;
@@ -131,7 +131,10 @@ public final class ClientConnection {
         }
     }
 
-    /** Reads from the client unless enough waits already. While a long command passes, the backend sets the pace. */
+    /**
+     * Pauses reading while the command buffer is full, and otherwise resumes it. While a long command is being
+     * streamed, the backend controls reading instead.
+     */
     public void updateReading() {
         if (commands.isFull()) {
             channel.config().setAutoRead(false);
@@ -140,7 +143,7 @@ public final class ClientConnection {
         }
     }
 
-    /** Continues with a command that waited for memory. Any thread. */
+    /** Resumes a command that waited for memory. Any thread. */
     public void resumeLater() {
         try {
             channel.eventLoop().execute(() -> {
@@ -157,7 +160,7 @@ public final class ClientConnection {
 
     // Writing.
 
-    /** Queues packets of an engine's response; {@code packets} is owned by this method. */
+    /** Queues packets of an engine's response. This method owns {@code packets}. */
     public void relay(ByteBuf packets) {
         writer.write(packets);
     }
@@ -183,7 +186,7 @@ public final class ClientConnection {
         return withholds;
     }
 
-    /** Sends what {@link #withhold} delayed, and ends the command. */
+    /** Sends the bytes that {@link #withhold} delayed, and ends the command. */
     public void finishWithheld() {
         if (withholds) {
             withholds = false;
@@ -192,14 +195,14 @@ public final class ClientConnection {
         finish();
     }
 
-    /** Answers the command at hand with {@code payload}. */
+    /** Responds to the current command with {@code payload}. */
     public void reply(Payload payload) {
         write(payload, (commands.lastSequence() + 1) & 0xff);
         writer.flush();
         finish();
     }
 
-    /** Answers the command at hand with {@code payloads}, in order. */
+    /** Responds to the current command with {@code payloads}, in order. */
     public void reply(List<Payload> payloads) {
         int number = commands.lastSequence() + 1;
         for (Payload payload : payloads) {
@@ -221,9 +224,9 @@ public final class ClientConnection {
         }
     }
 
-    // A login or change of user that waits for its backend.
+    // Logins and changes of user that wait for a backend.
 
-    /** Returns the result of a login that {@link #completeLogin} or {@link #failLogin} ends. */
+    /** Begins a login, and returns a stage that {@link #completeLogin} or {@link #failLogin} completes. */
     public CompletionStage<OkPacket> beginLogin() {
         CompletableFuture<OkPacket> result = new CompletableFuture<>();
         pendingLogin = result;
@@ -254,17 +257,17 @@ public final class ClientConnection {
 
     // Closing.
 
-    /** Gives the channel to the thread that sends the binlog. */
+    /** Hands the channel over to the thread that sends the binlog. */
     public void beginDump() {
         dumping = true;
     }
 
-    /** Notes a {@code KILL}. The connection closes when the current command ends. */
+    /** Records a {@code KILL}. The connection closes when the current command ends. */
     public void markKilled() {
         killed = true;
     }
 
-    /** The command at hand is the last one: its answer is passed on, then the client is hung up on. */
+    /** Closes the connection after the response to the current command has been sent. */
     public void endAfterCommand() {
         ending = true;
     }
@@ -275,7 +278,7 @@ public final class ClientConnection {
 
     public void refuseAndClose(ErrPacket error, int number) {
         if (dumping) {
-            channel.close(); // an error might land in the middle of an event
+            channel.close(); // An error packet could end up in the middle of a binlog event.
             return;
         }
         if (failLogin(error)) {
@@ -287,7 +290,7 @@ public final class ClientConnection {
         close();
     }
 
-    /** Sends what is left for the client, then hangs up. */
+    /** Sends the remaining output and then closes the connection. */
     public void close() {
         commands.close();
         channel.config().setAutoRead(false);

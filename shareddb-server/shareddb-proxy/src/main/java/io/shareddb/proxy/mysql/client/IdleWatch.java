@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Looks at all sessions, and at connections that none has, now and then, each on its own event loop. Thread-safe. */
+/**
+ * Periodically applies the idle timeouts to all sessions and pooled backends, each on its own event loop. Thread-safe.
+ */
 public final class IdleWatch {
     private static final Duration MAX_PERIOD = Duration.ofSeconds(5);
     private static final Duration MIN_PERIOD = Duration.ofMillis(50);
@@ -23,7 +25,7 @@ public final class IdleWatch {
         this.pool = pool;
     }
 
-    /** Begins; ends with {@code loops}. */
+    /** Starts the periodic check, which runs until {@code loops} shuts down. */
     public void start(EventLoopGroup loops) {
         ProxyConfig.Times times = config.times();
         Duration shortest = times.idle();
@@ -35,7 +37,7 @@ public final class IdleWatch {
                 loops.next().scheduleAtFixedRate(() -> look(false), periodNanos, periodNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** The engine takes no more connections: idle sessions must give back theirs. */
+    /** Makes idle sessions release their backends immediately, because the engine accepts no more connections. */
     public void press() {
         long now = System.nanoTime();
         long last = pressedNanos.get();

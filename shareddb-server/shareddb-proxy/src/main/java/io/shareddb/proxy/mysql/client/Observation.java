@@ -3,12 +3,12 @@ package io.shareddb.proxy.mysql.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an engine says of a statement that it executes.
+ * The state of a running statement, as the engine reports it.
  *
- * @param locked it waits for a lock
- * @param replicating its commit waits for a majority
- * @param blocker who holds the lock, for people; null if that is not known
- * @param rowsRead null where the engine does not tell
+ * @param locked whether the statement is waiting for a lock
+ * @param replicating whether its commit is waiting for a quorum
+ * @param blocker a description of the lock holder; null if unknown
+ * @param rowsRead the number of rows read; null if the engine does not report it
  */
 public record Observation(
         boolean locked,

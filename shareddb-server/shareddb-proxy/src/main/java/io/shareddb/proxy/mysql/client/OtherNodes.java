@@ -9,17 +9,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Asks the proxies of all other nodes at once, as the account of a session. Event loop only. */
+/** Queries the proxies of all other nodes in parallel, with the account of a session. Event loop only. */
 public final class OtherNodes {
-    /** How long a statement waits for the answers of other nodes. */
+    /** How long a statement waits for the responses of other nodes. */
     public static final Duration PEER_WAIT = Duration.ofSeconds(3);
 
     private OtherNodes() {}
 
     /**
-     * The rows of all nodes that answer {@code question} within {@code limit}.
+     * Runs {@code question} on all other nodes and collects the rows of those that respond within {@code limit}.
      *
-     * @return never fails; completes on the session's event loop
+     * @return a stage that never fails and completes on the session's event loop
      */
     public static CompletionStage<List<TextRow>> ask(Session session, String question, Duration limit) {
         List<CompletableFuture<List<TextRow>>> answers = session.login().stream()

@@ -6,16 +6,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session as {@code SHOW PROCESSLIST} shows it.
+ * A session's row in {@code SHOW PROCESSLIST}.
  *
- * @param id the session's
- * @param peer another node's proxy, which works for a session that is listed there
- * @param host address and port of the client
- * @param database the default one; null for none
- * @param millis for how long it has been doing what it does
- * @param state what the engine says that the statement waits for; may be empty
- * @param info the statement; null for none
- * @param executedBy the id, on the other side, of the connection that executes the statement; 0 for none
+ * @param id the session id
+ * @param peer whether the client is another node's proxy, which acts for a session that is listed on that node
+ * @param host the client's address and port
+ * @param database the default database; null for none
+ * @param millis the time spent in the current activity
+ * @param state the statement's wait state as the engine reports it; may be empty
+ * @param info the statement text; null for none
+ * @param executedBy the server-side id of the backend that executes the statement; 0 for none
  */
 public record ProcessEntry(
         long id,
@@ -30,7 +30,10 @@ public record ProcessEntry(
         long executedBy) {
     public static final int COLUMNS = 10;
 
-    /** A statement as engines show it: without spaces around it and what separates it from others; null for none. */
+    /**
+     * Returns a statement as engines display it, without surrounding whitespace and trailing semicolons. Returns null
+     * if no text remains.
+     */
     public static @Nullable String info(byte[] sql) {
         int end = sql.length;
         while (end > 0 && ";\n\r\t ".indexOf(sql[end - 1]) >= 0) {
@@ -39,7 +42,7 @@ public record ProcessEntry(
         return end == 0 ? null : new String(sql, 0, end, StandardCharsets.UTF_8).stripLeading();
     }
 
-    /** For another node. */
+    /** Encodes this entry as a row for another node. */
     public TextRow toRow() {
         return TextRow.of(
                 Long.toString(id),
@@ -54,7 +57,7 @@ public record ProcessEntry(
                 Long.toString(executedBy));
     }
 
-    /** From another node. */
+    /** Decodes a row from another node. */
     public static ProcessEntry of(TextRow row) {
         return new ProcessEntry(
                 number(row, 0),
@@ -77,7 +80,7 @@ public record ProcessEntry(
         return Objects.requireNonNullElse(row.text(column), "");
     }
 
-    /** The session that asks for the list with {@code statement}. */
+    /** Returns a copy that shows this session as running {@code statement}, its own request for the process list. */
     public ProcessEntry asking(@Nullable String statement) {
         return new ProcessEntry(id, peer, user, host, database, "Query", 0, "starting", statement, 0);
     }

@@ -21,9 +21,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What all sessions of one proxy share.
+ * The objects that all sessions of one proxy share.
  *
- * @param configuration may change at any time
+ * @param configuration supplies the configuration, which may change at any time
  */
 public record ProxyContext(
         Supplier<ProxyConfig> configuration,
@@ -48,7 +48,7 @@ public record ProxyContext(
         AuthWorker authWorker,
         Executor checker,
         SecureRandom random) {
-    /** As it is now. */
+    /** Returns the current configuration. */
     public ProxyConfig config() {
         return configuration.get();
     }

@@ -9,23 +9,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far reads on this node have to see, and how far its engine is known to be: what one session has found out, the
- * others need not ask again. Thread-safe, never blocks.
+ * Tracks the sequence number that reads on this node must see, and the one that its engine is known to have applied.
+ * Sessions share this information, so that they need not each query the engine. Thread-safe, never blocks.
  */
 public final class ReadProgress {
-    /** For so long after a wait in vain the engine's own lag decides whether it is worth waiting again. */
+    /** For this long after a timed-out wait, the engine's lag decides whether another wait is worthwhile. */
     private static final Duration MISS_COUNTS = Duration.ofSeconds(10);
 
-    /** How a wait for the engine ended. */
+    /** The result of a wait for the engine. */
     public enum Outcome {
         APPLIED,
-        /** The engine needed longer than a read may wait. */
+        /** The engine did not catch up within the read timeout. */
         TIMED_OUT,
-        /** The connection that asked was lost. */
+        /** The backend that was waiting was lost. */
         UNKNOWN
     }
 
-    /** One session's wait, which others may join. */
+    /** One session's wait for the engine, which other sessions may join. */
     public final class Wait {
         private final long seq;
         private final int engine;
@@ -36,7 +36,7 @@ public final class ReadProgress {
             this.engine = engine;
         }
 
-        /** Tells those that joined. */
+        /** Records the outcome and notifies the sessions that joined. */
         public void end(Outcome outcome) {
             ended(this, outcome);
             end.complete(outcome);
@@ -47,20 +47,27 @@ public final class ReadProgress {
     private final Duration limit;
     private final AtomicLong seenSeq = new AtomicLong();
     private volatile long appliedSeq;
-    private volatile long missedSeq; // the engine did not reach it in time
+    private volatile long missedSeq; // The engine did not reach this sequence number in time.
 
-    private int engines; // counts; with the rest guarded by this, as changes of the two above are: waits of an earlier
-    // engine do not count
+    private int engines; // Guarded by this, like the fields below and writes to the two above.
+    // Waits from an earlier generation are ignored.
     private long missedNanos;
     private @Nullable Wait current;
 
-    /** @param limit how long a read may wait for the engine */
+    /**
+     * Creates a watermark at sequence number 0.
+     *
+     * @param limit how long a read may wait for the engine
+     */
     public ReadProgress(CommittedHistory history, Duration limit) {
         this.history = history;
         this.limit = limit;
     }
 
-    /** A session has committed that transaction, or read at the leader when it was the last one. */
+    /**
+     * Records that a session has committed the transaction {@code seq}, or has read from the leader when it was the
+     * latest one.
+     */
     public void seen(long seq) {
         if (seq > seenSeq.get()) {
             seenSeq.accumulateAndGet(seq, Math::max);
@@ -68,19 +75,19 @@ public final class ReadProgress {
     }
 
     /**
-     * The last transaction that any session of this node was told of; this node's log may not know yet that it is
-     * committed.
+     * Returns the latest transaction that any session of this node has seen. This node's log may not know yet that it
+     * is committed.
      */
     public long seenSeq() {
         return seenSeq.get();
     }
 
-    /** Whether this node's engine has applied the transaction {@code seq}, as far as that is known. */
+    /** Returns whether this node's engine is known to have applied the transaction {@code seq}. */
     public boolean isApplied(long seq) {
         return seq <= appliedSeq || seq <= history.appliedSeq();
     }
 
-    /** Whether the engine is known to need longer for what it has not applied yet than a read may wait. */
+    /** Returns whether the engine is known to need longer to catch up than a read may wait. */
     public boolean isFarBehind() {
         long missed = missedSeq;
         if (missed == 0) {
@@ -98,13 +105,18 @@ public final class ReadProgress {
         return history.lag().compareTo(limit) > 0;
     }
 
-    /** The end of another session's wait for {@code seq} or more; empty if there is none. Completes on any thread. */
+    /**
+     * Joins another session's wait for {@code seq} or a later transaction. Returns empty if there is no such wait. The
+     * stage completes on any thread.
+     */
     public synchronized Optional<CompletionStage<Outcome>> join(long seq) {
         Wait running = current;
         return running == null || running.seq < seq ? Optional.empty() : Optional.of(running.end);
     }
 
-    /** A session waits until the engine has applied {@code seq}; it must say how that ended. */
+    /**
+     * Registers a session's wait for the engine to apply {@code seq}. The caller must report the outcome to the result.
+     */
     public synchronized Wait begin(long seq) {
         Wait begun = new Wait(seq, engines);
         current = begun;
@@ -126,10 +138,13 @@ public final class ReadProgress {
         }
     }
 
-    /** This node's log did not have the transaction {@code seq} in time, so the engine cannot have it either. */
+    /**
+     * Records that this node's log did not receive the transaction {@code seq} in time, so the engine cannot have it
+     * either.
+     */
     public void logTimedOut(long seq) {
         if (seq > seenSeq()) {
-            return; // a client's own token, which may be of another cluster
+            return; // The value is a client's own token, which may come from another cluster.
         }
         synchronized (this) {
             missedSeq = Math.max(missedSeq, seq);
@@ -137,7 +152,7 @@ public final class ReadProgress {
         }
     }
 
-    /** The engine may have ended, and be filled anew: nothing is known of what it has applied. */
+    /** Discards the engine's known progress, because the engine may have stopped and may be reseeded. */
     public synchronized void engineLost() {
         engines++;
         appliedSeq = 0;

@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of one client's session: identity, state and connections. The classes that work on a command share it, and
- * it calls none of them. Event loop only, except for {@link #id}, {@link #isPeer} and {@link #engineId}.
+ * The data of one client's session: identity, state and backends. The classes that process a command share it, and it
+ * calls none of them. Event loop only, except for {@link #id}, {@link #isPeer} and {@link #engineId}.
  */
 public final class Session {
     private final ProxyContext context;
@@ -44,7 +44,7 @@ public final class Session {
         this.memory = new SessionMemory(context.memory(), client::resumeLater);
     }
 
-    /** Takes over the options that the client sent in its handshake. */
+    /** Adopts the options that the client sent in its handshake. */
     public void admit(LoginAttempt attempt, boolean isPeer) {
         client.peer(isPeer);
         capabilities = attempt.capabilities();
@@ -52,7 +52,7 @@ public final class Session {
         attributes = PeerCredentials.clients(attempt.login().attributes());
         if (context.api().replaysRows(attempt.login().attributes(), isPeer)) {
             attributes = new HashMap<>(attributes);
-            attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1"); // goes on to the leader
+            attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1"); // The attribute is forwarded to the leader.
         }
         readOnly = context.api().isReadOnly(attempt.login().attributes());
     }
@@ -62,25 +62,25 @@ public final class Session {
         login = new SessionLogin(capabilities, attributes, collation, holder);
     }
 
-    /** Lets new backends use the engine's default collation. */
+    /** Makes new backends use the engine's default collation. */
     public void useEnginesCollation() {
         if (login != null) {
             login = login.withEnginesCollation();
         }
     }
 
-    /** Replaces the state by an empty one. */
+    /** Replaces the session state with an empty one. */
     public void resetState() {
         state.discard();
         state = new SessionState();
     }
 
-    /** The id in the greeting. Any thread. */
+    /** Returns the connection id that was sent in the greeting. Any thread. */
     public long id() {
         return id;
     }
 
-    /** Tells whether the client is another node's proxy. Any thread. */
+    /** Returns whether the client is another node's proxy. Any thread. */
     public boolean isPeer() {
         return client.isPeer();
     }
@@ -97,12 +97,14 @@ public final class Session {
         return client;
     }
 
-    /** It can change nothing, whatever it executes. */
+    /** Returns whether the session is prevented from writing, whatever it executes. */
     public boolean isReadOnly() {
         return readOnly;
     }
 
-    /** The id of its connection to this node's engine while this node leads; 0 for none. Any thread. */
+    /**
+     * Returns the id of the session's connection to this node's engine while this node is the leader, or 0. Any thread.
+     */
     public long engineId() {
         return links.engineId();
     }
@@ -127,17 +129,17 @@ public final class Session {
         return links;
     }
 
-    /** The management API undoes a transaction in it, with {@code BINLOG} statements. */
+    /** Returns whether the management API uses this session to undo a transaction with {@code BINLOG} statements. */
     public boolean replaysRows() {
         return attributes.containsKey(ApiLogin.REPLAY_ATTRIBUTE);
     }
 
-    /** This follower's engine serves what it is asked, unless that is for the leader. */
+    /** Returns whether this follower's engine serves the session's statements, except those that need the leader. */
     public boolean servesLocally() {
         return state.lastLink() == ConnectionRole.READER;
     }
 
-    /** As whom it works; empty before the password was right. */
+    /** Returns the session's login; empty until the password has been verified. */
     public Optional<SessionLogin> login() {
         return Optional.ofNullable(login);
     }
@@ -146,23 +148,23 @@ public final class Session {
         return login().map(login -> login.holder().account());
     }
 
-    /** To which the client answered when it logged in; empty before. */
+    /** Returns the nonce with which the client authenticated; empty before the login. */
     public Optional<Nonce> nonce() {
         return Optional.ofNullable(nonce);
     }
 
-    /** It has committed on this node's engine. */
+    /** Counts this session as a writer, because it has committed on this node's engine. */
     public void countAsWriter() {
         writerRound = context.metrics().writers().add(writerRound);
     }
 
-    /** The client may know of the transaction {@code seq}, so reads on this node have to see it. */
+    /** Records that the client may know of the transaction {@code seq}, so reads on this node must see it. */
     public void seen(long seq) {
         state.position().seen(seq);
         context.progress().seen(seq);
     }
 
-    /** The client's address and port; empty before the login. */
+    /** Returns the client's address and port; empty before the login. */
     public String clientAddress() {
         SessionLogin known = login;
         return known != null && channel().remoteAddress() instanceof InetSocketAddress remote
@@ -170,7 +172,9 @@ public final class Session {
                 : "";
     }
 
-    /** Begins the next command, unless a backend has not yet taken the commands that have no response. */
+    /**
+     * Begins the next command, unless a backend is still unwritable because of earlier commands that have no response.
+     */
     public void nextCommand() {
         if (links.areWritable()) {
             client.nextCommand();

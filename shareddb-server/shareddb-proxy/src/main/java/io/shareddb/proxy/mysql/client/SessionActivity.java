@@ -4,22 +4,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one session does at this moment, as its proxy knows it.
+ * A snapshot of one session's activity, as its proxy sees it.
  *
- * @param id the session's
- * @param peer another node's proxy, which works for a session of its own
- * @param user its account
- * @param client address and port
- * @param program as the client names itself; may be empty
- * @param database the default one; null for none
- * @param phase what it does
- * @param millis for how long it has been doing that
- * @param statement the one at hand or, while it is idle, the last one, bounded; null for none
- * @param tiedBy what ties it to the leader; empty if any node could serve it
- * @param transactionMillis since it opened a transaction; -1 while none is open
- * @param connection the one that works for it: the engine's number of it where {@code local}, else the id of the
- *     session that this proxy has at the leader's; 0 for none
- * @param local that connection leads to this node's engine
+ * @param id the session id
+ * @param peer whether the client is another node's proxy, which acts for one of its own sessions
+ * @param user the session's account
+ * @param client the client's address and port
+ * @param program the program name that the client reported; may be empty
+ * @param database the default database; null for none
+ * @param phase the current phase
+ * @param millis the time spent in that phase
+ * @param statement the current statement, or the last one if the session is idle, limited in length; null for none
+ * @param tiedBy the reasons why the session is pinned to the leader; empty if any node could serve it
+ * @param transactionMillis the age of the open transaction; -1 if none is open
+ * @param connection the id of the backend in use: the engine's connection id if {@code local}, otherwise the session id
+ *     on the leader's proxy; 0 for none
+ * @param local whether that backend is connected to this node's engine
  */
 public record SessionActivity(
         long id,
@@ -39,13 +39,13 @@ public record SessionActivity(
         tiedBy = List.copyOf(tiedBy);
     }
 
-    /** What a session does. */
+    /** The phase of a session. */
     public enum Phase {
         IDLE,
-        /** No connection executes its statement yet: a leader is missing, or this node is behind. */
+        /** No backend executes the statement yet, because there is no leader or this node is behind. */
         WAITING_FOR_NODE,
         EXECUTING,
-        /** Its commit is done at the engine, and no majority has it yet. */
+        /** The engine has committed, and the transaction has not reached a quorum yet. */
         WAITING_FOR_LOG
     }
 }

@@ -10,9 +10,12 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A session as the registry, {@code KILL} and monitoring see it. Call it on its event loop unless noted otherwise. */
+/**
+ * The view of a session for the registry, {@code KILL} and monitoring. Call its methods on the session's event loop
+ * unless noted otherwise.
+ */
 public interface SessionHandle {
-    /** The work of a session on this node's engine while this node leads. */
+    /** The work of a session on this node's engine while this node is the leader. */
     enum Load {
         NONE,
         EXECUTING,
@@ -20,31 +23,31 @@ public interface SessionHandle {
         IN_TRANSACTION
     }
 
-    /** Returns the id in the greeting. Any thread. */
+    /** Returns the connection id that was sent in the greeting. Any thread. */
     long id();
 
-    /** Any thread. */
+    /** Returns the session's event loop. Any thread. */
     EventLoop eventLoop();
 
-    /** Tells whether the client is another node's proxy. Any thread. */
+    /** Returns whether the client is another node's proxy. Any thread. */
     boolean isPeer();
 
-    /** Returns the id of the connection to this node's engine while this node leads, or 0. Any thread. */
+    /** Returns the id of the connection to this node's engine while this node is the leader, or 0. Any thread. */
     long engineId();
 
-    /** Tells whether a backend has been executing a command for longer than {@code nanos}. Any thread. */
+    /** Returns whether a backend has been executing a command for longer than {@code nanos}. Any thread. */
     boolean executesFor(long nanos);
 
     /** Returns the account; empty before the login. */
     Optional<Accounts.Account> account();
 
-    /** Returns the id that the other side gave to the connection for writes, if that is open. */
+    /** Returns the server-side id of the writer backend, if it is open. */
     Optional<Long> writerId();
 
-    /** Returns the session's row of the process list; empty before the login and after the end. */
+    /** Returns the session's row of the process list; empty before the login and after the session has closed. */
     Optional<ProcessEntry> processEntry();
 
-    /** Describes the session for the management API; empty before the login and after the end. */
+    /** Describes the session for the management API; empty before the login and after the session has closed. */
     Optional<SessionActivity> activity();
 
     Load load();
@@ -52,20 +55,20 @@ public interface SessionHandle {
     /** Records what this node's engine reports about the running statement. */
     void observe(LongFunction<@Nullable Observation> engine);
 
-    /** Ends the session or only its statement. Completes with the engine's error, if there is one. */
+    /** Kills the session, or only its statement. Completes with the engine's error, if there is one. */
     CompletionStage<Optional<ErrPacket>> kill(boolean queryOnly);
 
     /**
-     * Applies the idle limits.
+     * Applies the idle timeouts.
      *
-     * @param pressed whether other sessions wait for connections to the engine
+     * @param pressed whether other sessions are waiting for connections to the engine
      */
     void checkIdle(long nowNanos, boolean pressed);
 
     /** Reacts to a change of the node's role or of the leader. */
     void roleChanged();
 
-    /** Closes the session after its current command, because the proxy stops. */
+    /** Closes the session after its current command, because the proxy is stopping. */
     void shutDown();
 
     /** Runs {@code action} on the session's event loop. Any thread. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One session's share of the {@link NodeMemory}. Event loop only. */
 public final class SessionMemory {
-    /** Each session may use so many bytes without asking, so that large clients cannot block small ones. */
+    /** The bytes that each session may use without a reservation, so that large clients cannot block small ones. */
     private static final int ALLOWANCE = 16 << 10;
 
     private final NodeMemory node;
@@ -19,16 +19,16 @@ public final class SessionMemory {
     private ByteBudget.@Nullable Reservation command;
     private OptionalLong admittedNanos = OptionalLong.empty();
     private long retainedBytes;
-    private boolean stalled; // the session holds a permit for a stalled response
+    private boolean stalled; // The session holds a permit for a stalled response.
 
-    /** {@code granted} runs on any thread when a command that had to wait may be read. */
+    /** Creates an empty share. {@code granted} runs on any thread when a command that had to wait may be read. */
     SessionMemory(NodeMemory node, Runnable granted) {
         this.node = node;
         this.granted = granted;
     }
 
     /**
-     * Tells whether the next command may be buffered. If not, the session waits in the node's queue.
+     * Returns whether the next command may be buffered. If not, the session waits in the node's queue.
      *
      * @param mayHoldLocks whether other commands may be waiting for this session in the engine
      */
@@ -45,7 +45,10 @@ public final class SessionMemory {
         return admittedNanos.isPresent();
     }
 
-    /** Tells whether other commands wait while this session has held room for longer than {@code limit}. */
+    /**
+     * Returns whether other commands are waiting while this session has held a reservation for longer than
+     * {@code limit}.
+     */
     public boolean blocksOthersLongerThan(Duration limit, long nowNanos) {
         return command != null
                 && admittedNanos.isPresent()
@@ -53,7 +56,9 @@ public final class SessionMemory {
                 && command.isContended();
     }
 
-    /** Returns the error for a command that would retain {@code bytes} too many. A session gets half of the budget. */
+    /**
+     * Returns an error if retaining {@code bytes} more would exceed the limit. One session may use half of the budget.
+     */
     public Optional<ErrPacket> refuseToRetain(long bytes) {
         long total = retainedBytes + bytes;
         long limit = node.maxRetainedBytes() / 2;
@@ -62,7 +67,7 @@ public final class SessionMemory {
                 : Optional.of(ProxyErrors.sessionMemoryFull(limit, node.maxRetainedBytes()));
     }
 
-    /** Frees the room of the last command, and notes how many bytes the session retains now. */
+    /** Releases the reservation of the last command, and records how many bytes the session now retains. */
     public void commandEnded(long retainedNow) {
         if (command != null) {
             command.release();
@@ -75,13 +80,13 @@ public final class SessionMemory {
         }
     }
 
-    /** Counts a response that waits for the client. Returns false if the node has no room for it. */
+    /** Counts a response that waits for a slow client. Returns false if the node's budget is exhausted. */
     public boolean responseStalled() {
         stalled = stalled || node.stalledResponses().tryAcquire();
         return stalled;
     }
 
-    /** Frees the room of a response that the client has taken, or will never take. */
+    /** Releases the permit for a stalled response that the client has read or will never read. */
     public void responseDrained() {
         if (stalled) {
             stalled = false;

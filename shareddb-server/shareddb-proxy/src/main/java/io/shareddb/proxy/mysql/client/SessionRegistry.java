@@ -11,12 +11,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The sessions of one proxy by the id in their greeting. Thread-safe.
+ * The sessions of one proxy, indexed by the connection id in their greeting. Thread-safe.
  *
- * <p>Ids are unique in the cluster. They lie above 2^30, where no engine's connection ids are, and below 2^31, since
- * drivers read them as signed numbers.
+ * <p>Ids are unique in the cluster. They are above 2^30, which the engines' connection ids do not reach, and below
+ * 2^31, because drivers read them as signed numbers.
  *
- * <pre>bit 30: 1 | 8 bits: {@link NodeNumber} | 22 bits: counter</pre>
+ * <pre>
+ * bit 30: 1 | 8 bits: {@link NodeNumber} | 22 bits: counter
+ * </pre>
  */
 public final class SessionRegistry {
     private static final int FIRST_BIT = 30;
@@ -28,17 +30,21 @@ public final class SessionRegistry {
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private final AtomicInteger counter;
 
-    /** @param random says where to begin, so that an id from before a restart is most likely unknown */
+    /**
+     * Creates an empty registry.
+     *
+     * @param random chooses the initial counter, so that an id from before a restart is unlikely to match a session
+     */
     public SessionRegistry(SecureRandom random) {
         counter = new AtomicInteger(random.nextInt(1 << COUNTER_BITS));
     }
 
-    /** Whether {@code id} is one of a session, not of an engine's connection. */
+    /** Returns whether {@code id} is a session id rather than an engine's connection id. */
     public static boolean isSessionId(long id) {
         return id >>> FIRST_BIT == 1;
     }
 
-    /** An id for a session of the node with that {@link NodeNumber}. */
+    /** Returns an unused session id for the node with the given {@link NodeNumber}. */
     public long nextId(int node) {
         long base = 1L << FIRST_BIT | (long) node << COUNTER_BITS;
         long id;
@@ -54,12 +60,15 @@ public final class SessionRegistry {
         logins.take(session.id(), stranger);
     }
 
-    /** Unknown addresses get half of the {@code slots} for logins together, and each of them a tenth. */
+    /**
+     * Returns whether a login slot is free for an unknown address. All unknown addresses together may use half of the
+     * {@code slots}, and each one a tenth.
+     */
     public boolean hasRoomForStranger(InetAddress address, int slots) {
         return logins.hasRoomForStranger(address, slots);
     }
 
-    /** A client has logged in, or is about to: its password was right. */
+    /** Registers a client whose password has been verified, even if its login is not complete yet. */
     public void clientAdmitted(long id, InetAddress address) {
         logins.free(id);
         if (clients.putIfAbsent(id, address) == null) {
@@ -67,7 +76,7 @@ public final class SessionRegistry {
         }
     }
 
-    /** A peer has logged in. */
+    /** Releases the login slot of a peer that has logged in. */
     public void peerAdmitted(long id) {
         logins.free(id);
     }
@@ -81,12 +90,12 @@ public final class SessionRegistry {
         }
     }
 
-    /** Connections that have not logged in. */
+    /** Returns the number of connections that have not logged in. */
     public int unauthenticated() {
         return logins.taken();
     }
 
-    /** Clients from there that have logged in. */
+    /** Returns the number of logged-in clients from {@code address}. */
     public int clients(InetAddress address) {
         return perAddress.getOrDefault(address, 0);
     }
@@ -95,7 +104,7 @@ public final class SessionRegistry {
         return Optional.ofNullable(sessions.get(id));
     }
 
-    /** The session whose connection to this node's engine has that id there. */
+    /** Returns the session whose connection to this node's engine has the given connection id. */
     public Optional<SessionHandle> findByEngineId(long id) {
         return sessions.values().stream()
                 .filter(session -> session.engineId() == id && id != 0)
@@ -106,7 +115,7 @@ public final class SessionRegistry {
         return sessions.values();
     }
 
-    /** Clients that have logged in; peers are none. */
+    /** Returns the number of logged-in clients, excluding peers. */
     public int clients() {
         return clients.size();
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A connection that is opened for one statement, as somebody's account, and closed again. Thread-safe. */
+/** Opens a connection with a client's account, runs one statement and closes the connection. Thread-safe. */
 public final class SideConnection {
     private static final Backend.Route ROUTE = new Backend.Route(ConnectionRole.WRITER, true, 0, Optional.empty());
 
@@ -30,16 +30,17 @@ public final class SideConnection {
         this.opening = opening;
     }
 
-    /** To this node's engine. */
+    /** Returns an instance that connects to this node's engine. */
     public static SideConnection toEngine(ProxyContext context, SessionLogin login, LocalEngine engine) {
         return new SideConnection(
                 loop -> context.connector().connect(loop, engine, login, "", ROUTE, Backend.Owner.NOBODY));
     }
 
     /**
-     * To another node's proxy.
+     * Returns an instance that connects to another node's proxy.
      *
-     * @param errand about sessions of that proxy alone, so that it need not lead nor have an engine
+     * @param errand whether the statement concerns only that proxy's sessions, so that the node needs neither the
+     *     leadership nor an engine
      */
     public static SideConnection toPeer(
             ProxyContext context, InetSocketAddress address, SessionLogin login, boolean errand) {
@@ -50,8 +51,8 @@ public final class SideConnection {
     }
 
     /**
-     * Asks {@code sql}, on {@code loop}, where the rows come too; fails if the other side cannot be reached or will not
-     * answer.
+     * Runs the query {@code sql} and returns its rows, both on {@code loop}. The result fails if the server is
+     * unreachable or returns an error.
      */
     public CompletionStage<List<TextRow>> query(EventLoop loop, String sql) {
         return opening.apply(loop).thenCompose(backend -> InternalQuery.rows(backend, sql)
@@ -59,9 +60,9 @@ public final class SideConnection {
     }
 
     /**
-     * Executes {@code sql}, on {@code loop}, where the result completes too.
+     * Executes {@code sql} on {@code loop}, where the result also completes.
      *
-     * @return what the other side says against it; fails if it cannot be reached
+     * @return the server's error, if there is one; fails if the server is unreachable
      */
     public CompletionStage<Optional<ErrPacket>> run(EventLoop loop, String sql) {
         return opening.apply(loop)

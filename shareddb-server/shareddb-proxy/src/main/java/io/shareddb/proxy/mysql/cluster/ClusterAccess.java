@@ -13,94 +13,96 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** What the proxy must know of the cluster. Thread-safe; nothing here blocks. */
+/** The proxy's view of the cluster: roles, addresses and commit progress. Thread-safe, never blocks. */
 public interface ClusterAccess {
-    /** This node's role now. A write is sent to the local engine only while it says {@code writable}. */
+    /** Returns this node's current role. The proxy sends writes to the local engine only while the role is writable. */
     RoleView role();
 
     /**
      * Calls {@code listener} after each change of {@link #role} or {@link #leaderEndpoint}, on any thread.
      *
-     * @return ends the calls
+     * @return a handle that removes the listener
      */
     Registration onChange(Consumer<RoleView> listener);
 
-    /** The MySQL port of the leader's operator; empty when no leader is known or this node leads. */
+    /** Returns the MySQL endpoint of the leader's operator; empty if no leader is known or this node is the leader. */
     Optional<InetSocketAddress> leaderEndpoint();
 
-    /** The MySQL ports of all other nodes' operators, whether they run or not. */
+    /** Returns the MySQL endpoints of all other nodes' operators, whether or not they are running. */
     List<InetSocketAddress> otherEndpoints();
 
-    /** This node's {@link NodeNumber}, which no other member has. */
+    /** Returns this node's {@link NodeNumber}, which is unique among the members. */
     int nodeNumber();
 
-    /** What is committed, and how far this node is. */
+    /** Returns the committed transaction history and this node's progress in it. */
     CommittedHistory history();
 
-    /** Origins and outcomes of commits; empty before the node is a member. */
+    /** Returns the origins and outcomes of commits; empty until the node is a member. */
     default Optional<NodeHistory> nodeHistory() {
         return Optional.empty();
     }
 
-    /** The transactions themselves, for threads that may block; empty until the cluster has had a leader. */
+    /**
+     * Returns the archive of transactions, for use on threads that may block; empty until the cluster has had a leader.
+     */
     default Optional<LogArchive> archive() {
         return Optional.empty();
     }
 
-    /** The engine of this node; empty while it does not run. */
+    /** Returns this node's engine; empty while it is not running. */
     Optional<LocalEngine> engine();
 
     /**
-     * What the engines of other nodes are like, for a node that will never have one; empty on all others, and while
-     * that is not known. Its address means nothing.
+     * Describes the engines of the other nodes if this node will never have an engine. The address in the result is
+     * meaningless. The result is empty on all other nodes, and while the engines are unknown.
      */
     default Optional<LocalEngine> enginesElsewhere() {
         return Optional.empty();
     }
 
-    /** Why this node, leading, must execute no more writes for now, in words for a client; empty: it may. */
+    /** Returns a message for clients if this node, as leader, must currently reject writes; otherwise empty. */
     Optional<String> writesRefused();
 
-    /** Those of this node's engine; empty where they are not examined. */
+    /** Returns the stored programs of this node's engine; empty if they are not analyzed. */
     default Optional<StoredPrograms> programs() {
         return Optional.empty();
     }
 
-    /** For a session that begins now. */
+    /** Returns the defaults for a session that begins now. */
     default SessionDefaults sessionDefaults() {
         return SessionDefaults.UNCHANGED;
     }
 
-    /** Empty where nothing is ever restored. */
+    /** Returns the fence that blocks writes during a restore; empty if restores are not supported. */
     default Optional<RestoreFence> restoreFence() {
         return Optional.empty();
     }
 
     /**
-     * A client has set global variables on this node's engine, which leads: makes them the cluster's.
+     * Replicates the global variables that a client has set on this node's engine, which is the leader's.
      *
-     * @return completes when a majority has them
+     * @return a stage that completes when a quorum has stored the variables
      */
     default CompletionStage<Void> recordVariables() {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Makes this node's engine, which follows, take the global variables of all that is committed.
+     * Applies all committed global variables to this follower's engine.
      *
-     * @param limit how long the engine may need to apply that
+     * @param limit how long the engine may take to apply the committed transactions
      */
     default CompletionStage<Void> adoptVariables(Duration limit) {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * For how long no leader has been known, once that makes this node refuse reads that did not ask for stale data;
-     * else empty.
+     * Returns how long no leader has been known, if that is long enough to reject reads that do not accept stale data;
+     * otherwise empty.
      */
     Optional<Duration> refusesReads();
 
-    /** Ends what was registered; idempotent. */
+    /** A handle that removes a listener. Closing it is idempotent. */
     @FunctionalInterface
     interface Registration extends AutoCloseable {
         @Override

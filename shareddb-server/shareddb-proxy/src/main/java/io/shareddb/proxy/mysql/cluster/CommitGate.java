@@ -3,20 +3,20 @@ package io.shareddb.proxy.mysql.cluster;
 import io.shareddb.log.position.Gtid;
 import java.util.concurrent.CompletionStage;
 
-/** Says when a transaction of this node's engine is on a majority's disks. Thread-safe, never blocks. */
+/** Reports when a transaction of this node's engine is durable on a quorum. Thread-safe, never blocks. */
 public interface CommitGate {
-    /** Whether {@code gtid}, reported by this node's engine in the open epoch, is committed. */
+    /** Returns whether {@code gtid}, which this node's engine reported in the current epoch, is committed. */
     boolean isCommitted(Gtid gtid);
 
     /**
-     * Completes with true once {@link #isCommitted}; with false when the epoch ended before: then the outcome is
-     * unknown. Any thread.
+     * Returns a stage that completes with true once {@link #isCommitted} holds. It completes with false if the epoch
+     * ends first, in which case the outcome is unknown. It completes on any thread.
      */
     CompletionStage<Boolean> whenCommitted(Gtid gtid);
 
     /**
-     * The epoch that decides on what older ones left behind. What an older one reported and {@link #isCommitted} denies
-     * after this call is not in the history and never will be.
+     * Returns the epoch that has decided the pending transactions of older epochs. If {@link #isCommitted} returns
+     * false after this call for a transaction of an older epoch, that transaction will never be in the history.
      */
     long decidingEpoch();
 }

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Finds out what became of a commit whose OK was held when its epoch ended. The log is sure once it has the
- * transaction, or once a later epoch has decided without it: what an older epoch leaves behind then is dropped by every
- * node. Event loop only.
+ * Determines the outcome of a commit whose OK was still held when its epoch ended. The outcome is certain once the log
+ * contains the transaction, or once a later epoch has decided without it. In the second case, every node discards the
+ * transaction. Event loop only.
  */
 public final class CommitResolution {
     private static final long LOOK_MILLIS = 20;
@@ -21,20 +21,20 @@ public final class CommitResolution {
     private final long endNanos;
     private final Consumer<Result> told;
 
-    /** What the log says. */
+    /** The outcome of the commit according to the log. */
     public enum Result {
         COMMITTED,
-        /** It is not in the history and never will be. */
+        /** The transaction is not in the history and never will be. */
         DROPPED,
-        /** No later epoch decided on it in time. */
+        /** No later epoch decided the transaction before the timeout. */
         UNKNOWN
     }
 
     /**
-     * Ready to {@link #look}.
+     * Creates a resolution, which {@link #look} starts.
      *
-     * @param epoch in which the engine reported {@code gtid}
-     * @param told hears the result, once, on {@code loop}
+     * @param epoch the epoch in which the engine reported {@code gtid}
+     * @param told receives the result once, on {@code loop}
      */
     public CommitResolution(
             CommitGate gate, EventLoop loop, Gtid gtid, long epoch, Duration limit, Consumer<Result> told) {
@@ -46,10 +46,10 @@ public final class CommitResolution {
         this.told = told;
     }
 
-    /** Looks now, and again until there is a result. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the loop runs as long as the session
+    /** Checks the outcome now, and polls until there is a result. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The event loop runs as long as the session.
     public void look() {
-        long reached = gate.decidingEpoch(); // before the next question, so that its "no" is final
+        long reached = gate.decidingEpoch(); // Read the epoch first, so that a negative isCommitted is final.
         if (gate.isCommitted(gtid)) {
             told.accept(Result.COMMITTED);
         } else if (reached > epoch) {

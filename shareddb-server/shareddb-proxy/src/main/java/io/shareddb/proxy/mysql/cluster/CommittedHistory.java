@@ -4,36 +4,41 @@ import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The cluster's history as this node knows it. Thread-safe, never blocks. */
+/** This node's view of the cluster's transaction history. Thread-safe, never blocks. */
 public interface CommittedHistory {
-    /** The seq of the last transaction; 0 before the first. */
+    /** Returns the sequence number of the last committed transaction; 0 before the first. */
     long committedSeq();
 
     /**
-     * What an engine holds that has applied everything up to {@link #committedSeq}, or more if that was asked before.
+     * Returns the position of an engine that has applied all committed transactions. It may be ahead of an earlier
+     * result of {@link #committedSeq}.
      *
-     * @throws IllegalStateException before the node is a member of a cluster
+     * @throws IllegalStateException if the node is not yet a member of a cluster
      */
     EnginePosition position();
 
-    /** The last transaction that this node's engine is known to have applied; it may be further already. */
+    /**
+     * Returns the last transaction that this node's engine is known to have applied. The engine may already be further.
+     */
     long appliedSeq();
 
     /**
-     * For how long the oldest committed transaction that this node's engine lacks has been waiting, as it was seen
-     * last.
+     * Returns how long the oldest committed transaction that this node's engine lacks has been waiting, as last
+     * measured.
      */
     Duration lag();
 
-    /** The last transaction that may have changed accounts or their rights; 0 if none did since this node started. */
+    /**
+     * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.
+     */
     long accountsSeq();
 
-    /** Completes when {@link #committedSeq} has reached {@code seq}; any thread. */
+    /** Returns a stage that completes, on any thread, when {@link #committedSeq} has reached {@code seq}. */
     CompletionStage<Void> whenSeq(long seq);
 
     /**
-     * On the leader: completes with the end of a history that has everything committed before this call; fails where it
-     * cannot know, since it does not lead or reaches no majority. Any thread.
+     * Returns a sequence number that covers every transaction committed before this call. The stage fails if this node
+     * is not the leader or cannot reach a quorum. It completes on any thread.
      */
     CompletionStage<Long> readBarrier();
 }

@@ -4,7 +4,7 @@ import io.shareddb.log.position.Gtid;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The local engine as it was seen last, so that no statement has to ask the node about it. Thread-safe. */
+/** Caches the description of the local engine, so that statements need not request it from the node. Thread-safe. */
 public final class EngineCache {
     private final ClusterAccess cluster;
     private volatile @Nullable LocalEngine seen;
@@ -13,7 +13,7 @@ public final class EngineCache {
         this.cluster = cluster;
     }
 
-    /** The engine, empty while it does not run. */
+    /** Returns the engine; empty while it is not running. */
     public Optional<LocalEngine> now() {
         Optional<LocalEngine> engine = cluster.engine();
         engine.ifPresent(found -> seen = found);
@@ -21,8 +21,8 @@ public final class EngineCache {
     }
 
     /**
-     * The engine, also while it does not run; empty only if it never did. Its family and version do not change. On a
-     * node without one, what the others' are like.
+     * Returns the last known engine, even if it is not running now; empty only if it never ran. Its flavor and version
+     * do not change. On a node without an engine, the result describes the other nodes' engines.
      */
     public Optional<LocalEngine> last() {
         LocalEngine known = seen;
@@ -37,26 +37,28 @@ public final class EngineCache {
         return found;
     }
 
-    /** What the engine calls a transaction {@code text}, which it has just reported. */
+    /** Parses a GTID that the engine has just reported. */
     public Gtid gtid(String text) {
         return last().map(engine -> engine.family().gtid(text))
                 .orElseThrow(() -> new IllegalStateException("no engine, but a commit of it: " + text));
     }
 
-    /** As {@link io.shareddb.engine.mysql.flavor.SessionDialect#resetForgetsCharset}. */
+    /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#resetForgetsCharset}. */
     public boolean resetForgetsCharset() {
         return last().map(engine -> engine.family().sessions().resetForgetsCharset())
                 .orElse(false);
     }
 
-    /** Whether no client may give {@code variable} this value, as the engine reports it. */
+    /**
+     * Returns whether clients are forbidden to set {@code variable} to {@code value}, given as the engine reports it.
+     */
     public boolean isFenced(String variable, String value) {
         return last().map(engine -> engine.family().sessions().fencedVariables().get(variable))
                 .map(allowed -> !allowed.equalsIgnoreCase(value))
                 .orElse(false);
     }
 
-    /** As {@link io.shareddb.engine.mysql.flavor.SessionDialect#knowsProcessInfo}. */
+    /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#knowsProcessInfo}. */
     public boolean knowsProcessInfo() {
         return last().map(engine -> engine.family().sessions().knowsProcessInfo(engine.version()))
                 .orElse(true);

@@ -7,14 +7,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The engine of this node as clients' sessions use it.
+ * This node's engine, as client sessions use it.
  *
- * @param host address
- * @param port TCP port
- * @param socket its Unix socket; empty where there is none to be used
- * @param version as its greeting gives it, for example {@code 11.4.5-MariaDB-log}; becomes the proxy's own
- * @param operator the account that the cluster itself works as; empty where there is no engine
- * @param family how its sessions are set up, waited for and killed, and what is refused
+ * @param host the engine's address
+ * @param port the TCP port
+ * @param socket the Unix socket; empty if none can be used
+ * @param version the version in the engine's greeting, for example {@code 11.4.5-MariaDB-log}; the proxy announces it
+ *     as its own
+ * @param operator the cluster's own account on the engine; empty if the node has no engine
+ * @param family the flavor, which defines how sessions are set up, awaited and killed, and which statements are
+ *     rejected
  */
 public record LocalEngine(
         String host,
@@ -23,7 +25,7 @@ public record LocalEngine(
         String version,
         Optional<Credentials> operator,
         MySqlFlavor family) {
-    /** Where it is over TCP. */
+    /** Returns the engine's TCP address. */
     public InetSocketAddress address() {
         return new InetSocketAddress(host, port);
     }

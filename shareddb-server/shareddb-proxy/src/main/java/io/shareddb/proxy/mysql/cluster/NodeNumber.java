@@ -5,9 +5,9 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.TreeSet;
 
-/** A small number for each member of a cluster, from which ids of sessions are made. Stateless. */
+/** Assigns each member of a cluster a small number that becomes part of its session ids. Stateless. */
 public final class NodeNumber {
-    /** How many bits it has. */
+    /** The width of a node number. */
     public static final int BITS = 8;
 
     private static final int COUNT = 1 << BITS;
@@ -15,8 +15,8 @@ public final class NodeNumber {
     private NodeNumber() {}
 
     /**
-     * The number of {@code own}, the same on every node that knows the same members. It comes from the id alone unless
-     * two ids would have the same.
+     * Returns the number of {@code own}. Every node that knows the same members computes the same result. The number
+     * depends only on the node id, unless two ids collide.
      */
     public static int of(NodeId own, Collection<NodeId> members) {
         TreeSet<NodeId> ordered = new TreeSet<>(members);

@@ -5,12 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The global variables of an engine that the proxy has to apply itself, because a session may have no connection to
- * one.
+ * The engine's global variables that the proxy must apply itself, because a session may have no backend.
  *
- * @param waitTimeout empty if it is the engines' default, as is {@code interactiveTimeout}
+ * @param waitTimeout empty if it has the engines' default value; the same applies to {@code interactiveTimeout}
  * @param backslashEscapes false if {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
- * @param initConnect each login executes {@code init_connect}, whose settings a reset would undo
+ * @param initConnect whether each login executes {@code init_connect}, whose settings a reset would undo
  */
 public record SessionDefaults(
         Optional<Duration> waitTimeout,
@@ -18,7 +17,7 @@ public record SessionDefaults(
         boolean backslashEscapes,
         boolean autoIsNull,
         boolean initConnect) {
-    /** Those of an engine on which nobody has set anything. */
+    /** The values of an engine with the default configuration. */
     public static final SessionDefaults UNCHANGED =
             new SessionDefaults(Optional.empty(), Optional.empty(), true, false, false);
 

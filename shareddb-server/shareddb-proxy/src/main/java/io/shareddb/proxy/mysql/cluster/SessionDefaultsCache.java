@@ -16,7 +16,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link SessionDefaults} of this node's engine as they were read last. Thread-safe; does not block. */
+/** Caches the {@link SessionDefaults} of this node's engine. Thread-safe, never blocks. */
 public final class SessionDefaultsCache {
     private static final Logger log = LoggerFactory.getLogger(SessionDefaultsCache.class);
 
@@ -34,12 +34,14 @@ public final class SessionDefaultsCache {
     private final AtomicLong askedNanos = new AtomicLong(System.nanoTime() - FRESH.toNanos());
     private volatile SessionDefaults last = SessionDefaults.UNCHANGED;
 
-    /** {@code engine} is empty while it does not run. */
+    /** Creates a cache. {@code engine} supplies an empty value while the engine is not running. */
     public SessionDefaultsCache(Supplier<Optional<DataSource>> engine) {
         this.engine = engine;
     }
 
-    /** For a session that begins now. Has old values read again for the next one. */
+    /**
+     * Returns the cached defaults for a new session. If they are stale, a background refresh starts for later sessions.
+     */
     public SessionDefaults get() {
         long asked = askedNanos.get();
         long now = System.nanoTime();
@@ -49,7 +51,7 @@ public final class SessionDefaultsCache {
         return last;
     }
 
-    /** Reads them now. Never fails. */
+    /** Reloads the defaults now. The result never fails. */
     public CompletionStage<Void> refresh() {
         return CompletableFuture.runAsync(this::read, thread);
     }

@@ -1,7 +1,4 @@
-/**
- * What the proxy needs to know of the cluster: roles, the leader, the local engine, and which transactions are
- * committed.
- */
+/** The proxy's view of the cluster: roles, the leader, the local engine and the committed transactions. */
 @NullMarked
 package io.shareddb.proxy.mysql.cluster;
 

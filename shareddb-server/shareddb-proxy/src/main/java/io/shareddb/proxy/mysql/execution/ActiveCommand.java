@@ -15,8 +15,8 @@ public final class ActiveCommand {
     private final StatementRecorder recorder;
 
     private volatile @Nullable Execution execution;
-    private @Nullable LongStatement longStatement; // of the current command; released when that ends
-    private @Nullable ErrPacket refusal; // of a long command that the client is still sending
+    private @Nullable LongStatement longStatement; // Released when the current command ends.
+    private @Nullable ErrPacket refusal; // The error for a long command that the client is still sending.
     private ShownStatement lastStatement = ShownStatement.NONE;
 
     ActiveCommand(Session session, StatementRecorder recorder) {
@@ -46,7 +46,7 @@ public final class ActiveCommand {
         return now == null ? null : now.inFlight();
     }
 
-    /** Stops following the response of the current command. */
+    /** Detaches from the response of the current command. */
     void endInFlight() {
         Execution now = execution;
         if (now != null) {
@@ -79,12 +79,12 @@ public final class ActiveCommand {
         }
     }
 
-    /** The last statement that was answered. */
+    /** Returns the last statement that received a response. */
     public ShownStatement lastStatement() {
         return lastStatement;
     }
 
-    /** Tells whether a backend has received only a part of the current command. */
+    /** Returns whether a backend has received only part of the current command. */
     boolean isPartlySent() {
         return client.commands().passing() || (longStatement != null && longStatement.isSending());
     }
@@ -98,13 +98,16 @@ public final class ActiveCommand {
         }
     }
 
-    /** Ends a command that is answered. */
+    /** Ends a command whose response is complete. */
     public void finish() {
         track();
         discard();
     }
 
-    /** Ends the execution without recording it: it was a login, a query of the proxy, or the client has gone. */
+    /**
+     * Ends the execution without recording it. This applies to logins, to the proxy's own queries and to disconnected
+     * clients.
+     */
     public void cancel() {
         Execution now = execution;
         if (now != null) {
@@ -135,7 +138,7 @@ public final class ActiveCommand {
         }
     }
 
-    /** Refuses the command at hand before anything of it was executed. */
+    /** Fails the current command before any part of it has been executed. */
     void fail(ErrPacket error) {
         stopWaiting();
         Request request = current();
@@ -151,20 +154,20 @@ public final class ActiveCommand {
         if (request != null && request.large() && client.commands().passing()) {
             refuseWhenSent(error);
         } else if (request != null && request.form() == null) {
-            client.finish(); // nobody waits for an answer
+            client.finish(); // The client expects no response.
         } else {
             client.reply(error);
         }
     }
 
-    /** Refuses a long command. The client gets the error when it has sent all of it. */
+    /** Rejects a long command. The client receives the error after it has sent the whole command. */
     public void refuseWhenSent(ErrPacket error) {
         refusal = error;
         client.channel().config().setAutoRead(true);
         client.commands().discardLarge();
     }
 
-    /** Returns and forgets the error of {@link #refuseWhenSent}. */
+    /** Returns and clears the error that was passed to {@link #refuseWhenSent}. */
     @Nullable
     ErrPacket takeRefusal() {
         ErrPacket error = refusal;

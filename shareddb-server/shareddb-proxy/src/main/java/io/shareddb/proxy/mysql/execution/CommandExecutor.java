@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the commands of one session that need an engine. It is the entry to the classes that route, send and track a
- * command, and it receives the events of the session's backends. Event loop only.
+ * Runs those commands of a session that need an engine. It is the entry point to the classes that route, send and track
+ * a command, and it receives the events of the session's backends. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the session
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 public final class CommandExecutor implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(CommandExecutor.class);
 
@@ -56,17 +56,20 @@ public final class CommandExecutor implements Backend.Owner {
         return recorder;
     }
 
-    /** Tells whether a command is in progress, or the last one keeps the next one from beginning. */
+    /** Returns whether a command is in progress, or the last one still blocks the next. */
     public boolean isBusy() {
         return active.current() != null || client.isBusy();
     }
 
-    /** Tells whether a {@code COMMIT} with a token awaits its answer, which is needed even if the client has gone. */
+    /**
+     * Returns whether a {@code COMMIT} with a token awaits its response, which is needed even if the client has
+     * disconnected.
+     */
     public boolean isCommitting() {
         return tokens.isCommitting();
     }
 
-    /** Begins with {@code request}, which this method owns. */
+    /** Starts executing {@code request}, which this method owns. */
     public void start(Request request) {
         if (client.isClosed()) {
             request.release();
@@ -97,21 +100,21 @@ public final class CommandExecutor implements Backend.Owner {
         client.channel().eventLoop().execute(dispatcher::dispatch);
     }
 
-    /** Takes bytes of a long command or of a file; {@code bytes} is owned by this method. */
+    /** Consumes bytes of a long command or of a file. This method owns {@code bytes}. */
     public void pass(ByteBuf bytes) {
         active.longStatement()
                 .filter(LongStatement::isReceiving)
                 .ifPresentOrElse(statement -> statement.receive(bytes), () -> forwarder.passToBackend(bytes));
     }
 
-    /** Notes that the client has sent all of a long command or of a file. */
+    /** Handles the end of a long command or of a file from the client. */
     public void passed() {
         active.longStatement()
                 .filter(LongStatement::isReceiving)
                 .ifPresentOrElse(LongStatement::received, forwarder::passedToBackend);
     }
 
-    /** Releases the backends if the session can do without them. */
+    /** Releases the backends if the session does not depend on them. */
     public void rest() {
         dispatcher.rest();
     }
@@ -120,18 +123,18 @@ public final class CommandExecutor implements Backend.Owner {
     public void roleChanged() {
         if (!client.isClosed()) {
             dispatcher.roleChanged(context.cluster().role());
-            session.nextCommand(); // the backend that blocked the next command may be gone
+            session.nextCommand(); // The backend that blocked the next command may be closed now.
         }
     }
 
-    /** Gives up the backends and all attempts to open one, because the session starts over. */
+    /** Releases the backends and cancels any attempt to open one, because the session is being reset. */
     public void reset() {
         endLinks(leavesNothing());
         dispatcher.startOver();
         origin.reset();
     }
 
-    /** Tells whether the backends are idle and hold nothing that a reset could not undo. */
+    /** Returns whether the backends are idle and hold no state that would survive a reset. */
     public boolean leavesNothing() {
         return active.inFlight() == null
                 && !client.isKilled()
@@ -159,7 +162,7 @@ public final class CommandExecutor implements Backend.Owner {
         }
     }
 
-    /** Kills the session: at once if no backend executes a command, otherwise when that command has ended. */
+    /** Kills the session. If a backend is executing a command, the session closes when the command completes. */
     public void kill() {
         if (client.isClosed()) {
             return;
@@ -169,26 +172,30 @@ public final class CommandExecutor implements Backend.Owner {
             return;
         }
         if (active.current() != null) {
-            client.refuseAndClose(ProxyErrors.killed()); // instead of the answer that the client waits for
+            // The error replaces the response that the client is waiting for.
+            client.refuseAndClose(ProxyErrors.killed());
         } else {
             client.refuseAndClose(ProxyErrors.killed(), 0);
         }
     }
 
-    /** Resumes the response if the client reads again. */
+    /** Resumes the response if the client's channel is writable again. */
     public void clientWritabilityChanged() {
         boolean writable = client.channel().isWritable();
         if (writable) {
             session.memory().responseDrained();
         }
         InFlightCommand open = active.inFlight();
-        if (open != null && writable && !open.isHeld()) { // what follows a held OK stays in the engine
+        if (open != null && writable && !open.isHeld()) { // Data that follows a held OK must stay in the engine.
             open.backend().channel().config().setAutoRead(true);
         }
         session.nextCommand();
     }
 
-    /** Stops reading the response while the client does not take it. The bytes that wait count against a budget. */
+    /**
+     * Pauses reading the response while the client's channel is not writable. The buffered bytes count against a
+     * budget.
+     */
     private void pauseIfClientIsSlow() {
         if (client.channel().isWritable() || !client.channel().isActive()) {
             return;
@@ -241,7 +248,7 @@ public final class CommandExecutor implements Backend.Owner {
         kill();
     }
 
-    /** Acts on the events of the response in flight. */
+    /** Handles the events of the response in flight. */
     private final class Responses implements InFlightCommand.Listener {
         @Override
         public void relay(ByteBuf packets) {
@@ -266,8 +273,8 @@ public final class CommandExecutor implements Backend.Owner {
             active.endInFlight();
             tokens.answered(done);
             if (active.isPartlySent()) {
-                client.close(); // the engine refused a long command before it had all of it, so the stream is out of
-                // step
+                client.close(); // The engine rejected a partly sent long command,
+                // so the stream is out of sync.
                 return;
             }
             active.track();

@@ -14,8 +14,8 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a session's command to the connection that executes it: as it came, with another number of a prepared
- * statement, or piece by piece while the client is still sending. Event loop only.
+ * Sends a session's command to the backend that executes it. The command is sent unchanged, with the backend's id for a
+ * prepared statement, or in chunks while the client is still sending. Event loop only.
  */
 final class CommandForwarder {
     private final Session session;
@@ -40,7 +40,7 @@ final class CommandForwarder {
         this.context = session.context();
     }
 
-    /** Lets {@code backend}, which is ready, execute the command. */
+    /** Sends the command to {@code backend}, which must be ready. */
     void send(Execution execution, Backend backend) {
         Request request = execution.request();
         ConnectionRole link = backend.route().link();
@@ -76,12 +76,13 @@ final class CommandForwarder {
     }
 
     /**
-     * Makes a command about a prepared statement name it as {@code backend} does; false if it cannot be executed there.
+     * Replaces the statement id in a command with the id on {@code backend}. Returns false if the command cannot be
+     * executed there.
      */
     private boolean aim(Request request, PreparedStatement prepared, Backend backend) {
         Backend.Installed installed = backend.installed(prepared.id());
         if (installed == null) {
-            return true; // it was never there, so it needs no reset
+            return true; // The statement was never prepared on this backend, so it needs no reset.
         }
         ByteBuf packet = request.packet();
         if (packet != null) {
@@ -100,7 +101,7 @@ final class CommandForwarder {
                 || installed.typesVersion() == prepared.typesVersion();
     }
 
-    /** What to send, the caller's; the request keeps its own for another try. */
+    /** Returns the packet to send, which the caller owns. The request keeps its own reference for a retry. */
     private @Nullable ByteBuf packetFor(Request request, Backend backend) {
         PreparedStatement prepared = request.prepared();
         ByteBuf packet = request.packet();
@@ -133,7 +134,7 @@ final class CommandForwarder {
         }
     }
 
-    /** Ends a login or a change of user, which only needed a backend. */
+    /** Completes a login or a change of user, which only needed a backend. */
     private void completeLogin(Backend backend) {
         active.cancel();
         if (session.client().isLoggingIn()) {
@@ -148,7 +149,7 @@ final class CommandForwarder {
         session.client().commands().passLarge();
     }
 
-    /** Bytes of a long command or a file. */
+    /** Forwards bytes of a long command or of a file. This method owns {@code bytes}. */
     void passToBackend(ByteBuf bytes) {
         InFlightCommand open = active.inFlight();
         if (open == null) {
@@ -162,7 +163,7 @@ final class CommandForwarder {
         }
     }
 
-    /** The client waits for the answer now. */
+    /** Handles the end of a long command or of a file. The client now waits for the response. */
     void passedToBackend() {
         session.client().updateReading();
         InFlightCommand open = active.inFlight();

@@ -11,7 +11,7 @@ import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 
-/** What becomes of a session whose connection is gone, and what its client is told. Event loop only. */
+/** Handles the loss of a session's backend and reports it to the client. Event loop only. */
 final class ConnectionLossHandler {
     private final Session session;
     private final ActiveCommand active;
@@ -20,7 +20,7 @@ final class ConnectionLossHandler {
 
     private final ProxyMetrics metrics;
     private final SessionConnections links;
-    private boolean engineLost; // a peer's: what went with it is for its client's proxy to tell
+    private boolean engineLost; // Set only for peers, whose own proxy reports the lost state to the client.
 
     ConnectionLossHandler(Session session, ActiveCommand active, SessionTokens tokens, StatementRecorder recorder) {
         this.session = session;
@@ -31,7 +31,7 @@ final class ConnectionLossHandler {
         this.links = session.links();
     }
 
-    /** Tells the client what was lost with an earlier connection, instead of executing anything. */
+    /** Reports state that was lost with an earlier backend. Returns true if {@code request} must not be executed. */
     boolean report(Request request) {
         if (engineLost) {
             if (request.form() == null) {
@@ -63,7 +63,7 @@ final class ConnectionLossHandler {
         return true;
     }
 
-    /** {@code backend} is gone, or is given up now. */
+    /** Handles a backend that was lost or must be closed now. */
     void lose(Backend backend) {
         InFlightCommand open = active.inFlight();
         boolean inTransaction = session.state().inTransaction();
@@ -89,7 +89,7 @@ final class ConnectionLossHandler {
         links.forget(backend);
     }
 
-    /** Ends the session's command in flight, whose connection is given up. */
+    /** Ends the command in flight with {@code outcome} and closes its backend. */
     void end(InFlightCommand open, Outcome outcome) {
         active.endInFlight();
         giveUp(open.backend());
@@ -99,14 +99,14 @@ final class ConnectionLossHandler {
     }
 
     /**
-     * The leader says that it leads no more and has not touched the command of {@code refused}. Returns true if the
-     * caller has to retry the command.
+     * Handles a former leader's response that it has not executed {@code refused}. Returns true if the caller must
+     * retry the command.
      */
     boolean notExecuted(InFlightCommand refused) {
         active.endInFlight();
         giveUp(refused.backend());
         refused.backend().close();
-        if (refused.request().large()) { // most of it is gone
+        if (refused.request().large()) { // Most of the command is no longer buffered, so it cannot be retried.
             metrics.rollbacks.increment();
             session.state().lost().transactionLossReported();
             active.fail(ProxyErrors.rolledBack());
@@ -117,8 +117,8 @@ final class ConnectionLossHandler {
     }
 
     /**
-     * Tells the client what became of a command whose connection is gone. It is never executed again: perhaps it is
-     * what ended the engine, and would end the next one too.
+     * Reports the outcome of a command whose backend is lost. The command is never retried, because it may have crashed
+     * the engine and would crash the next one too.
      */
     private void abandon(InFlightCommand open, boolean isWriter, boolean inTransaction) {
         if (open.backend().isLost() && !session.client().isKilled()) {
@@ -131,7 +131,7 @@ final class ConnectionLossHandler {
         tell(open, FailurePolicy.onConnectionLost(session.client().isKilled(), isWriter, inTransaction, mayCommit));
     }
 
-    /** An engine ended while it executed {@code request}. */
+    /** Records that an engine stopped while it was executing {@code request}. */
     private void suspect(Request request) {
         request.fingerprint().ifPresent(session.context().suspects()::lost);
     }
@@ -141,7 +141,7 @@ final class ConnectionLossHandler {
                 || request.statement().mayCommit(inTransaction);
     }
 
-    /** Returns the treatment of {@code backend}, which leads to a former leader. */
+    /** Decides how to drain {@code backend}, which is connected to a former leader. */
     FailurePolicy.Drain drain(Backend backend) {
         InFlightCommand open = active.inFlight();
         if (open == null || open.backend() != backend || open.isHeld()) {
@@ -152,7 +152,7 @@ final class ConnectionLossHandler {
                 !backend.route().local(), inTransaction, mayCommit(open.request(), inTransaction));
     }
 
-    /** Ends the command of {@code open}, which is no longer the session's command in flight. */
+    /** Reports {@code outcome} to the client for a command that is no longer in flight. */
     private void tell(InFlightCommand open, Outcome outcome) {
         recorder.failed(open.request());
         boolean takesError =
@@ -160,7 +160,7 @@ final class ConnectionLossHandler {
         int number = (open.stream().lastSequence() + 1) & 0xff;
         switch (outcome) {
             case KILLED -> {
-                // Engines just hang up. After error 1927, drivers would take the connection for intact.
+                // Engines simply close the connection. After error 1927, drivers would assume that it is still usable.
                 if (takesError && session.isPeer()) {
                     session.client().refuseAndClose(ProxyErrors.killed(), number);
                 } else {

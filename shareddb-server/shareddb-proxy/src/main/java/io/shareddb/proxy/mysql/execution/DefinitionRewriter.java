@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Has definitions rewritten, on the leader's node, so that they give the same result on every engine. Clients of other
- * nodes come through here as well. Event loop only.
+ * Rewrites DDL on the leader so that it has the same result on every engine. Statements from clients of other nodes
+ * also pass through this class. Event loop only.
  */
 final class DefinitionRewriter {
     private static final Refusal LOCKED =
@@ -34,8 +34,10 @@ final class DefinitionRewriter {
     private final Consumer<ErrPacket> refused;
 
     /**
-     * @param done called when a command for which {@link #begin} said true may go on
-     * @param refused called instead if it may not
+     * Creates a rewriter.
+     *
+     * @param done called when a command for which {@link #begin} returned true may proceed
+     * @param refused called instead if the command is rejected
      */
     DefinitionRewriter(EngineCache engine, Runnable done, Consumer<ErrPacket> refused) {
         this.engine = engine;
@@ -43,7 +45,9 @@ final class DefinitionRewriter {
         this.refused = refused;
     }
 
-    /** Begins if {@code request} defines something; false if it can be sent as it is. */
+    /**
+     * Starts rewriting {@code request} if it is DDL that needs it. Returns false if the request can be sent unchanged.
+     */
     boolean begin(Backend backend, Request request, SessionState state) {
         ByteBuf packet = request.packet();
         if (packet == null || request.isRewritten() || !backend.route().local() || !mayDefine(request)) {
@@ -68,7 +72,7 @@ final class DefinitionRewriter {
             return true;
         }
         InternalQuery.run(backend, question).thenAccept(answer -> {
-            if (answer.isLost() || request.packet() == null) { // without a packet, the command has timed out
+            if (answer.isLost() || request.packet() == null) { // A request without a packet has timed out.
                 done.run();
             } else if (answer.error().isPresent()) {
                 refused.accept(answer.error().get());
@@ -109,7 +113,7 @@ final class DefinitionRewriter {
         };
     }
 
-    /** {@code PREPARE} is upkeep. */
+    /** Returns whether the statement may be DDL. {@code PREPARE} is classified as maintenance. */
     private static boolean mayDefine(Statement statement) {
         return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.UPKEEP;
     }

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the command at hand, step by step, to the connection that executes it. {@link #dispatch} is called after each
- * event until the command was sent, and looks at the role anew each time. Event loop only.
+ * Routes the current command and prepares its backend, one step at a time. {@link #dispatch} runs after each event
+ * until the command is sent, and reads the node's role again each time. Event loop only.
  */
 final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
@@ -46,21 +46,21 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
 
     /**
      * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
-     * learn of the new leader before the former one has answered that it did not execute the write.
+     * learn of the new leader before the former one has responded that it did not execute the write.
      */
     private static final Duration FORMER_LEADER_GRACE = Duration.ofSeconds(1);
 
-    /** Work that a backend may have to do before it gets a command. */
+    /** Work that a backend may have to do before it receives a command. */
     private interface Step {
-        /** Begins the work and returns true, or returns false at once if there is none. */
+        /** Begins the work and returns true, or returns false immediately if there is none. */
         boolean begin(Dispatcher dispatcher, Execution execution, Backend backend);
     }
 
-    /** The steps on a connection to the leader's proxy, which takes the remaining ones itself. */
+    /** The steps for a backend on the leader's proxy, which performs the remaining steps itself. */
     private static final List<Step> PEER_STEPS =
             List.of(Dispatcher::synchronizes, Dispatcher::asks, Dispatcher::carriesFoundRows);
 
-    /** The steps on a connection to this node's engine. */
+    /** The steps for a backend on this node's engine. */
     private static final List<Step> ENGINE_STEPS = List.of(
             Dispatcher::synchronizes,
             Dispatcher::asks,
@@ -82,12 +82,16 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     private final ReadWait reads;
     private final SessionSync preparation;
     private @Nullable ScheduledFuture<?> pause;
-    private @Nullable Execution preparing; // the command whose step is under way
+    private @Nullable Execution preparing; // The command whose step is in progress.
     private int failures;
-    private @Nullable ErrPacket full; // the other side has no connection left for us
-    private boolean stepping; // an answer is awaited that calls dispatch again
+    private @Nullable ErrPacket full; // Set while the server has no free connection.
+    private boolean stepping; // A pending operation will call dispatch again.
 
-    /** @param owner receives the events of the backends that are opened */
+    /**
+     * Creates the dispatcher of a session.
+     *
+     * @param owner receives the events of the backends that are opened
+     */
     Dispatcher(
             Session session,
             ActiveCommand active,
@@ -114,7 +118,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
                 this::stepFailed);
     }
 
-    /** Looks at the command at hand and takes the next step towards sending it. */
+    /** Takes the next step toward sending the current command. */
     void dispatch() {
         Execution execution = active.execution();
         if (session.isClosed() || execution == null || !execution.isWaiting()) {
@@ -122,7 +126,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         }
         Request request = execution.request();
         if (stepping) {
-            startTimer(execution); // an earlier command's step may never end
+            startTimer(execution); // An earlier command's step may never complete.
             return;
         }
         execution.prepare(Execution.Phase.ROUTING);
@@ -133,7 +137,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         }
         Backend only = request.only();
         if (only != null && !links.has(only)) {
-            active.fail(ProxyErrors.rolledBack()); // a cursor, or long data, went with the connection
+            active.fail(ProxyErrors.rolledBack()); // A cursor or long data was lost with the backend.
             return;
         }
         ConnectionRole link =
@@ -141,7 +145,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         Backend backend = link == null ? null : withoutDroppedDatabase(links.at(link));
         if (link == null) {
             if (session.isPeer() && !view.switching()) {
-                active.fail(ProxyErrors.notLeading()); // its client's proxy knows better whom to ask
+                active.fail(ProxyErrors.notLeading()); // The forwarding proxy can find the current leader.
             } else {
                 startTimer(execution);
             }
@@ -151,12 +155,12 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
             barrier(view, execution);
             return;
         }
-        Optional<ErrPacket> refusal = refusal(link, view, request); // asked for once: the next answer may be another
+        Optional<ErrPacket> refusal = refusal(link, view, request); // Evaluate once, because the result can change.
         if (refusal.isPresent()) {
             active.fail(refusal.get());
         } else if (backend == null) {
             open(link, view, execution);
-        } else if (!backend.channel().isActive()) { // nothing was sent, so another connection may do
+        } else if (!backend.channel().isActive()) { // Nothing was sent yet, so another backend can be used.
             losses.lose(backend);
             dispatch();
         } else {
@@ -174,8 +178,8 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     }
 
     /**
-     * The session has no database any more since it was dropped, and a connection cannot go back to none: a local one
-     * is replaced.
+     * Closes a reader backend and returns null if the session's default database was dropped. A connection cannot
+     * deselect its database, so it must be replaced.
      */
     private @Nullable Backend withoutDroppedDatabase(@Nullable Backend backend) {
         if (backend != null
@@ -192,7 +196,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     /** Begins the first step that has work to do. Returns false if the command can be sent. */
     private boolean beginStep(Execution execution, Backend backend) {
         List<Step> steps = backend.route().local() ? ENGINE_STEPS : PEER_STEPS;
-        for (int i = 0; i < steps.size(); i++) { // an iterator would be allocated for each command
+        for (int i = 0; i < steps.size(); i++) { // An iterator would be allocated for each command.
             if (steps.get(i).begin(this, execution, backend)) {
                 return true;
             }
@@ -208,7 +212,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         return tokens.prepare(execution.request(), backend, this::stepped);
     }
 
-    /** Why the command must not be executed now. */
+    /** Returns an error if the command must not be executed now. */
     private Optional<ErrPacket> refusal(ConnectionRole link, RoleView view, Request request) {
         if (link == ConnectionRole.READER) {
             return reads.staleRefusal(request, session.state());
@@ -221,7 +225,10 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
                 : Optional.empty();
     }
 
-    /** A restore keeps all writers out but the cluster itself. Open transactions may end. */
+    /**
+     * Returns whether a restore blocks the request. A restore blocks all writers except the cluster itself, but open
+     * transactions may end.
+     */
     private boolean isFenced(Request request) {
         return context.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
                 && request.mayWrite()
@@ -230,7 +237,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
                         .isEmpty();
     }
 
-    /** A read that must see everything asks first how much that is. */
+    /** Fetches the read index for a read that must see all committed transactions. */
     private void barrier(RoleView view, Execution execution) {
         Request request = execution.request();
         startTimer(execution);
@@ -246,7 +253,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         }
     }
 
-    /** Sends a query of the proxy's own; false for a client's command. */
+    /** Sends the request if it is one of the proxy's own queries. Returns false for a client's command. */
     private boolean asks(Execution execution, Backend backend) {
         Request request = execution.request();
         Consumer<InternalQuery.Answer> asker = request.asker();
@@ -266,7 +273,9 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         return true;
     }
 
-    /** Asks this follower's engine for a {@code FOUND_ROWS()} that the leader's would be asked for. */
+    /**
+     * Fetches {@code FOUND_ROWS()} from this follower's engine and inlines it in a statement that goes to the leader.
+     */
     private boolean carriesFoundRows(Execution execution, Backend backend) {
         Request request = execution.request();
         Backend reader = links.at(ConnectionRole.READER);
@@ -296,7 +305,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         return true;
     }
 
-    /** Notes what stored programs may leave; true if they have to be read first. */
+    /** Records the session state that stored programs may create. Returns true if the programs must be loaded first. */
     private boolean awaitsPrograms(Execution execution, Backend backend) {
         Request request = execution.request();
         Optional<StoredPrograms> programs = context.cluster().programs();
@@ -316,7 +325,9 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         return reading.isPresent();
     }
 
-    /** A step can outlive its command's timeout. Its error must not fail the next command. */
+    /**
+     * Handles a failed step. A step can outlive its command's timeout, and its error must not fail the next command.
+     */
     private void stepFailed(ErrPacket error) {
         if (preparing != null && preparing.isWaiting()) {
             preparing = null;
@@ -332,7 +343,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         dispatch();
     }
 
-    /** Gives the connections back if nothing is under way and they hold nothing that the session would miss. */
+    /** Releases the backends if no command is in progress and they hold no state that the session needs. */
     void rest() {
         SessionState state = session.state();
         if (stepping || active.current() != null || links.open().isEmpty() || !state.mayRest()) {
@@ -370,12 +381,13 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         Optional<SessionLogin> login = session.login();
         SessionSettings journal = session.state().journal();
         boolean leaves =
-                request.statement().kind() == Kind.USE || request.isWithoutDatabase(); // a database that may be gone
+                // The default database may no longer exist.
+                request.statement().kind() == Kind.USE || request.isWithoutDatabase();
         stepping = login.isPresent()
                 && opener.open(link, view, login.get(), leaves ? "" : journal.database(), journal.first());
     }
 
-    /** Closes connections that no longer fit the role. The former leader may first answer the command in flight. */
+    /** Closes backends that no longer match the role. A former leader may first respond to the command in flight. */
     private void closeUnfit(RoleView view) {
         links.unfitWriter(view).ifPresent(writer -> {
             switch (losses.drain(writer)) {
@@ -403,7 +415,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         }
     }
 
-    /** The node's role or leader has changed. */
+    /** Reacts to a change of the node's role or of the leader. */
     void roleChanged(RoleView view) {
         closeUnfit(view);
         if (opener.giveUpIfUnfit(view)) {
@@ -413,7 +425,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         dispatch();
     }
 
-    /** The session starts over, perhaps as somebody else: what was begun for it before is of no use. */
+    /** Cancels pending connection attempts, because the session is being reset, possibly with another account. */
     void startOver() {
         if (opener.giveUp()) {
             stepping = false;
@@ -422,7 +434,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         full = null;
     }
 
-    /** What failed before says nothing of the next attempt. */
+    /** Cancels the retry delay, because earlier failures do not predict the next attempt. */
     private void tryAtOnce() {
         ScheduledFuture<?> paused = pause;
         if (paused != null) {
@@ -461,7 +473,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         if (!ProxyErrors.isConnectionLost(error)) {
             active.fail(error);
         } else if (request.large() || (request.form() == null && request.command() >= 0)) {
-            session.client().close(); // the client does not listen
+            session.client().close(); // The client is not waiting for a response.
         } else {
             session.client().refuseAndClose(error);
         }
@@ -476,7 +488,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         } else if (failure instanceof SqlException refused
                 && ProxyErrors.isAccountLimit(refused.error())
                 && failures == 0) {
-            context.pool().clear(); // connections that no session has count for the limit
+            context.pool().clear(); // Pooled backends count toward the account's limit.
         } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeading(refused.error())) {
             loginRefused(link, refused.error());
             return;
@@ -495,7 +507,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     private void loginRefused(ConnectionRole link, ErrPacket error) {
         Request request = active.current();
         if (request != null && link == ConnectionRole.READER) {
-            request.forLeader(true); // what it lacks, the default database for one, may not have arrived here
+            request.forLeader(true); // This node may not have applied what the login needs, such as the database.
             stepped();
         } else if (request == null || request.command() < 0) {
             refused(error);

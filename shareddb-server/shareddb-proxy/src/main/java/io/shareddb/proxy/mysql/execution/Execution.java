@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One forwarded command, from its arrival to its answer. It owns the request, the phase, the deadline and the response
- * in flight. A step that completes late finds the execution no longer {@linkplain #isWaiting waiting}, and its result
- * is dropped. Event loop only, except for {@link #inFlight}.
+ * One forwarded command, from its arrival to its response. It owns the request, the phase, the deadline and the
+ * response in flight. A step that completes late finds the execution no longer {@linkplain #isWaiting waiting}, and its
+ * result is dropped. Event loop only, except for {@link #inFlight}.
  */
 public final class Execution {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The phases in their usual order. A command returns to {@code ROUTING} after each step and before a retry. */
     public enum Phase {
-        /** The command waits for a leader, an engine or a read barrier. */
+        /** The command waits for a leader, an engine or a read index. */
         ROUTING,
         CONNECTING,
         /** The backend receives the session's settings, or catches up with its writes. */
@@ -28,7 +28,7 @@ public final class Execution {
         AWAITING_COMMIT,
         /** The response is complete, and the proxy reads back the session state. */
         TRACKING,
-        /** The command was answered or cancelled. */
+        /** The response was sent, or the command was cancelled. */
         DONE
     }
 
@@ -41,9 +41,9 @@ public final class Execution {
 
     private final Request request;
     private Phase phase = Phase.ROUTING;
-    private volatile @Nullable InFlightCommand inFlight; // monitoring reads its age
+    private volatile @Nullable InFlightCommand inFlight; // Monitoring reads its age from other threads.
     private @Nullable ScheduledFuture<?> timer;
-    private @Nullable LongAdder waiters; // counts this command while the timer runs
+    private @Nullable LongAdder waiters; // Counts this command while the timer runs.
 
     Execution(Request request) {
         this.request = request;
@@ -58,12 +58,12 @@ public final class Execution {
         return open != null && open.isHeld() ? Phase.AWAITING_COMMIT : phase;
     }
 
-    /** Tells whether the command still has to be sent. */
+    /** Returns whether the command still has to be sent. */
     boolean isWaiting() {
         return phase == Phase.ROUTING || phase == Phase.CONNECTING || phase == Phase.SYNCING;
     }
 
-    /** Tells whether the command waits to be sent, or a backend executes it. */
+    /** Returns whether the command is waiting to be sent or is executing on a backend. */
     boolean isOpen() {
         return phase != Phase.TRACKING && phase != Phase.DONE;
     }
@@ -79,13 +79,13 @@ public final class Execution {
         }
     }
 
-    /** Notes that a backend executes the command. */
+    /** Records that a backend is executing the command. */
     void sent(InFlightCommand command) {
         phase = Phase.STREAMING;
         inFlight = command;
     }
 
-    /** Stops following the response. Late events of that response are dropped, and the command may be sent again. */
+    /** Detaches from the response. Late events of that response are dropped, and the command may be sent again. */
     void recall() {
         InFlightCommand open = inFlight;
         if (open != null) {
@@ -95,7 +95,7 @@ public final class Execution {
         }
     }
 
-    /** Notes that the response is complete. The command is never sent again. */
+    /** Records that the response is complete. The command is never sent again. */
     void track() {
         phase = Phase.TRACKING;
     }
@@ -108,7 +108,10 @@ public final class Execution {
         request.release();
     }
 
-    /** Calls {@code listener} once: soon, or at the deadline. Has no effect while the timer runs. */
+    /**
+     * Calls {@code listener} once, after the poll interval or at the deadline, whichever is earlier. Has no effect
+     * while the timer runs.
+     */
     void startTimer(EventLoop loop, Duration limit, LongAdder waiting, Listener listener) {
         if (timer != null || !isWaiting()) {
             return;

@@ -40,33 +40,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client's command that a backend is executing. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+/** A client command that a backend is currently executing. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 public final class InFlightCommand implements ResponseStream.Sink {
 
     private static final Logger log = LoggerFactory.getLogger(InFlightCommand.class);
 
-    /** Receives the response, and the events that end it. */
+    /** Receives the response and the events that complete or abort it. */
     interface Listener {
-        /** Passes {@code packets}, which this method owns, to the client. */
+        /** Forwards {@code packets} to the client. This method takes ownership of the buffer. */
         void relay(ByteBuf packets);
 
-        /** The response contains {@code error}. */
+        /** Called when the response contains {@code error}. */
         void failed(ErrPacket error);
 
-        /** The response is complete. */
+        /** Called when the response is complete. */
         void answered(InFlightCommand done);
 
-        /** This follower's engine refused the command without executing it. */
+        /** Called when this follower's engine rejected the command without executing it. */
         void needsLeader(InFlightCommand refused);
 
-        /** A former leader refused the command without executing it. */
+        /** Called when a former leader rejected the command without executing it. */
         void notExecuted(InFlightCommand refused);
 
-        /** The response cannot be completed, and the client has to be told {@code outcome}. */
+        /** Called when the response cannot be completed. The listener must report {@code outcome} to the client. */
         void abandon(InFlightCommand open, Outcome outcome);
 
-        /** The command failed, and the session has to close without an error packet. */
+        /** Called when the command failed and the session must close without an error packet. */
         void hangUp(InFlightCommand open);
     }
 
@@ -78,9 +78,9 @@ public final class InFlightCommand implements ResponseStream.Sink {
     private final ResponseStream stream;
     private @Nullable Map<String, String> variables;
     private boolean stateChanged;
-    private boolean explained; // what changed the state
+    private boolean explained; // True if the state change has a known cause.
     private boolean commits;
-    private boolean records; // the OK at hand waits until the cluster has what was set
+    private boolean records; // True if the current OK is held until the new global settings are replicated.
     private boolean failed;
     private boolean interrupted;
     private boolean hasResult;
@@ -126,7 +126,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
         return stream;
     }
 
-    /** When it was sent, as {@link System#nanoTime}. Any thread. */
+    /** Returns the {@link System#nanoTime} at which the command was sent. May be called from any thread. */
     public long beganNanos() {
         return beganNanos;
     }
@@ -135,24 +135,27 @@ public final class InFlightCommand implements ResponseStream.Sink {
         return failed;
     }
 
-    /** Its error {@linkplain ProxyErrors#escapesHandlers escapes handlers}. */
+    /**
+     * Returns whether the command failed with an error that {@linkplain ProxyErrors#escapesHandlers bypasses SQL
+     * handlers}.
+     */
     boolean interrupted() {
         return interrupted;
     }
 
-    /** What it cost. */
+    /** Returns the statistics of this execution, which took {@code micros} microseconds. */
     public Execution execution(long micros) {
         return new Execution(
                 micros, backend.route().link() == ConnectionRole.WRITER, failed, fullScan, stream.rows(), rowsChanged);
     }
 
-    /** What it has waited for, as far as that was seen. */
+    /** Returns the waits that were observed for this command. */
     SlowStatement.Waits waits() {
         ObservedWaits seen = observed == null ? new ObservedWaits(beganNanos) : observed;
         return seen.with(beganNanos - request.receivedNanos(), heldNanos);
     }
 
-    /** The engine was asked what it does. */
+    /** Records a sample of the engine's activity for this command. */
     public void observe(Observation now) {
         if (observed == null) {
             observed = new ObservedWaits(beganNanos);
@@ -169,7 +172,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
         known.put(variable.name(), variable.value());
     }
 
-    /** What the engine said of the session's state, where the text of the command did not. */
+    /** Returns the session state changes that the engine reported and that are not known from the statement text. */
     SessionState.Reported reported() {
         Map<String, String> known = variables;
         return known == null && !stateChanged
@@ -177,12 +180,12 @@ public final class InFlightCommand implements ResponseStream.Sink {
                 : new SessionState.Reported(known == null ? Map.of() : known, stateChanged, explained);
     }
 
-    /** Drops the results of pending waits, because the session no longer follows this response. */
+    /** Detaches this command from its session. The results of pending waits are then ignored. */
     void detach() {
         detached = true;
     }
 
-    /** An OK with a known GTID waits for the log. */
+    /** Returns whether an OK is being held until its GTID is committed to the Raft log. */
     boolean isHeld() {
         return held != null;
     }
@@ -215,7 +218,8 @@ public final class InFlightCommand implements ResponseStream.Sink {
         long seq = 0;
         for (SessionChange change : ok.changes()) {
             if (change instanceof SessionChange.SystemVariable variable) {
-                if (variable.name().equals("last_gtid")) { // empty after the reset of a pooled connection; no setting
+                // This is not a session setting. The value is empty after a pooled connection was reset.
+                if (variable.name().equals("last_gtid")) {
                     committed = variable.value().isEmpty() ? committed : variable.value();
                 } else if (variable.name().equals(TrackedChanges.SEQ)) {
                     seq = Long.parseLong(variable.value());
@@ -244,7 +248,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
         }
         Statement statement = request.statement();
         if (stateChanged && statement.kind() == Statement.Kind.OTHER && !statement.pins() && !statement.computes()) {
-            backend.restoresSettings(); // a definition that the leader's node has rewritten
+            backend.restoresSettings(); // The state change comes from DDL that the leader has rewritten.
         }
         records = backend.route().local()
                 && (statement.setsGlobals() || statement.changesEvents())
@@ -257,7 +261,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
         return passes;
     }
 
-    /** Closes the session before it can do harm, because a statement has bypassed the policy. */
+    /** Closes the session before it can cause damage, because a statement has bypassed the statement policy. */
     private void fenced(String variable) {
         log.warn("session {} changed {} indirectly and is being closed", session.id(), variable);
         if (!detached) {
@@ -269,7 +273,10 @@ public final class InFlightCommand implements ResponseStream.Sink {
         }
     }
 
-    /** False if the OK has to wait until the log has {@code committed}. */
+    /**
+     * Returns whether the OK may be sent now, or false if it must be held until the GTID {@code committed} is in the
+     * log.
+     */
     private boolean passesGate(@Nullable String committed, long seq) {
         Backend.Route route = backend.route();
         CommitPolicy.Check check =
@@ -290,7 +297,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
         return isCommitted(gtid);
     }
 
-    /** What was set is told to be set when it is so for the cluster, and not before. */
+    /** Holds the OK of {@code SET GLOBAL} or of a change to scheduled events until the new values are replicated. */
     private void recordVariables() {
         backend.channel().config().setAutoRead(false);
         session.context()
@@ -300,7 +307,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
                         recorded -> spreadVariables(), backend.channel().eventLoop())
                 .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
                     if (detached) {
-                        return; // the client has gone, or the connection has
+                        return; // The client or the backend has disconnected.
                     }
                     backend.channel().config().setAutoRead(true);
                     if (failure != null) {
@@ -313,7 +320,10 @@ public final class InFlightCommand implements ResponseStream.Sink {
                 }));
     }
 
-    /** The client's next session may begin on any node. One that lags takes the values later, by itself. */
+    /**
+     * Asks the other nodes to apply the new global variables, because the client's next session may start on any node.
+     * A lagging node applies them later without being asked.
+     */
     private CompletionStage<Void> spreadVariables() {
         if (!request.statement().setsGlobals()) {
             return CompletableFuture.completedFuture(null);
@@ -335,8 +345,8 @@ public final class InFlightCommand implements ResponseStream.Sink {
     }
 
     /**
-     * MariaDB reports a change of state where a statement was prepared before, and where one is executed in a database
-     * of its own.
+     * Returns whether a reported state change has a known cause. MariaDB reports one after a statement was prepared,
+     * and when a prepared statement executes in a database other than the session's.
      */
     private boolean isExplained() {
         PreparedStatement prepared = request.prepared();
@@ -346,8 +356,8 @@ public final class InFlightCommand implements ResponseStream.Sink {
     }
 
     /**
-     * Tells clients what they asked to be told, not what the proxy asked for. Says how far the history is to other
-     * nodes always, and after a commit to clients that asked for it.
+     * Rewrites the OK so that it contains only the session changes that the client asked for, not those that the proxy
+     * tracks. Adds the committed sequence number for peers, and after a commit for clients that requested it.
      */
     @Override
     public Optional<OkPacket> replacement(OkPacket ok) {
@@ -386,7 +396,10 @@ public final class InFlightCommand implements ResponseStream.Sink {
         return wanted && backend.route().local() && backend.route().link() == ConnectionRole.WRITER;
     }
 
-    /** The leader's half of promise 1: nobody hears of a commit that the log does not have. */
+    /**
+     * Returns whether the Raft log has committed the GTID, and otherwise holds the OK until it has. This is the
+     * leader's part of the guarantee that no client sees a commit that is missing from the log.
+     */
     private boolean isCommitted(String text) {
         ProxyContext context = session.context();
         Gtid gtid = context.engine().gtid(text);
@@ -413,7 +426,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
         heldNanos = System.nanoTime() - since;
         session.context().metrics().gateWaited(heldNanos);
         if (detached || resolving) {
-            return; // the client has gone, or the connection has
+            return; // The client or the backend has disconnected.
         }
         take(CommitPolicy.onLogAnswer(committed, records));
     }
@@ -435,7 +448,10 @@ public final class InFlightCommand implements ResponseStream.Sink {
         }
     }
 
-    /** The epoch ended, or the engine is gone, before the log had the transaction: it will tell. */
+    /**
+     * Determines the outcome of the held commit from the log. Called when the epoch ended or the engine was lost before
+     * the log committed the transaction.
+     */
     void resolve() {
         Gtid gtid = held;
         if (gtid == null || resolving) {
@@ -455,7 +471,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
 
     private void resolved(CommitResolution.Result result) {
         if (detached) {
-            stream.cancel(); // the client has gone
+            stream.cancel(); // The client has disconnected.
             return;
         }
         if (result != CommitResolution.Result.UNKNOWN) {
@@ -467,7 +483,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
                 held = null;
                 stream.release();
                 session.client().flush();
-                if (!detached) { // there was more to come, and it will not
+                if (!detached) { // The response had further results, which will never arrive.
                     listener.abandon(this, Outcome.UNKNOWN);
                 }
             }
@@ -483,7 +499,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
         listener.failed(error);
         session.state().diagnosed(true);
         if (session.client().isKilled() && !session.isPeer()) {
-            listener.hangUp(this); // without a word, as engines do
+            listener.hangUp(this); // Engines also close a killed session without an error packet.
             return false;
         }
         if (backend.route().link() == ConnectionRole.READER && untouched && isForLeader(error) && !request.large()) {
@@ -502,7 +518,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
             session.client().endAfterCommand();
         }
         if (!backend.route().local() && ProxyErrors.isConnectionLost(error)) {
-            listener.hangUp(this); // the client's driver reports that error by itself
+            listener.hangUp(this); // The client's driver reports the lost connection itself.
             return false;
         }
         // A routine can raise any error after it has changed the session.
@@ -517,7 +533,10 @@ public final class InFlightCommand implements ResponseStream.Sink {
         return true;
     }
 
-    /** It writes, or the session may do nothing before it has changed its password, which it does there. */
+    /**
+     * Returns whether the command must be retried on the leader: it writes, or the session must first change its
+     * expired password, which happens on the leader.
+     */
     private static boolean isForLeader(ErrPacket error) {
         return error.number() == ProxyErrors.READ_ONLY_TRANSACTION
                 || error.number() == ProxyErrors.OPTION_PREVENTS

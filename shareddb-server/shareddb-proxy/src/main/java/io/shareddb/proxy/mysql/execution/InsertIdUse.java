@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which commands use the session's {@code LAST_INSERT_ID()}, or its like for sequences. Stateless. */
+/** Detects commands that use the session's {@code LAST_INSERT_ID()} or the last value of a sequence. Stateless. */
 final class InsertIdUse {
     private static final Pattern NAMES =
             Pattern.compile("last_insert_id|@@(?:session\\.|local\\.)?`?identity", Pattern.CASE_INSENSITIVE);
@@ -20,7 +20,7 @@ final class InsertIdUse {
 
     private InsertIdUse() {}
 
-    /** Whether {@code request} asks for the value that a sequence gave the session last. */
+    /** Returns whether {@code request} reads the value that a sequence last generated for the session. */
     static boolean namesSequenceValue(Request request) {
         PreparedStatement prepared = request.prepared();
         return SEQUENCE_VALUE
@@ -28,7 +28,7 @@ final class InsertIdUse {
                 .find();
     }
 
-    /** Whether {@code request} names it. */
+    /** Returns whether the text of {@code request} mentions the last insert id. */
     static boolean isLikely(Request request) {
         return switch (request.command()) {
             case CommandCode.QUERY -> request.usesInsertId() || isNamedIn(request.body());
@@ -44,7 +44,7 @@ final class InsertIdUse {
         return sql != null && isNamedIn(new String(sql, StandardCharsets.ISO_8859_1));
     }
 
-    /** Tells whether {@code sql} names the last insert id. */
+    /** Returns whether {@code sql} mentions the last insert id. */
     static boolean isNamedIn(CharSequence sql) {
         return HINTS.occursIn(sql) && NAMES.matcher(sql).find();
     }

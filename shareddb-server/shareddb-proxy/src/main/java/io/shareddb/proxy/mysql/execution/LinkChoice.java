@@ -7,7 +7,10 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a session and its command to the {@link Router}. Event loop only; changes nothing. */
+/**
+ * Selects the backend for a command by describing the session and the command to the {@link Router}. Has no side
+ * effects. Event loop only.
+ */
 final class LinkChoice implements Router.Facts {
     private final Session session;
 
@@ -15,7 +18,10 @@ final class LinkChoice implements Router.Facts {
         this.session = session;
     }
 
-    /** Returns the connection for {@code request}, which need not be open; null if the command has to wait. */
+    /**
+     * Returns the role of the backend for {@code request}, or null if the command must wait. The backend may not be
+     * open yet.
+     */
     @Nullable
     ConnectionRole choose(RoleView view, Request request) {
         return switch (Router.route(role(view), need(request), this)) {

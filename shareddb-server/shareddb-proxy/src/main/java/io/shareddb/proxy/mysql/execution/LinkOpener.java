@@ -30,24 +30,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a session's connections, one at a time: logs in, makes the engine report what the proxy tracks, and makes local
- * ones read-only. Event loop only.
+ * Opens the backends of a session, one at a time. It logs in, enables the session tracking that the proxy needs, and
+ * makes reader connections read-only. Event loop only.
  */
 final class LinkOpener {
     private static final Logger log = LoggerFactory.getLogger(LinkOpener.class);
 
-    /** Hears how it went. */
+    /** Receives the result of a connection attempt. */
     interface Listener {
-        /** It is one of the session's {@link SessionConnections} now, and ready. */
+        /** Called when the backend is ready and has been added to the session's {@link SessionConnections}. */
         void opened(Backend backend);
 
-        /** Nobody there, or somebody who will not have us. */
+        /** Called when the server is unreachable or has rejected the connection. */
         void notOpened(ConnectionRole link, SocketAddress address, Throwable failure);
 
-        /** The engine refuses what the proxy needs of each session; the connection is closed. */
+        /**
+         * Called when the engine rejects the session setup that the proxy requires. The connection is already closed.
+         */
         void refused(ErrPacket error);
 
-        /** It was lost before it was ready. */
+        /** Called when the connection was lost before it was ready. */
         void lostWhileOpening();
     }
 
@@ -59,7 +61,11 @@ final class LinkOpener {
     private Backend.@Nullable Route connecting;
     private long attempts;
 
-    /** @param owner of the connections that are opened */
+    /**
+     * Creates a factory for one session.
+     *
+     * @param owner the owner of all backends that this factory opens
+     */
     LinkOpener(ProxyContext context, Channel client, SessionConnections links, Backend.Owner owner, Listener listener) {
         this.context = context;
         this.client = client;
@@ -69,11 +75,11 @@ final class LinkOpener {
     }
 
     /**
-     * Begins.
+     * Starts to open a backend.
      *
-     * @param database to be chosen at login where that can be; empty for none
-     * @param first what a connection to the leader has to execute first
-     * @return whether there is an address at all; if not, the role changes under our hands
+     * @param database the database to select at login if possible, or empty for none
+     * @param first a statement that a connection to the leader must execute first
+     * @return false if there is no address to connect to, which means that the node's role is changing
      */
     boolean open(ConnectionRole link, RoleView view, SessionLogin login, String database, Optional<String> first) {
         LocalEngine engine = context.engine().now().orElse(null);
@@ -101,12 +107,12 @@ final class LinkOpener {
     }
 
     /**
-     * To open one connection.
+     * One attempt to open a backend.
      *
-     * @param leader another node; null to connect to {@code engine}, this node's
-     * @param database to be chosen at login; empty for none
-     * @param first what a connection to the leader has to execute first
-     * @param seq up to which the engine has applied the history for certain
+     * @param leader the address of the remote leader, or null to connect to the local {@code engine}
+     * @param database the database to select at login, or empty for none
+     * @param first a statement that a connection to the leader must execute first
+     * @param seq the sequence number up to which the engine is known to have applied transactions
      */
     private record Attempt(
             long number,
@@ -186,19 +192,24 @@ final class LinkOpener {
         connected(backend, attempt.engine(), attempt.first());
     }
 
-    /** What is not ASCII waits until the engine's session has the client's character set. */
+    /**
+     * Returns the database to select at login. A non-ASCII name is selected later, once the backend uses the client's
+     * character set.
+     */
     private static String databaseAtLogin(String name) {
         return name.chars().allMatch(letter -> letter < 128) ? name : "";
     }
 
-    /** Gives up an attempt, which was another user's; says whether there was one. */
+    /** Cancels the pending attempt, which belongs to the previous user, and returns whether there was one. */
     boolean giveUp() {
         boolean open = connecting != null;
         connecting = null;
         return open;
     }
 
-    /** Gives up an attempt to reach a leader who leads no more and may never answer; says whether there was one. */
+    /**
+     * Cancels a pending attempt to reach a former leader, which may never respond, and returns whether there was one.
+     */
     boolean giveUpIfUnfit(RoleView view) {
         Backend.Route attempt = connecting;
         if (attempt != null && attempt.link() == ConnectionRole.WRITER && !SessionConnections.fits(attempt, view)) {
@@ -246,7 +257,7 @@ final class LinkOpener {
         backend.close();
         if (ProxyErrors.isPasswordExpired(error)) {
             listener.refused(ProxyErrors.passwordExpired());
-        } else if (backend.route().link() == ConnectionRole.READER) { // its init_connect may write
+        } else if (backend.route().link() == ConnectionRole.READER) { // The engine's init_connect may write.
             listener.notOpened(ConnectionRole.READER, backend.channel().remoteAddress(), new SqlException(error));
         } else {
             log.warn("the engine refused a session setting that the proxy needs: {}", error.message());

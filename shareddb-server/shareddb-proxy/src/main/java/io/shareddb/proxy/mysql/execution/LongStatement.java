@@ -20,11 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@code COM_QUERY} or {@code COM_STMT_PREPARE} of more than {@link CommandStream#WHOLE_BYTES}. The session receives
- * all of it outside the heap, checks it on another thread, and frees each part as soon as it has sent that part on.
+ * A {@code COM_QUERY} or {@code COM_STMT_PREPARE} of more than {@link CommandStream#WHOLE_BYTES}. The session buffers
+ * the whole statement off-heap, checks it on another thread, and frees each chunk as soon as it has been forwarded.
  * Event loop only.
  *
- * <pre>Waiting → Receiving → Checking → Checked → Sending → Released, or Receiving → Discarding → Released</pre>
+ * <pre>
+ * Waiting → Receiving → Checking → Checked → Sending → Released, or Receiving → Discarding → Released
+ * </pre>
  */
 public final class LongStatement {
     private static final Logger log = LoggerFactory.getLogger(LongStatement.class);
@@ -32,9 +34,9 @@ public final class LongStatement {
     private enum State {
         WAITING,
         RECEIVING,
-        /** The statement is too long. The client gets the error when it has sent the rest. */
+        /** The statement is too long. The client receives the error after it has sent the rest. */
         DISCARDING,
-        /** Another thread reads the buffers. */
+        /** Another thread is reading the buffers. */
         CHECKING,
         CHECKED,
         SENDING,
@@ -53,10 +55,10 @@ public final class LongStatement {
     private long admittedNanos;
 
     /**
-     * Requests memory for the command that waits in the session's {@link CommandStream}.
+     * Reserves memory for the command that is waiting in the session's {@link CommandStream}.
      *
      * @param executor receives the command after it has passed the check
-     * @param textOffset of the statement in the payload
+     * @param textOffset the offset of the statement text in the payload, in bytes
      */
     public LongStatement(
             Session session, Consumer<Request> executor, int command, int textOffset, LongStatementCheck check) {
@@ -69,12 +71,12 @@ public final class LongStatement {
         this.check = check;
         this.packets = new HeldPackets(session.channel().alloc());
         this.maxBytes = Math.min(budget.maxBytes(), 1 << 30);
-        // Two statements that reserved packet by packet could wait for each other.
+        // Reserve everything at once. Two statements that reserve packet by packet could deadlock.
         this.room =
                 budget.reserve(bytes.isPresent() ? bytes.getAsInt() : maxBytes, false, session.client()::resumeLater);
     }
 
-    /** Begins to receive if the memory has been granted. */
+    /** Starts receiving the statement if the memory has been granted. */
     public void resume() {
         if (state == State.WAITING && room.isGranted()) {
             state = State.RECEIVING;
@@ -84,22 +86,25 @@ public final class LongStatement {
         }
     }
 
-    /** Tells whether the bytes that the client sends belong to this statement. */
+    /** Returns whether incoming bytes from the client belong to this statement. */
     boolean isReceiving() {
         return state == State.RECEIVING || state == State.DISCARDING;
     }
 
-    /** Tells whether a backend has received only a part of the statement. */
+    /** Returns whether a backend has received only part of the statement. */
     boolean isSending() {
         return state == State.SENDING;
     }
 
-    /** Tells whether other sessions wait while the client has been sending for longer than {@code limit}. */
+    /**
+     * Returns whether other sessions are waiting for memory and the client has been sending for longer than
+     * {@code limit}.
+     */
     public boolean blocksOthersLongerThan(Duration limit, long nowNanos) {
         return isReceiving() && nowNanos - admittedNanos > limit.toNanos() && room.isContended();
     }
 
-    /** Takes the next bytes from the client; {@code bytes} is owned by this method. */
+    /** Buffers the next bytes from the client. This method takes ownership of {@code bytes}. */
     public void receive(ByteBuf bytes) {
         try {
             if (state == State.RECEIVING && packets.wireBytes() + (long) bytes.readableBytes() <= maxBytes) {
@@ -113,7 +118,7 @@ public final class LongStatement {
         }
     }
 
-    /** Checks the statement, which is complete now, and then executes or refuses it. */
+    /** Checks the fully received statement, and then executes or rejects it. */
     void received() {
         session.client().updateReading();
         if (state == State.DISCARDING) {
@@ -147,7 +152,10 @@ public final class LongStatement {
         }
     }
 
-    /** Sends as much as {@code backend} takes now. The caller repeats this when the backend is writable again. */
+    /**
+     * Sends chunks while {@code backend} is writable. The caller must call this again when the backend becomes
+     * writable.
+     */
     public void sendTo(Backend backend) {
         state = State.SENDING;
         Channel channel = backend.channel();
@@ -162,7 +170,9 @@ public final class LongStatement {
         }
     }
 
-    /** Frees the memory, but during the check only when that has ended. Idempotent. */
+    /**
+     * Frees the memory. Has no effect while the check is running; the memory is then freed after the check. Idempotent.
+     */
     public void release() {
         if (state != State.CHECKING && state != State.RELEASED) {
             state = State.RELEASED;

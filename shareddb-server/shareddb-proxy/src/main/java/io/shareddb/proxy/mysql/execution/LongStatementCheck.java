@@ -12,12 +12,13 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Optional;
 
 /**
- * Applies the checks of short statements to a {@link LongStatement}. It reads the text with a cursor, so its memory
- * does not depend on the length. Immutable; any thread.
+ * Applies the checks for ordinary statements to a {@link LongStatement}. The text is read with a cursor, so memory use
+ * does not depend on its length. Immutable and thread-safe.
  *
- * @param policy the engine's; empty if this node does not know its engine yet, and leaves the check to the leader
+ * @param policy the engine's statement policy; empty if this node does not know its engine yet and leaves the check to
+ *     the leader
  * @param backslashEscapes false under {@code NO_BACKSLASH_ESCAPES}
- * @param multiStatements whether the client may send several statements in one text
+ * @param multiStatements whether the client may send several statements in one query
  */
 public record LongStatementCheck(
         Optional<StatementPolicy> policy, ClientCharset charset, boolean backslashEscapes, boolean multiStatements) {
@@ -29,11 +30,11 @@ public record LongStatementCheck(
     /**
      * The result of the check.
      *
-     * @param statement the meaning for the session, which is assumed to have state on its connection afterwards
+     * @param statement the classification; the session is assumed to have state on its backend afterwards
      */
     record Verdict(Optional<ErrPacket> refusal, Statement statement, boolean usesInsertId) {}
 
-    /** Checks {@code text}, which has one character for each byte. */
+    /** Checks {@code text}, which has one character per byte. */
     Verdict check(CharSequence text) {
         CharSequence sql = charset.hideTrailingBytesInView(text);
         return new Verdict(

@@ -4,7 +4,7 @@ import io.shareddb.proxy.mysql.client.Observation;
 import io.shareddb.proxy.stats.SlowStatement;
 import org.jspecify.annotations.Nullable;
 
-/** What a long statement was seen waiting for, in nanoseconds. Event loop only. */
+/** Accumulates the sampled wait times of a slow statement, in nanoseconds. Event loop only. */
 final class ObservedWaits {
     private long lastNanos;
     private long majority;
@@ -12,12 +12,16 @@ final class ObservedWaits {
     private @Nullable String blocker;
     private @Nullable Long rowsRead;
 
-    /** @param beganNanos when the engine got the statement */
+    /**
+     * Creates an empty record of waits.
+     *
+     * @param beganNanos the time at which the statement was sent to the engine
+     */
     ObservedWaits(long beganNanos) {
         lastNanos = beganNanos;
     }
 
-    /** What the engine says now is taken for what it did since the last time. */
+    /** Attributes the time since the previous sample to the state that the engine reports now. */
     void add(Observation seen, long nowNanos) {
         long passed = nowNanos - lastNanos;
         lastNanos = nowNanos;
@@ -30,7 +34,7 @@ final class ObservedWaits {
         rowsRead = seen.rowsRead() == null ? rowsRead : seen.rowsRead();
     }
 
-    /** With what the proxy itself knows, in nanoseconds as well. */
+    /** Combines the sampled waits with those that the proxy measured itself, which are also given in nanoseconds. */
     SlowStatement.Waits with(long node, long gate) {
         return new SlowStatement.Waits(node / 1_000, (majority + gate) / 1_000, lock / 1_000, blocker, rowsRead);
     }

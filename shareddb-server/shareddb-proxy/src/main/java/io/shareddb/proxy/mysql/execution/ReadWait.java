@@ -22,10 +22,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Lets a read see what its consistency demands: asks the leader how far the history is, waits until this node's log and
- * engine are there, and gives the read to the leader where that takes too long. One step at a time. Event loop only.
+ * Delays a read until it satisfies its consistency level. The gate obtains the read index from the leader, waits until
+ * the local log and engine have reached it, and routes the read to the leader on a timeout. Runs one step at a time.
+ * Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // the loop runs as long as the session
+@SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
 final class ReadWait {
     private static final long RETRY_MILLIS = 20;
 
@@ -33,7 +34,11 @@ final class ReadWait {
     private final EventLoop loop;
     private final Runnable done;
 
-    /** @param done called after each step that a method began */
+    /**
+     * Creates a gate for one session.
+     *
+     * @param done called after each asynchronous step has completed
+     */
     ReadWait(ProxyContext context, EventLoop loop, Runnable done) {
         this.context = context;
         this.loop = loop;
@@ -41,11 +46,12 @@ final class ReadWait {
     }
 
     /**
-     * Whether {@code request} must know first what was committed anywhere: it asks for that, or for more than a leader
-     * knows of, which then may have been deposed without having heard of it.
+     * Returns whether {@code request} needs a read index first. This is true for strong reads. It is also true if the
+     * read requires a higher sequence number than this leader has committed, because the leader may have been deposed
+     * without noticing.
      *
-     * @param leads this node does, as far as it knows
-     * @param peer the session is another node's, which has asked already where that was wanted
+     * @param leads whether this node believes that it is the leader
+     * @param peer whether the session belongs to another node, which has already obtained any read index that it needs
      */
     boolean needsBarrier(Request request, SessionState state, boolean leads, boolean peer) {
         if (!request.readsRows() || request.barrierPassed() || state.inTransaction()) {
@@ -57,7 +63,10 @@ final class ReadWait {
                                 > context.cluster().history().committedSeq());
     }
 
-    /** What it must see at least; what its node has acknowledged counts as of the first time that this is asked. */
+    /**
+     * Returns the minimum sequence number that the read must see. For the node level, the first call fixes the node's
+     * acknowledged sequence number.
+     */
     private long wantedSeq(Request request, SessionState state) {
         return switch (consistency(request, state)) {
             case EVENTUAL -> request.minSeq();
@@ -69,9 +78,7 @@ final class ReadWait {
         };
     }
 
-    /**
-     * Why this node's engine must not answer {@code request}: it may be far behind, and nobody asked for stale data.
-     */
+    /** Returns an error if the local engine may be far behind and {@code request} does not accept stale data. */
     Optional<ErrPacket> staleRefusal(Request request, SessionState state) {
         boolean asksForFresh = request.readsRows() && consistency(request, state) != Consistency.EVENTUAL;
         return asksForFresh ? context.cluster().refusesReads().map(ProxyErrors::staleRead) : Optional.empty();
@@ -84,13 +91,13 @@ final class ReadWait {
                 .orElse(context.config().consistency());
     }
 
-    /** Asks this node's log, which leads. */
+    /** Obtains the read index from the local log. This node must be the leader. */
     void barrierHere(Request request) {
         AtomicBoolean answered = new AtomicBoolean();
         Future<?> limit = loop.schedule(
                 () -> {
                     if (answered.compareAndSet(false, true)) {
-                        done.run(); // asks again, until the command has waited as long as it may
+                        done.run(); // Retries until the command reaches its deadline.
                     }
                 },
                 context.config().times().ownWriteWait().toMillis() + 1,
@@ -111,7 +118,7 @@ final class ReadWait {
                 }));
     }
 
-    /** Asks the leader through {@code writer}. */
+    /** Obtains the read index from the leader through {@code writer}. */
     void barrierAt(Backend writer, Request request) {
         InternalQuery.run(writer, "SHOW SHAREDDB BARRIER").thenAccept(answer -> {
             Optional<String> seq = answer.value();
@@ -119,13 +126,16 @@ final class ReadWait {
                 request.barrierPassed(Long.parseLong(seq.get()));
                 done.run();
             } else {
-                writer.channel().close(); // it does not lead: heard of as a loss
+                writer.channel().close(); // The node is not the leader. The session handles this as a lost connection.
                 loop.schedule(done, RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }
 
-    /** Begins the next step on {@code reader}; false if what depends on data may run. */
+    /**
+     * Starts the next wait on {@code reader}. Returns false if no wait is needed and statements that depend on data may
+     * run.
+     */
     boolean begin(Backend reader, Request request, SessionState state) {
         Consistency consistency = consistency(request, state);
         boolean eventual = consistency == Consistency.EVENTUAL;
@@ -178,7 +188,7 @@ final class ReadWait {
         return true;
     }
 
-    /** Another session waits for the same. */
+    /** Joins the wait of another session for the same sequence number. */
     private void awaitOther(CompletionStage<ReadProgress.Outcome> other, Request request) {
         context.metrics().ownWriteWaits.increment();
         other.thenAccept(outcome -> loop.execute(() -> {

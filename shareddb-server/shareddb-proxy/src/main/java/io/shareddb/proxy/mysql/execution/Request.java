@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One command on its way through a session. Event loop only; owns its packet. */
+/** One command and its processing state within a session. The request owns its packet. Event loop only. */
 public final class Request {
     private static final int BODY_OFFSET = Packets.HEADER_BYTES + 1;
     private static final int STATEMENT_ID_BYTES = 4;
@@ -44,7 +44,8 @@ public final class Request {
     private ReadHint hint = ReadHint.NONE;
     private boolean barrierPassed;
     private long minSeq;
-    private long acknowledgedSeq = -1; // of its node when it began
+    // The highest sequence number that the node had acknowledged when the request started.
+    private long acknowledgedSeq = -1;
     private @Nullable Backend only;
     private @Nullable Backend longDataSentTo;
     private boolean rewritten;
@@ -54,11 +55,13 @@ public final class Request {
     private @Nullable ProxyStatement forLeadersProxy;
 
     /**
-     * @param sql what to repeat on another connection once it succeeded; empty for nothing
-     * @param form of the answer; null if the command has none
-     * @param packet whole, with its header, owned by the request; null where the bytes follow in pieces, or where no
-     *     command is sent
-     * @param large the bytes follow in pieces
+     * Creates a request.
+     *
+     * @param sql the statement to replay on other backends after it succeeds, or empty for none
+     * @param form the type of the response, or null if the command has no response
+     * @param packet the complete packet with its header, which the request then owns; null if the bytes are streamed or
+     *     no command is sent
+     * @param large whether the bytes are streamed in chunks
      */
     public Request(
             int command,
@@ -97,12 +100,12 @@ public final class Request {
         return large;
     }
 
-    /** When it came, as {@link System#nanoTime}. */
+    /** Returns the {@link System#nanoTime} at which the command was received. */
     long receivedNanos() {
         return receivedNanos;
     }
 
-    /** Counts it; null for what is no statement. */
+    /** Returns the statistics counter of this request, or null if the request is not a statement. */
     public @Nullable StatementCounter counter() {
         return counter;
     }
@@ -112,22 +115,24 @@ public final class Request {
         return this;
     }
 
-    /** Since when it waits for a connection. */
+    /** Returns the {@link System#nanoTime} at which the request started to wait for a backend. */
     public long startNanos() {
         return startNanos;
     }
 
-    /** It is to be sent again: how long it was executed before is not what it waits for a leader. */
+    /**
+     * Restarts the wait timer before a retry, so that earlier execution time does not count as waiting for a leader.
+     */
     void waitsAnew() {
         startNanos = System.nanoTime();
     }
 
-    /** A client wants it executed, and it may need room on the disk. */
+    /** Returns whether this is a client command that may need disk space. */
     boolean grows() {
         return command >= 0 && form != null && statement.grows();
     }
 
-    /** The same, or it may drop something. */
+    /** Returns whether this is a client command that may write or drop data. */
     boolean mayWrite() {
         return grows()
                 || (command >= 0
@@ -137,12 +142,14 @@ public final class Request {
                         && statement.settings().isEmpty());
     }
 
-    /** It goes on with what an earlier command began, on that one's connection: it sees what that saw. */
+    /**
+     * Returns whether this command continues an earlier one. It then runs on the same backend and sees the same data.
+     */
     boolean continues() {
         return command == CommandCode.STMT_FETCH || command == CommandCode.STMT_RESET;
     }
 
-    /** A client wants rows of tables as they are now. */
+    /** Returns whether this is a client command that reads current table rows. */
     boolean readsRows() {
         return command >= 0
                 && statement.kind() == Statement.Kind.READ
@@ -150,12 +157,12 @@ public final class Request {
                 && !continues();
     }
 
-    /** What it does depends on what is in the database, its databases included. */
+    /** Returns whether the result depends on stored data, including which databases exist. */
     boolean reads() {
         return readsRows() || (command >= 0 && statement.kind() == Statement.Kind.USE);
     }
 
-    /** The local engine will not do, whatever the statement looks like. */
+    /** Returns whether the request must run on the leader, regardless of how its statement is classified. */
     boolean forLeader() {
         return forLeader;
     }
@@ -164,7 +171,7 @@ public final class Request {
         forLeader = value;
     }
 
-    /** Its text, one character for each byte, for people who want to know what a session does; empty if it has none. */
+    /** Returns the statement text for monitoring, one character per byte, or an empty string if there is none. */
     String text() {
         return text;
     }
@@ -174,19 +181,22 @@ public final class Request {
         return this;
     }
 
-    /** The statement that it executes or is about, which must be prepared where it runs; null for none. */
+    /**
+     * Returns the prepared statement that this command executes or refers to, or null. The statement must be prepared
+     * on the backend that runs the command.
+     */
     public @Nullable PreparedStatement prepared() {
         return prepared;
     }
 
-    /** It is about {@code statement}. */
+    /** Associates this request with {@code statement}. */
     public Request about(PreparedStatement statement) {
         prepared = statement;
         cleanup = statement.cleanup();
         return this;
     }
 
-    /** What executing the statement that it prepares will do; null if it prepares none. */
+    /** Returns the classification of the statement that this request prepares, or null if it prepares none. */
     @Nullable
     Statement prepares() {
         return prepares;
@@ -197,7 +207,7 @@ public final class Request {
         return this;
     }
 
-    /** It executes and brings the types of its parameters, or needs none. */
+    /** Returns whether this execution includes its parameter types or needs none. */
     boolean bringsTypes() {
         return bringsTypes;
     }
@@ -207,7 +217,7 @@ public final class Request {
         return this;
     }
 
-    /** Tells whether this is a long statement that names the session's {@code LAST_INSERT_ID()}. */
+    /** Returns whether this is a long statement that mentions {@code LAST_INSERT_ID()}. */
     boolean usesInsertId() {
         return usesInsertId;
     }
@@ -217,7 +227,7 @@ public final class Request {
         return this;
     }
 
-    /** What the leader's proxy answers instead of its engine; null for all else. */
+    /** Returns the statement if the leader's proxy answers it instead of the engine, or null otherwise. */
     public @Nullable ProxyStatement forLeadersProxy() {
         return forLeadersProxy;
     }
@@ -227,7 +237,7 @@ public final class Request {
         return this;
     }
 
-    /** What a comment in the statement asks for. */
+    /** Returns the read hint from a comment in the statement. */
     public ReadHint hint() {
         return hint;
     }
@@ -237,7 +247,7 @@ public final class Request {
         return this;
     }
 
-    /** The leader has said how far a linearizable read must see. */
+    /** Returns whether the leader has provided the read index for a linearizable read. */
     boolean barrierPassed() {
         return barrierPassed;
     }
@@ -247,19 +257,22 @@ public final class Request {
         minSeq = seq;
     }
 
-    /** Everything up to {@code seq}, which its node has acknowledged; only the first call counts. */
+    /**
+     * Requires this read to see all transactions up to {@code seq}, which the node has acknowledged. Only the first
+     * call has an effect.
+     */
     void sees(long seq) {
         if (acknowledgedSeq < 0) {
             acknowledgedSeq = seq;
         }
     }
 
-    /** What it must see at least, on top of what its session must. */
+    /** Returns the minimum sequence number that this request must see, in addition to the session's minimum. */
     long minSeq() {
         return Math.max(Math.max(minSeq, acknowledgedSeq), hint.minSeq());
     }
 
-    /** The one connection that can execute it; null if any may do. */
+    /** Returns the only backend that can execute this request, or null if any backend can. */
     @Nullable
     Backend only() {
         return only;
@@ -270,7 +283,7 @@ public final class Request {
         return this;
     }
 
-    /** Where the long data held for it went. */
+    /** Returns the backend to which the buffered long data was sent, or null. */
     @Nullable
     Backend longDataSentTo() {
         return longDataSentTo;
@@ -281,8 +294,8 @@ public final class Request {
     }
 
     /**
-     * The same for the same statement with the same parameters, whichever session sends it; empty for what many send
-     * all the time, such as {@code COMMIT}, and where the packet is not here.
+     * Returns a hash of the statement and its parameters that is the same in all sessions. The result is empty for very
+     * common statements such as {@code COMMIT}, and if the request does not hold its packet.
      */
     OptionalLong fingerprint() {
         ByteBuf held = packet;
@@ -295,7 +308,8 @@ public final class Request {
         if (common || held == null || command < 0 || form == null) {
             return OptionalLong.empty();
         }
-        int offset = BODY_OFFSET + (about == null ? 0 : STATEMENT_ID_BYTES); // each session has another id
+        // The statement id differs between sessions.
+        int offset = BODY_OFFSET + (about == null ? 0 : STATEMENT_ID_BYTES);
         int length = Math.max(0, held.readableBytes() - offset);
         long hash = ByteBufUtil.hashCode(held.slice(held.readerIndex() + held.readableBytes() - length, length));
         int text = about == null ? command : Arrays.hashCode(about.sql());
@@ -317,7 +331,7 @@ public final class Request {
                         : 0);
     }
 
-    /** A copy of what follows the command byte; null if the packet is not here. */
+    /** Returns a copy of the bytes after the command byte, or null if the request does not hold its packet. */
     byte @Nullable [] body() {
         ByteBuf held = packet;
         return held == null
@@ -325,7 +339,7 @@ public final class Request {
                 : ByteBufUtil.getBytes(held, held.readerIndex() + BODY_OFFSET, held.readableBytes() - BODY_OFFSET);
     }
 
-    /** The proxy sends its text for itself, and this gets the answer; null for a client's command. */
+    /** Returns the callback for the response if the proxy issued this query itself, or null for a client command. */
     @Nullable
     Consumer<InternalQuery.Answer> asker() {
         return asker;
@@ -336,7 +350,10 @@ public final class Request {
         return this;
     }
 
-    /** The session's default database cannot be chosen: somebody has dropped it, or revoked the right to it. */
+    /**
+     * Returns whether the session's default database cannot be selected, because it was dropped or access to it was
+     * revoked.
+     */
     boolean isWithoutDatabase() {
         return withoutDatabase;
     }
@@ -345,7 +362,7 @@ public final class Request {
         withoutDatabase = true;
     }
 
-    /** What its connection has to execute if it is interrupted. */
+    /** Returns the statements that the backend must execute if this request is interrupted. */
     List<String> cleanup() {
         return cleanup;
     }
@@ -354,16 +371,16 @@ public final class Request {
         cleanup = statements;
     }
 
-    /** Its text is what the engine is to execute. */
+    /** Returns whether the statement has already been rewritten for the engine. */
     boolean isRewritten() {
         return rewritten;
     }
 
     /**
-     * Puts another statement in place of the one at the end of the packet.
+     * Replaces the statement at the end of the packet.
      *
-     * @param oldBytes length of the statement that is there
-     * @param sql one character for each byte
+     * @param oldBytes the length of the current statement
+     * @param sql the new statement, one character per byte
      */
     void rewrite(int oldBytes, String sql) {
         ByteBuf held = packet;
@@ -380,12 +397,12 @@ public final class Request {
         rewritten = true;
     }
 
-    /** The packet as it is; null if there is none. */
+    /** Returns the packet without retaining it, or null if there is none. */
     public @Nullable ByteBuf packet() {
         return packet;
     }
 
-    /** The local engine refused it because it writes, whatever it looks like. */
+    /** Returns whether the local engine rejected the statement as a write, regardless of its classification. */
     boolean refusedLocally() {
         return refusedLocally;
     }
@@ -394,14 +411,17 @@ public final class Request {
         refusedLocally = value;
     }
 
-    /** The packet, the caller's to release, which stays here as well for a second try. */
+    /**
+     * Returns a retained duplicate of the packet, which the caller must release. The request keeps the packet for a
+     * retry.
+     */
     @Nullable
     ByteBuf retainedPacket() {
         ByteBuf held = packet;
         return held == null ? null : held.retainedDuplicate();
     }
 
-    /** The packet, the caller's; there is none afterwards. */
+    /** Removes the packet from this request and transfers its ownership to the caller. */
     @Nullable
     ByteBuf takePacket() {
         ByteBuf held = packet;

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the history who made the transactions that a session commits on this node's engine. Event loop only. */
+/**
+ * Records in the transaction history which client made the transactions that a session commits on the local engine.
+ * Event loop only.
+ */
 final class SessionOrigin {
     private static final int MOST_STATEMENTS = 10;
     private static final int LONGEST_PROGRAM = 64;
@@ -25,7 +28,7 @@ final class SessionOrigin {
         this.session = session;
     }
 
-    /** The engine has executed {@code request}, or its first statement. */
+    /** Called when the engine has executed {@code request}, or its first statement. */
     void executed(Request request) {
         Statement statement = request.statement();
         if (!(statement.changesRows() || statement.callsRoutine())
@@ -38,7 +41,7 @@ final class SessionOrigin {
         statements.add(text == null ? "…" : TransactionDecoder.withoutCredentials(text));
     }
 
-    /** The log has {@code gtid}, which the session has just committed. */
+    /** Called when the log contains {@code gtid}, which the session has just committed. */
     void committed(Gtid gtid) {
         if (plain == null) {
             plain = of(session.login().orElseThrow());
@@ -63,14 +66,14 @@ final class SessionOrigin {
         return session.context().cluster().nodeHistory();
     }
 
-    /** A command is about to be sent. */
+    /** Called before a command is sent. */
     void sending() {
         if (!session.state().inTransaction()) {
             statements.clear();
         }
     }
 
-    /** The session starts over, perhaps as somebody else. */
+    /** Called when the session is reset, possibly for a different user. */
     void reset() {
         plain = null;
     }

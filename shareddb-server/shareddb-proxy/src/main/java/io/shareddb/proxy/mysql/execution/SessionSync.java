@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a connection has to do before a command may run on it: make the session's settings, prepare the
- * statement, reach what a read must see. One step at a time. Event loop only.
+ * Brings a backend up to date before a command runs on it. It replays the session's settings, prepares the statement,
+ * and waits for the transactions that a read must see. Runs one step at a time. Event loop only.
  */
 final class SessionSync {
     private static final Logger log = LoggerFactory.getLogger(SessionSync.class);
@@ -29,10 +29,12 @@ final class SessionSync {
     private final Consumer<ErrPacket> refused;
 
     /**
-     * @param reads for what reads must see
-     * @param definitions for statements that define something
-     * @param done called after each step that {@link #begin} began
-     * @param refused called instead when the engine will not do what the command needs, or was lost while it did
+     * Creates the synchronizer for one session.
+     *
+     * @param reads delays reads until they satisfy their consistency level
+     * @param definitions rewrites DDL statements
+     * @param done called after each step that {@link #begin} started
+     * @param refused called instead of {@code done} if the engine rejects a required step or is lost during it
      */
     SessionSync(ReadWait reads, DefinitionRewriter definitions, Runnable done, Consumer<ErrPacket> refused) {
         this.reads = reads;
@@ -41,7 +43,7 @@ final class SessionSync {
         this.refused = refused;
     }
 
-    /** Begins the next step; false if there is none left. */
+    /** Starts the next step, or returns false if no step is left. */
     boolean begin(Backend backend, Request request, SessionState state) {
         if (request.continues()) {
             return false;
@@ -51,7 +53,7 @@ final class SessionSync {
         List<SessionSettings.Entry> missing = journal.after(backend.journalVersion(), writer);
         String database = missingDatabase(backend, request, journal);
         boolean aboutLast =
-                request.statement().target() == Target.LAST; // what is asked in between would be the last one
+                request.statement().target() == Target.LAST; // An internal query would become the last statement.
         boolean noTables = request.statement().target() == Target.NO_TABLES
                 || request.statement().kind() == Kind.SET;
         boolean waits = (!database.isEmpty() && !noTables) || (request.reads() && !aboutLast);
@@ -75,8 +77,8 @@ final class SessionSync {
     }
 
     /**
-     * Where the command belongs and the connection is not: in the session's default database or, to prepare a
-     * statement, in the one that was the default when its client prepared it. Empty if there is nothing to choose.
+     * Returns the database that the backend must select first, or an empty string for none. This is the session's
+     * default database or, to prepare a statement, the default database at the time when the client prepared it.
      */
     private static String missingDatabase(Backend backend, Request request, SessionSettings journal) {
         if (request.isWithoutDatabase() && backend.database().isEmpty()) {
@@ -89,10 +91,13 @@ final class SessionSync {
         return there ? "" : wanted;
     }
 
-    /** It may not be there yet, while other settings can be made anywhere. */
+    /**
+     * Selects the database. Unlike other settings, this can fail because the database has not been replicated to the
+     * engine yet.
+     */
     private void choose(Backend backend, Request request, String database, SessionSettings journal) {
         if (journal.database().isEmpty()) {
-            refused.accept(ProxyErrors.noDatabase()); // there would be no way back to none
+            refused.accept(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
             return;
         }
         InternalQuery.use(backend, database).thenAccept(answer -> {
@@ -111,7 +116,7 @@ final class SessionSync {
         });
     }
 
-    /** The engine will not do what the command needs: another one might. */
+    /** Handles a failed step. If a reader rejected the step, the request is rerouted to the leader. */
     private void failed(Backend backend, Request request, InternalQuery.Answer answer) {
         if (endedEngine(answer)) {
             return;
@@ -121,14 +126,16 @@ final class SessionSync {
             return;
         }
         if (!answer.isLost()) {
-            request.forLeader(true); // what it names may not have arrived here; the next command tries again
+            request.forLeader(true); // The object may not be replicated here yet. The next command tries locally again.
         }
         done.run();
     }
 
     /**
-     * What the client once asked for may have ended the engine: no other one gets it. @return whether the client is
-     * told so
+     * Fails the command if the connection was lost during a step. The replayed statement may have crashed the engine,
+     * so it must not be sent to another one.
+     *
+     * @return whether the client receives an error
      */
     private boolean endedEngine(InternalQuery.Answer answer) {
         boolean ended = answer.error().filter(ProxyErrors::isConnectionLost).isPresent();
@@ -162,14 +169,15 @@ final class SessionSync {
         return false;
     }
 
-    /** Makes a setting of the session on a connection that lacks it. No command runs there without the setting. */
+    /** Replays a session setting on a backend that lacks it. No command runs on that backend without the setting. */
     private void repeat(Backend backend, Request request, SessionState state, SessionSettings.Entry entry) {
         InternalQuery.run(backend, entry.sql()).thenAccept(answer -> {
             if (endedEngine(answer)) {
                 return;
             }
             ErrPacket error = answer.error().orElse(null);
-            if (error == null || ProxyErrors.isPasswordExpired(error)) { // the session may only change its password
+            // With an expired password, the session can only change its password.
+            if (error == null || ProxyErrors.isPasswordExpired(error)) {
                 backend.journalVersion(entry.version());
             } else if (answer.isLost() || ProxyErrors.isNotLeading(error)) {
                 var unused = backend.channel().close();

@@ -23,15 +23,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session's part in {@link CommitOutcomes}, next to the leader's engine: it hands out the token of the open
- * transaction, sets its marker before {@code COMMIT}, and answers questions about outcomes. Event loop only.
+ * Handles the commit tokens of one session on the leader, using {@link CommitOutcomes}. It issues the token of the open
+ * transaction, writes its marker before {@code COMMIT}, and answers outcome queries. Event loop only.
  */
 public final class SessionTokens {
     private static final String VARIABLE = "shareddb_transaction";
     private static final List<ColumnDefinition> OUTCOME =
             Stream.of("outcome", "seq", "reason").map(ColumnDefinition::text).toList();
 
-    /** A COMMIT that fails so has logged nothing: syntax, lock wait, deadlock, read-only, XA. */
+    /** The errors after which a COMMIT has logged nothing: syntax, lock wait timeout, deadlock, read-only and XA. */
     private static final Set<Integer> REFUSALS = Set.of(1064, 1205, 1213, 1290, 1399);
 
     private final Session session;
@@ -41,7 +41,10 @@ public final class SessionTokens {
     private @Nullable TrackedTransaction transaction;
     private @Nullable Prepared prepared;
 
-    /** The step before {@code request} is done; {@code answer} replaces sending it, unless it is null. */
+    /**
+     * The result of the step that precedes {@code request}. If {@code answer} is not null, it runs instead of sending
+     * the request.
+     */
     private record Prepared(Request request, @Nullable Runnable answer) {}
 
     SessionTokens(Session session, ActiveCommand active, Backend.Owner owner) {
@@ -56,7 +59,10 @@ public final class SessionTokens {
                         && select.variable().equals(VARIABLE));
     }
 
-    /** Begins the step that {@code request} needs first, and calls {@code done} after it; false if there is none. */
+    /**
+     * Starts the step that must precede {@code request} and calls {@code done} afterwards. Returns false if no step is
+     * needed.
+     */
     public boolean prepare(Request request, Backend backend, Runnable done) {
         if (!backend.route().local() || (prepared != null && prepared.request() == request)) {
             return false;
@@ -98,10 +104,14 @@ public final class SessionTokens {
     }
 
     private CommitOutcomes outcomes() {
-        return session.context().cluster().nodeHistory().orElseThrow().outcomes(); // a leader is a member
+        // A leader is always a member, so it has a history.
+        return session.context().cluster().nodeHistory().orElseThrow().outcomes();
     }
 
-    /** Called right before {@code request} is sent; true if it was dealt with here instead. */
+    /**
+     * Called immediately before {@code request} is sent. Returns true if the request was handled here and must not be
+     * sent.
+     */
     boolean intercept(Request request, Backend backend) {
         Runnable answer = prepared != null && prepared.request() == request ? prepared.answer() : null;
         prepared = null;
@@ -152,7 +162,7 @@ public final class SessionTokens {
         }
     }
 
-    /** The engine rolls back when its connection closes; the client hears of it as after any such loss. */
+    /** Rolls back the transaction by closing its backend. The client is notified as after any lost connection. */
     private void rollBack(TrackedTransaction revoked, Backend backend) {
         if (revoked.equals(transaction)) {
             owner.lost(backend);
@@ -164,19 +174,22 @@ public final class SessionTokens {
                 .reply(result.payloads(session.capabilities(), session.state().lastStatus()));
     }
 
-    /** Whether the answer to a {@code COMMIT} with a token is awaited. It must be heard even if the client has gone. */
+    /**
+     * Returns whether the response to a {@code COMMIT} with a token is pending. That response must be read even if the
+     * client has disconnected.
+     */
     boolean isCommitting() {
         return transaction != null && transaction.isCommitting();
     }
 
-    /** The engine answers the command at hand with {@code error}. */
+    /** Called when the engine responds to the current command with {@code error}. */
     void failed(ErrPacket error) {
         if (transaction != null && REFUSALS.contains(error.number())) {
             transaction.commitAnswered();
         }
     }
 
-    /** The engine has answered {@code done}, and the log has what it committed. */
+    /** Called when the engine has responded to {@code done} and the log contains any transaction that it committed. */
     void answered(InFlightCommand done) {
         if (transaction == null) {
             return;
@@ -191,7 +204,7 @@ public final class SessionTokens {
         }
     }
 
-    /** The transaction is over, or its connection is. */
+    /** Releases the token, because the transaction has finished or its backend was closed. */
     public void release() {
         if (transaction != null) {
             transaction.release();

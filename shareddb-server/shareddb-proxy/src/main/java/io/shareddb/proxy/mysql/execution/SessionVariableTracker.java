@@ -22,23 +22,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /**
- * Notes what a command has set in its session, so that it can be made again on other connections: from its text, from
- * what the engine reported, else by asking the engine. Event loop only.
+ * Records the session variables that a command has set, so that they can be replayed on other backends. The values come
+ * from the statement text, from the engine's session tracking, or else from a query. Event loop only.
  */
 final class SessionVariableTracker {
-    /** {@code SET NAMES} sets these; the engine reports the others. */
+    /** The setting name of {@code SET NAMES}. The engine reports all variables that it sets except the collation. */
     private static final String NAMES = "names";
 
     private static final String COLLATION = "collation_connection";
-    /** {@code SET SESSION TRANSACTION ISOLATION LEVEL}; the engine reports it. */
+    /** The setting name of {@code SET SESSION TRANSACTION ISOLATION LEVEL}. The engine reports the value. */
     private static final String ISOLATION = "tx";
-    /** {@code SET SESSION TRANSACTION READ ONLY}, or {@code READ WRITE}. */
+    /** The setting name of {@code SET SESSION TRANSACTION READ ONLY} and {@code READ WRITE}. */
     private static final String ACCESS_MODE = "tx access";
 
-    /** {@code SET GLOBAL} leaves nothing in the session. */
+    /** The setting name of {@code SET GLOBAL}, which does not change the session. */
     private static final String GLOBALS = "global";
 
-    /** All of {@code session_track_*} in the journal. */
+    /** The key under which all {@code session_track_*} variables are recorded. */
     private static final String TRACKERS = "SESSION_TRACK";
 
     private static final Pattern VARIABLE = Pattern.compile("(?!tx$)[a-z0-9_]+");
@@ -52,7 +52,11 @@ final class SessionVariableTracker {
     private final Deque<String> cleanup = new ArrayDeque<>(0);
     private boolean trackersChanged;
 
-    /** @param then called when everything is known, perhaps before {@link #keep} returns */
+    /**
+     * Creates a tracker for one completed command.
+     *
+     * @param then called when tracking is complete, possibly before {@link #keep} returns
+     */
     SessionVariableTracker(Session session, InFlightCommand done, Runnable then) {
         this.session = session;
         this.state = session.state();
@@ -60,14 +64,14 @@ final class SessionVariableTracker {
         this.then = then;
     }
 
-    /** Begins. */
+    /** Starts tracking the effects of the completed command. */
     void keep(InFlightCommand done) {
         Request request = done.request();
         Statement statement = request.statement();
         boolean upToDate = isUpToDate();
         if (done.failed()) {
-            done.reported().variables().keySet().forEach(this::mustAsk); // set before the part that failed
-            if (statement.computes()) { // the first of several may have set it
+            done.reported().variables().keySet().forEach(this::mustAsk); // These variables were set before the failure.
+            if (statement.computes()) { // An earlier statement in the same query may have set them.
                 statement.settings().forEach(this::mustAsk);
             }
         } else if (!request.sql().isEmpty()) {
@@ -93,20 +97,24 @@ final class SessionVariableTracker {
                 && !backend.route().local()
                 && statement.mayCommit(state.inTransaction())
                 && session.links().has(backend)) {
-            askLeaderForSeq().thenRun(() -> settlePrograms(done)); // tables without transactions keep what it wrote
+            // Non-transactional tables keep the writes of a failed statement.
+            askLeaderForSeq().thenRun(() -> settlePrograms(done));
         } else {
             settlePrograms(done);
         }
     }
 
-    /** Asks for the status flags, which an error lacks. Its number does not tell whether a transaction is open. */
+    /**
+     * Fetches the status flags, which an error packet lacks. The error number does not show whether a transaction is
+     * open.
+     */
     private void settleTransaction(InFlightCommand done) {
         if (!session.links().has(backend)) {
             lost();
             next();
             return;
         }
-        session.client().active(); // the connection must not be given back meanwhile
+        session.client().active(); // The backend must not be released in the meantime.
         (backend.route().local() ? InternalQuery.ping(backend) : askLeaderForSeq()).thenAccept(answer -> {
             if (answer.error().isPresent()) {
                 lost();
@@ -117,7 +125,10 @@ final class SessionVariableTracker {
         });
     }
 
-    /** Reads have to see what a statement committed before it failed. */
+    /**
+     * Fetches the leader's sequence number, because later reads must see anything that the statement committed before
+     * it failed.
+     */
     private CompletionStage<InternalQuery.Answer> askLeaderForSeq() {
         session.client().active();
         return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(answer -> {
@@ -149,7 +160,7 @@ final class SessionVariableTracker {
             settled();
             return;
         }
-        session.client().active(); // the connection must not be given back meanwhile
+        session.client().active(); // The backend must not be released in the meantime.
         InternalQuery.run(backend, ProgramState.QUESTION).thenAccept(answer -> {
             answer.value().ifPresent(state.programs()::told);
             settled();
@@ -176,14 +187,15 @@ final class SessionVariableTracker {
     private void noteReported(SessionState.Reported reported, Statement statement) {
         boolean sets = statement.kind() == Kind.SET || statement.computes();
         if (!sets && !reported.stateChanged() && reported.variables().isEmpty()) {
-            return; // nearly always
+            return; // This is the common case.
         }
         Set<String> needed = needed();
         for (Map.Entry<String, String> variable : reported.variables().entrySet()) {
             if (sets && needed.contains(variable.getKey()) && !TrackedChanges.isAbout(variable.getKey())) {
                 note(variable.getKey(), Optional.of(variable.getValue()), false);
             } else {
-                // SET STATEMENT reports what has ended with it, and no report says whether a value is a number
+                // Query the value: SET STATEMENT reports values that no longer apply, and reports do not say whether a
+                // value is numeric.
                 mustAsk(variable.getKey());
             }
         }
@@ -205,7 +217,8 @@ final class SessionVariableTracker {
             return;
         }
         if (session.isPeer()) {
-            state.leavesUnseenSetting(); // its client's proxy asks, and thinks that it stays set here
+            // The forwarding proxy queries the value and relies on it staying set on this backend.
+            state.leavesUnseenSetting();
             return;
         }
         if (setting.equals(NAMES)) {
@@ -229,7 +242,10 @@ final class SessionVariableTracker {
         }
     }
 
-    /** Asks for one more, or makes the engine report again what the proxy needs, or ends. */
+    /**
+     * Runs the next pending step: queries a variable or a lock, runs a cleanup statement, restores session tracking, or
+     * finishes.
+     */
     private void next() {
         String variable = unknown.poll();
         String lock = variable == null ? locks.poll() : null;
@@ -238,7 +254,7 @@ final class SessionVariableTracker {
         } else if (lock != null) {
             askForLock(lock);
         } else if (!cleanup.isEmpty() && session.links().has(backend)) {
-            state.leavesUnseen(); // the connection must not be given back meanwhile
+            state.leavesUnseen(); // The backend must not be released in the meantime.
             InternalQuery.run(backend, cleanup.remove()).thenRun(this::next);
         } else if (trackersChanged) {
             trackersChanged = false;
@@ -258,7 +274,7 @@ final class SessionVariableTracker {
             if (answer.isLost()) {
                 lost();
             } else if (answer.error().filter(ProxyErrors::isNoSessionVariable).isPresent()) {
-                next(); // nothing was set: the engine passed over a comment for another one
+                next(); // Nothing was set: the engine skipped an executable comment meant for another engine.
                 return;
             } else if (answer.error().isPresent()) {
                 cannotRepeat();
@@ -276,7 +292,7 @@ final class SessionVariableTracker {
 
     private void askForLock(String name) {
         if (!session.links().has(backend)) {
-            next(); // it went with the connection, which the session will be told
+            next(); // The lock was lost with the backend, and the session will be notified of that.
             return;
         }
         InternalQuery.run(backend, "SELECT IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()")
@@ -288,13 +304,13 @@ final class SessionVariableTracker {
                 });
     }
 
-    /** What was set went with the connection before anybody could ask. */
+    /** Records that the backend was lost before the new values could be read. */
     private void lost() {
         unknown.clear();
         state.lost().settingLost();
     }
 
-    /** What the engine has to report for the proxy itself. */
+    /** Returns the variables that the engine must report for the proxy's own use. */
     private Set<String> needed() {
         return dialect().map(SessionDialect::trackedVariables).orElse(Set.of());
     }

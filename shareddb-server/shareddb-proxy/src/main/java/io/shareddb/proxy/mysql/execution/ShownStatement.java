@@ -6,33 +6,33 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The text of a command as lists of sessions show it. It is decoded only when somebody looks. Immutable. */
+/** The text of a command as displayed in session lists. The text is decoded only on demand. Immutable. */
 public final class ShownStatement {
     public static final ShownStatement NONE = new ShownStatement(null, "");
 
     private static final int SUMMARY_BYTES = 1_000;
 
     private final byte @Nullable [] prepared;
-    private final String text; // one character for each byte
+    private final String text; // One character per byte.
 
     private ShownStatement(byte @Nullable [] prepared, String text) {
         this.prepared = prepared;
         this.text = text;
     }
 
-    /** Keeps no more of a query than {@link #summary} needs. */
+    /** Captures the statement of {@code request}, keeping only as much of a query as {@link #summary} needs. */
     public static ShownStatement of(Request request) {
         String text = request.text();
         return new ShownStatement(prepared(request), text.substring(0, Math.min(text.length(), SUMMARY_BYTES)));
     }
 
-    /** All of the statement; null if the command has none. */
+    /** Returns the complete statement, or null if the command has none. */
     public static @Nullable String whole(Request request) {
         byte[] prepared = prepared(request);
         return ProcessEntry.info(prepared == null ? request.text().getBytes(StandardCharsets.ISO_8859_1) : prepared);
     }
 
-    /** The first 1,000 bytes of the statement; null if the command has none. */
+    /** Returns the first 1,000 bytes of the statement, or null if the command has none. */
     public @Nullable String summary() {
         return ProcessEntry.info(
                 prepared == null

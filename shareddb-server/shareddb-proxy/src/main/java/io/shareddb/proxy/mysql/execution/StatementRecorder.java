@@ -10,8 +10,8 @@ import io.shareddb.proxy.stats.StatementStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a session's statements, and remembers slow ones. Those of other nodes' sessions are counted there; here only
- * what their engine did is remembered. Event loop only.
+ * Counts the statements of a session and records slow ones. Statements of peer sessions are counted on their own node;
+ * this node records only their execution on its engine. Event loop only.
  */
 public final class StatementRecorder {
     private final Session session;
@@ -20,7 +20,7 @@ public final class StatementRecorder {
         this.session = session;
     }
 
-    /** Finds the counter for a statement that arrives; null where it is not counted. */
+    /** Returns the counter for an incoming statement, or null if the statement is not counted. */
     public @Nullable StatementCounter counter(String key, String sql) {
         return session.isPeer()
                 ? null
@@ -29,7 +29,7 @@ public final class StatementRecorder {
                         .counter(key, sql, session.state().backslashEscapes());
     }
 
-    /** The same for executions of a prepared statement. */
+    /** Returns the counter for executions of {@code prepared}, or null if they are not counted. */
     public @Nullable StatementCounter counter(PreparedStatement prepared) {
         StatementCounter known = prepared.counter();
         if (known == null || known.isRetired()) {
@@ -40,7 +40,7 @@ public final class StatementRecorder {
         return known;
     }
 
-    /** {@code request} was not executed, or nobody knows what became of it. */
+    /** Records that {@code request} was not executed or that its outcome is unknown. */
     public void failed(Request request) {
         StatementCounter counter = request.counter();
         if (counter != null) {
@@ -53,7 +53,7 @@ public final class StatementRecorder {
         }
     }
 
-    /** {@code done} was answered. */
+    /** Records a command whose response is complete. */
     public void answered(InFlightCommand done) {
         Request request = done.request();
         StatementCounter counter = request.counter();

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The history's parts on one node, and their threads. These read the log and are never interrupted. Thread-safe. */
+/**
+ * Owns the transaction history components of one node and their threads. The threads read the log and are never
+ * interrupted. Thread-safe.
+ */
 public final class NodeHistory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHistory.class);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -48,7 +51,10 @@ public final class NodeHistory implements AutoCloseable {
             new LinkedBlockingQueue<>(MOST_QUESTIONS),
             new DefaultThreadFactory("outcomes", true));
 
-    /** Nothing runs before {@link #start}. {@code directory} must go whenever the log is replaced. */
+    /**
+     * Creates the components. No task runs before {@link #start}. The caller must delete {@code directory} whenever the
+     * log is replaced.
+     */
     public NodeHistory(
             NodeId own, Path directory, LogArchive archive, CommitOutcomes.Leader leader, boolean recordsStatements)
             throws IOException {
@@ -61,7 +67,7 @@ public final class NodeHistory implements AutoCloseable {
         questions.allowCoreThreadTimeOut(true);
     }
 
-    /** Keeps index and origins up to date from now on. The log has started. */
+    /** Starts the tasks that keep the index and the origins up to date. The log must already be started. */
     public void start() {
         RepeatedTask.schedule(upkeep, TICK, "index the history", () -> {
             Throttle throttle = new Throttle(() -> archive.committed().logIndex(), closed);
@@ -87,12 +93,15 @@ public final class NodeHistory implements AutoCloseable {
         return outcomes;
     }
 
-    /** Whether origins include the text of statements. */
+    /** Returns whether origins include the text of statements. */
     public boolean recordsStatements() {
         return recordsStatements;
     }
 
-    /** A client of this node's engine has just committed {@code gtid}, and the log has it. Does not block. */
+    /**
+     * Records the origin of {@code gtid}, which a client of the local engine has just committed and which is in the
+     * log. Does not block.
+     */
     public void committed(Gtid gtid, Origin origin) {
         long seq = archive.recentSeq(gtid);
         if (seq > 0) {
@@ -100,7 +109,7 @@ public final class NodeHistory implements AutoCloseable {
         }
     }
 
-    /** Call before the log is closed. */
+    /** Stops the threads and flushes the origins. Must be called before the log is closed. */
     @Override
     public void close() {
         upkeep.shutdown();

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Slows down the thread that runs it: to 2 % of a core while the log grows, else to half a core. One thread. Throws
- * {@link CancellationException} when the node stops.
+ * Limits the calling thread to 2% of a core while the log is growing, and to half a core otherwise. Throws
+ * {@link CancellationException} when the node stops. Not thread-safe.
  */
 final class Throttle implements Runnable {
     private static final long SLICE_NANOS = Duration.ofMillis(10).toNanos();

@@ -1,4 +1,6 @@
-/** What a node keeps beside its log: the index of the history, origins of transactions, outcomes of commits. */
+/**
+ * The data that a node keeps alongside its log: the transaction history index, transaction origins and commit outcomes.
+ */
 @NullMarked
 package io.shareddb.proxy.mysql.history;
 

@@ -25,15 +25,18 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The commands of replicas and other binlog readers, answered from the log of this node. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail in a way that matters
+/** Serves the commands of replicas and other binlog readers from this node's log. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failure to close the channel is harmless.
 public final class BinlogCommands {
     private static final Logger log = LoggerFactory.getLogger(BinlogCommands.class);
     private static final String READS_BINLOG = "REPLICATION SLAVE";
     private static final String SEES_ACCOUNTS = "SUPER";
     private static final int CHECK_SECONDS = 2;
 
-    /** For so many checks in a row the engine may fail to tell a reader's privileges: it may be restarting. */
+    /**
+     * The number of consecutive privilege checks that may fail before a reader is disconnected. The engine may be
+     * restarting.
+     */
     private static final int MAX_FAILED_CHECKS = 30;
 
     private static final ErrPacket DENIED = new ErrPacket(
@@ -47,14 +50,18 @@ public final class BinlogCommands {
     private final ClusterAccess cluster;
     private final Runnable beginDump;
 
-    /** @param beginDump resets the session and gives its channel to the dump */
+    /**
+     * Creates the handler for one session.
+     *
+     * @param beginDump resets the session and hands its channel over to the dump
+     */
     public BinlogCommands(Session session, Runnable beginDump) {
         this.beginDump = beginDump;
         this.session = session;
         this.cluster = session.context().cluster();
     }
 
-    /** Answers a dump command or {@code COM_REGISTER_SLAVE}; {@code packet} is owned by this method. */
+    /** Executes a dump command or {@code COM_REGISTER_SLAVE}. This method takes ownership of {@code packet}. */
     public void execute(ByteBuf packet) {
         Command command;
         try {
@@ -109,7 +116,10 @@ public final class BinlogCommands {
         watch(accounts ? Set.of(READS_BINLOG, SEES_ACCOUNTS) : Set.of(READS_BINLOG), 0);
     }
 
-    /** Hangs up on a reader that has lost its privileges, or that would wait in vain on a node that is cut off. */
+    /**
+     * Periodically checks the reader. Disconnects it if it has lost its privileges, or if this node is cut off and
+     * would never send it more events.
+     */
     private void watch(Set<String> needed, int failedChecks) {
         Runnable check = () -> withPrivileges(granted -> {
             boolean allowed = granted.map(all -> all.containsAll(needed)).orElse(failedChecks < MAX_FAILED_CHECKS);
@@ -122,7 +132,10 @@ public final class BinlogCommands {
         session.channel().eventLoop().schedule(check, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** {@code action} gets nothing if they cannot be read, and is not called once the session has ended. */
+    /**
+     * Passes the account's privileges to {@code action}, or an empty value if they cannot be read. The action is not
+     * called if the session has closed.
+     */
     private void withPrivileges(Consumer<Optional<Set<String>>> action) {
         session.context()
                 .accounts()

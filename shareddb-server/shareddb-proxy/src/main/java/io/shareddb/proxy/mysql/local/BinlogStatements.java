@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Answers questions about the binlog for the one that readers get from the log. Event loop only. */
+/**
+ * Answers status queries about the binlog. The results describe the binlog that readers receive from the Raft log, not
+ * the engine's own. Event loop only.
+ */
 public final class BinlogStatements {
     private static final Set<String> MONITORS = Set.of("REPLICATION CLIENT", "BINLOG MONITOR", "SUPER");
     private static final String START = String.valueOf(BinlogFile.START);
@@ -37,7 +40,10 @@ public final class BinlogStatements {
                 .isPresent();
     }
 
-    /** Completes on the event loop with the answer; empty if an engine has to execute the statement. */
+    /**
+     * Executes {@code statement}. Completes on the event loop with the reply, or empty if an engine must execute the
+     * statement.
+     */
     public CompletionStage<Optional<Reply>> execute(BinlogStatement statement) {
         if (statement instanceof BinlogStatement.Settings settings) {
             session.state().binlog(session.state().binlog().with(settings));
@@ -60,7 +66,10 @@ public final class BinlogStatements {
                         session.channel().eventLoop());
     }
 
-    /** The leader knows where the history ends: a snapshot that is taken under a lock relies on that. */
+    /**
+     * Returns whether this node answers the query. The current binlog position must come from the leader, because a
+     * snapshot taken under a lock relies on it.
+     */
     private boolean isForThisNode(Question question) {
         return switch (question) {
             case STATUS, FILES ->
@@ -70,7 +79,7 @@ public final class BinlogStatements {
         };
     }
 
-    /** Any thread; reads files. */
+    /** Builds the result of the query. Reads files and may be called from any thread. */
     private TextResult answer(Question question, LogArchive archive) {
         long first = archive.firstSeq();
         Committed end = archive.committed();

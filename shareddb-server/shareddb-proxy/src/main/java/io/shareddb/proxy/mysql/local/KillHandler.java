@@ -23,12 +23,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends sessions or their statements for {@code KILL}. Sessions of this node are looked up here, others at the other
- * nodes. Ids of connections of the leader's engine will do as well: {@code performance_schema} and stored routines know
- * no others.
+ * Executes {@code KILL} by terminating a session or its statement. Local sessions are looked up directly, and other ids
+ * are forwarded to the other nodes. Connection ids of the leader's engine are accepted too, because
+ * {@code performance_schema} and stored routines know only those.
  *
- * <p>Whoever may do so, the statement is ended as the account that executes it, on a connection of its own: engines let
- * every account end what is its own. Event loop only.
+ * <p>After the permission check, the statement is killed over a separate connection of the account that executes it.
+ * Engines allow every account to kill its own statements. Event loop only.
  */
 public final class KillHandler {
     private static final int SECONDS = 5;
@@ -56,8 +56,8 @@ public final class KillHandler {
     }
 
     /**
-     * Executes each {@code KILL} of a text of several statements, and completes with a text in which other statements
-     * with the same answer stand for them: the engine then executes the rest.
+     * Executes each {@code KILL} in a multi-statement query. Completes with a query in which each {@code KILL} is
+     * replaced by a statement with the same response, so that the engine can execute the rest.
      */
     CompletionStage<String> killAmong(String sql, List<SessionReferences.Kill> kills) {
         CompletionStage<StringBuilder> text = CompletableFuture.completedFuture(new StringBuilder());
@@ -85,8 +85,8 @@ public final class KillHandler {
     }
 
     /**
-     * Ends what {@code kill} names, another session's; completes on this session's event loop with what stands against
-     * it.
+     * Kills another session or its statement. Completes on this session's event loop with the error, or empty on
+     * success.
      */
     private CompletionStage<Optional<ErrPacket>> end(KillStatement kill) {
         long id = kill.connectionId();
@@ -104,7 +104,7 @@ public final class KillHandler {
                 .thenApplyAsync(error -> error, session.channel().eventLoop());
     }
 
-    // A session of this proxy.
+    // Local sessions.
 
     private CompletionStage<Optional<ErrPacket>> ifPermitted(SessionHandle target, KillStatement kill) {
         Optional<Accounts.Account> own = session.account();
@@ -123,7 +123,10 @@ public final class KillHandler {
                 : session.context().accounts().mayKill(own, owner);
     }
 
-    /** Ends the statement that {@code executing} runs for {@code target}. On the event loop of {@code target}. */
+    /**
+     * Kills the statement that {@code executing} is running for {@code target}. Must be called on the event loop of
+     * {@code target}.
+     */
     public static CompletionStage<Optional<ErrPacket>> interrupt(
             Session target, Backend executing, SessionLogin login, boolean queryOnly) {
         ProxyContext context = target.context();
@@ -145,9 +148,9 @@ public final class KillHandler {
                 .orElseGet(() -> "KILL " + (kill.queryOnly() ? "QUERY " : "") + kill.connectionId());
     }
 
-    // Others.
+    // Remote sessions and engine connections.
 
-    /** Asks the other nodes, which know their own; the first that knows it does it. */
+    /** Broadcasts the {@code KILL} to the other nodes. The node that owns the session executes it. */
     private CompletionStage<Optional<ErrPacket>> elsewhere(KillStatement kill) {
         ProxyContext context = session.context();
         ErrPacket unknown = ProxyErrors.unknownThread(kill.connectionId());
@@ -169,7 +172,7 @@ public final class KillHandler {
                         .orElse(Optional.of(unknown)));
     }
 
-    /** The id of a connection of the leader's engine, which knows better who may do that. */
+    /** Forwards the {@code KILL} of an engine connection to the leader's engine, which checks the permission itself. */
     private CompletionStage<Optional<ErrPacket>> atLeader(KillStatement kill) {
         ProxyContext context = session.context();
         Optional<SessionLogin> login = session.login();

@@ -14,18 +14,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Finds the sessions behind the ids that the leader's engine returns from {@code IS_USED_LOCK}. A follower's session
- * is two steps away: the engine's connection belongs to a peer session on the leader, which works for that session.
+ * Maps the connection ids that {@code IS_USED_LOCK} returns on the leader's engine to session ids. A session on a
+ * follower needs two lookups: the engine connection belongs to a peer session on the leader, which acts for the
+ * follower's session.
  */
 final class LockOwners {
-    /** One node asks another one with this statement for the rows of {@link #here}. */
+    /** The query with which a node fetches the rows of {@link #here} from another node. */
     static final String QUESTION = "SHOW SHAREDDB WRITERS";
 
     static final int COLUMNS = 2;
 
     private LockOwners() {}
 
-    /** Returns the ids of sessions by the ids of engine connections. Completes on the event loop of {@code asker}. */
+    /** Returns the session ids, keyed by engine connection id. Completes on the event loop of {@code asker}. */
     static CompletionStage<Map<Long, Long>> all(Session asker) {
         return here(asker.context().sessions())
                 .thenCombineAsync(
@@ -52,7 +53,8 @@ final class LockOwners {
     }
 
     /**
-     * Returns a row for each session of this node that has a connection for writes: that connection's id, and its own.
+     * Returns a row for each local session that has a writer connection. The row contains the connection id and the
+     * session id.
      */
     static CompletionStage<List<TextRow>> here(SessionRegistry sessions) {
         List<CompletableFuture<Optional<TextRow>>> rows = sessions.all().stream()

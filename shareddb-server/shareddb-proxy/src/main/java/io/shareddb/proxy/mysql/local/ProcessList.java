@@ -31,25 +31,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of all nodes, as far as the account that asks may see them: its own, and with the privilege
- * {@code PROCESS} all. Each node tells about its own; what their statements wait for, it asks its engine as that
+ * Lists the sessions of all nodes that the requesting account may see: its own, or all with the {@code PROCESS}
+ * privilege. Each node reports its own sessions and reads the states of their statements from its engine as that
  * account. Event loop only.
  */
 final class ProcessList {
-    /** How one node asks another for its part. */
+    /** The query with which a node fetches the sessions of another node. */
     static final String QUESTION = "SHOW SHAREDDB SESSIONS";
 
     private static final int SECONDS = 3;
-    private static final int SHORT_INFO = 100; // characters, without FULL
+    private static final int SHORT_INFO = 100; // The limit applies without FULL.
 
-    /** Rows with the states of an engine's connections, and one with the id 0 if the account may see all. */
+    /** Selects the states of the engine's connections, plus a row with id 0 if the account may see all sessions. */
     private static final String STATES = "SELECT ID, STATE FROM information_schema.PROCESSLIST"
             + " UNION ALL SELECT 0, '' FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'PROCESS'"
             + " AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')"
-            + " UNION ALL SELECT 0, '' FROM information_schema.PROCESSLIST" // through a role
+            // Detects the privilege if it was granted through a role.
+            + " UNION ALL SELECT 0, '' FROM information_schema.PROCESSLIST"
             + " WHERE USER = '" + EngineAccess.OPERATOR + "'";
 
-    /** MariaDB's further columns. The proxy knows the first alone. */
+    /** The additional columns of MariaDB. The proxy has a value only for the first one. */
     private static final String MARIADB_COLUMNS = Stream.of(
                     "STAGE TINYINT",
                     "MAX_STAGE TINYINT",
@@ -68,13 +69,17 @@ final class ProcessList {
     private final Session session;
     private final @Nullable String asked;
 
-    /** @param asked the statement that {@code session} executes to get the list, one character for each byte */
+    /**
+     * Creates the list for one query.
+     *
+     * @param asked the statement with which {@code session} requests the list, one character per byte
+     */
     ProcessList(Session session, String asked) {
         this.session = session;
         this.asked = ProcessEntry.info(asked.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** Those of the whole cluster, by id. Nodes that do not answer in time are left out. */
+    /** Returns the sessions of the whole cluster, ordered by id. Nodes that do not respond in time are omitted. */
     CompletionStage<List<ProcessEntry>> all() {
         return here().thenCombineAsync(
                         OtherNodes.ask(session, QUESTION, Duration.ofSeconds(SECONDS)),
@@ -86,7 +91,10 @@ final class ProcessList {
                         session.channel().eventLoop());
     }
 
-    /** What a session's statement waits for is known where it is executed. */
+    /**
+     * Gives each client session the state of the peer session that executes its statement, because only the executing
+     * node knows that state.
+     */
     private List<ProcessEntry> merge(Stream<ProcessEntry> entries) {
         Map<Long, String> states = new HashMap<>();
         List<ProcessEntry> clients = new ArrayList<>();
@@ -103,7 +111,7 @@ final class ProcessList {
                 .toList();
     }
 
-    /** This node's part, peers included. */
+    /** Returns the sessions of this node, including peer sessions. */
     CompletionStage<List<ProcessEntry>> here() {
         ProxyContext context = session.context();
         List<CompletableFuture<Optional<ProcessEntry>>> described = new ArrayList<>();
@@ -141,7 +149,7 @@ final class ProcessList {
                 .exceptionally(failure -> Map.of());
     }
 
-    /** As engines answer {@code SHOW PROCESSLIST}. */
+    /** Formats the entries as an engine's result of {@code SHOW PROCESSLIST}. */
     static TextResult result(List<ProcessEntry> entries, boolean full, boolean mariaDb) {
         List<ColumnDefinition> columns = new ArrayList<>(List.of(
                 ColumnDefinition.number("Id"),
@@ -175,14 +183,16 @@ final class ProcessList {
         return new TextResult(columns, rows);
     }
 
-    /** A query with the answer of {@code SHOW PROCESSLIST}. */
+    /** Returns a {@code SELECT} that has the same result as {@code SHOW PROCESSLIST}. */
     static String query(boolean full, boolean mariaDb) {
         return "SELECT ID AS Id, USER AS User, HOST AS Host, DB AS db, COMMAND AS Command, TIME AS Time, STATE AS State, "
                 + (full ? "INFO" : "LEFT(INFO, " + SHORT_INFO + ")") + " AS Info"
                 + (mariaDb ? ", 0.000 AS Progress" : "") + " FROM information_schema.PROCESSLIST";
     }
 
-    /** A table with the same, for use in place of {@code information_schema.PROCESSLIST}. */
+    /**
+     * Returns a table expression with the entries, which replaces {@code information_schema.PROCESSLIST} in a query.
+     */
     static String table(List<ProcessEntry> entries, boolean mariaDb) {
         StringBuilder json = new StringBuilder("[");
         for (ProcessEntry entry : entries) {

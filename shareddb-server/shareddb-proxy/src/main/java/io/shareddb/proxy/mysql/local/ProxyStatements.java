@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Executes what is about the proxy itself. Event loop only. */
+/** Executes the statements that concern the proxy itself. Event loop only. */
 public final class ProxyStatements {
 
     private static final String CONSISTENCY = "shareddb_consistency";
@@ -51,8 +51,8 @@ public final class ProxyStatements {
     /**
      * Executes {@code statement}. The reply completes on the event loop.
      *
-     * @param text as it was sent, one character for each byte
-     * @return empty if the statement is unknown here, so that an engine has to answer it
+     * @param text the statement as sent, one character per byte
+     * @return the reply, or empty if the proxy does not handle the statement and an engine must execute it
      */
     public Optional<CompletionStage<Reply>> execute(ProxyStatement statement, String text) {
         boolean peer = session.isPeer();
@@ -93,7 +93,7 @@ public final class ProxyStatements {
                     && select.variable().equals(SEQ)
                     && (session.state().lost().stateLost()
                             || session.state().lost().transactionLost())) {
-                return failure(ProxyErrors.notLeading()); // the status flags would hide that loss
+                return failure(ProxyErrors.notLeading()); // The status flags of a result would hide the loss.
             }
             return value(select.variable()).map(found -> new Reply.Result(TextResult.of(select.column(), found)));
         }
@@ -121,7 +121,7 @@ public final class ProxyStatements {
         };
     }
 
-    /** Where the statement before this one was executed. */
+    /** Returns where the previous statement was executed. */
     private String lastEngine() {
         boolean elsewhere = session.state().lastLink() == ConnectionRole.WRITER
                 && !session.context().cluster().role().writable();
@@ -135,7 +135,7 @@ public final class ProxyStatements {
                 .orElse(session.context().config().consistency());
     }
 
-    /** At least what the session has written and seen. */
+    /** Returns a sequence number that covers everything the session has written and read. */
     private long seq() {
         return Math.max(
                 session.state().position().minSeq(),
@@ -210,7 +210,7 @@ public final class ProxyStatements {
                         (done, failure) -> seqResult(seq), session.channel().eventLoop());
     }
 
-    /** The clients of all nodes. */
+    /** Counts the clients of all nodes. */
     private CompletionStage<Reply> threadsConnected() {
         return OtherNodes.ask(session, "SHOW SHAREDDB STATUS", OtherNodes.PEER_WAIT)
                 .thenApply(status -> {
@@ -295,7 +295,7 @@ public final class ProxyStatements {
         return rows.result();
     }
 
-    /** Names and values. */
+    /** Builds a result with a name column and a value column. */
     private static final class Rows {
         private final List<TextRow> rows = new ArrayList<>();
 

@@ -9,10 +9,10 @@ import io.shareddb.proxy.mysql.client.Session;
 public sealed interface Reply {
     Reply OK = new Ok();
 
-    /** Writes the response, and ends the current command of {@code session}. */
+    /** Writes the response and completes the current command of {@code session}. */
     void sendTo(Session session);
 
-    /** Success without rows. */
+    /** A successful response without rows. */
     record Ok() implements Reply {
         @Override
         public void sendTo(Session session) {
@@ -37,7 +37,7 @@ public sealed interface Reply {
         }
     }
 
-    /** An error that ends the session. */
+    /** An error that closes the session. */
     record Fatal(ErrPacket error) implements Reply {
         @Override
         public void sendTo(Session session) {

@@ -16,18 +16,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Statements about sessions, which engines would answer for their own connections: the cluster's answers are put into
- * their text. Texts have one character for each byte. Event loop only.
+ * Rewrites statements about sessions, which an engine would answer only for its own connections. The cluster-wide
+ * values are substituted into the statement text. All texts have one character per byte. Event loop only.
  */
 public final class SessionQueries {
     private final Session session;
     private final KillHandler kills;
 
     /**
-     * How a statement is prepared.
+     * Describes how a statement is prepared.
      *
-     * @param sql for the engine
-     * @param template to be looked at again at each execution; empty if that is not needed
+     * @param sql the text that the engine prepares
+     * @param template the text to rewrite again before each execution, or empty if that is not needed
      */
     public record Preparation(String sql, String template) {}
 
@@ -36,12 +36,15 @@ public final class SessionQueries {
         this.kills = kills;
     }
 
-    /** Cheap. Another node has seen to its own clients. */
+    /**
+     * Quickly checks whether {@code text} may need rewriting. Returns false for peer sessions, because the forwarding
+     * node has already rewritten their statements.
+     */
     public boolean mayConcern(String text) {
         return !session.isPeer() && SessionReferences.mayBeIn(text);
     }
 
-    /** Completes, on the event loop, with what is executed in place of {@code text}. */
+    /** Rewrites {@code text}. Completes on the event loop with the statement to execute instead. */
     public CompletionStage<String> resolve(String text) {
         String sql = withOwnId(text);
         boolean several = session.capabilities().has(Capability.MULTI_STATEMENTS);
@@ -69,14 +72,17 @@ public final class SessionQueries {
         return new Preparation(ClientCharset.unmarkTrailingBytes(standIn), standIn.equals(sql) ? "" : sql);
     }
 
-    /** Returns the {@code KILL} that the execution in {@code packet} stands for, if {@code prepared} is one. */
+    /**
+     * Returns the {@code KILL} that the execution in {@code packet} represents, or empty if {@code prepared} is not a
+     * {@code KILL}.
+     */
     public static Optional<KillStatement.Computed> asKill(PreparedStatement prepared, ByteBuf packet) {
         return KillStatement.Computed.parse(prepared.template())
                 .map(kill -> new KillStatement.Computed(
                         kill.id().replace("?", "'" + prepared.firstParameter(packet) + "'"), kill.queryOnly()));
     }
 
-    /** Defines {@code prepared} again from its template, with the cluster's current state. */
+    /** Regenerates {@code prepared} from its template with the current cluster state. */
     public CompletionStage<Void> refresh(PreparedStatement prepared) {
         return withClusterState(prepared.template(), prepared.template()).thenAccept(sql -> {
             prepared.redefine(ClientCharset.unmarkTrailingBytes(sql));
@@ -84,7 +90,7 @@ public final class SessionQueries {
         });
     }
 
-    /** Puts the owners of locks and the process list into {@code sql}, which the client sent as {@code text}. */
+    /** Substitutes the lock owners and the process list into {@code sql}, which the client sent as {@code text}. */
     private CompletionStage<String> withClusterState(String sql, String text) {
         CompletionStage<String> withOwners = SessionReferences.asksForLockOwner(sql, escapes())
                 ? LockOwners.all(session).thenApply(owners -> SessionReferences.withLockOwners(sql, escapes(), owners))

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The routines, views and tables with triggers that have {@link SessionEffects}. Immutable once it is read. */
+/** The routines, views and tables with triggers that have {@link SessionEffects}. Immutable after it has been read. */
 final class ProgramCatalog {
     static final ProgramCatalog EMPTY = new ProgramCatalog();
 
@@ -28,12 +28,17 @@ final class ProgramCatalog {
 
     private final Map<String, Map<Place, SessionEffects>> byName = new HashMap<>();
 
-    /** With {@code onWrite}, only statements that change rows have the effects. */
+    /**
+     * The scope of a program's effects. If {@code onWrite} is set, only statements that change rows have the effects.
+     */
     private record Place(String database, boolean onWrite) {}
 
     private ProgramCatalog() {}
 
-    /** Bodies may not fit into memory. They are read again until no caller inherits anything new. Blocks. */
+    /**
+     * Reads the catalog from the engine. The bodies may not fit into memory, so they are streamed repeatedly until no
+     * caller inherits a new effect. Blocks.
+     */
     static ProgramCatalog read(Connection connection) throws SQLException {
         ProgramCatalog catalog = new ProgramCatalog();
         boolean grown = true;
@@ -48,7 +53,7 @@ final class ProgramCatalog {
     private boolean read(Connection connection, String query) throws SQLException {
         boolean grown = false;
         try (Statement statement = connection.createStatement()) {
-            statement.setFetchSize(Integer.MIN_VALUE); // row by row
+            statement.setFetchSize(Integer.MIN_VALUE); // Streams the result row by row.
             try (ResultSet rows = statement.executeQuery(String.format(Locale.ROOT, query, MAX_BODY_CHARS) + " NOT IN "
                     + Content.SYSTEM + " LIMIT " + Long.MAX_VALUE)) {
                 while (rows.next()) {
@@ -90,7 +95,10 @@ final class ProgramCatalog {
         return WRITES.stream().anyMatch(names::contains);
     }
 
-    /** Of code that uses {@code names} in {@code database}; all are {@linkplain NameKey keys}. */
+    /**
+     * Returns the effects of code that uses {@code names} in {@code database}. All names are {@linkplain NameKey
+     * normalized keys}.
+     */
     SessionEffects effects(Set<String> names, String database, boolean writes) {
         SessionEffects all = SessionEffects.NONE;
         for (String name : names) {

@@ -12,14 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * What stored programs have left in one session on the leader's engine. The leader's node finds that out; a follower's
- * node asks it. Event loop only.
+ * Tracks the state that stored programs have left in one session on the leader's engine. The leader determines this
+ * state, and a follower queries the leader for it. Event loop only.
  */
 public final class ProgramState {
-    /** The session variable in an OK by which the leader's node tells another one to ask. */
+    /** The session variable in an OK packet with which the leader notifies a follower that it must query the state. */
     public static final String CHANGED = "shareddb_programs";
 
-    /** The leader's node answers this itself, with {@link #isHeld}. */
+    /** The query for the state. The leader's proxy answers it with {@link #isHeld}. */
     public static final String QUESTION = "SELECT @@" + CHANGED;
 
     private SessionEffects expected = SessionEffects.NONE;
@@ -29,16 +29,17 @@ public final class ProgramState {
     private boolean announced;
     private boolean waited;
 
-    /** Whether the session has, or may have, a lock or a user variable from a stored program. */
+    /** Returns whether the session has, or may have, a lock or a user variable from a stored program. */
     public boolean isHeld() {
         return untraceable || heldElsewhere || announced || !locks.isEmpty();
     }
 
     /**
-     * This node's engine, which leads, is about to execute a statement.
+     * Predicts the effects of a statement that the local engine is about to execute as the leader.
      *
-     * @param sql its text, one character for each byte
-     * @return what has to complete first, on any thread; then this is to be called again
+     * @param sql the statement text, one character per byte
+     * @return a stage that must complete first, on any thread, after which the caller calls this method again; empty if
+     *     no wait is needed
      */
     public Optional<CompletionStage<?>> expect(
             StoredPrograms programs,
@@ -50,7 +51,7 @@ public final class ProgramState {
         waited = false;
         expected = SessionEffects.NONE;
         if (untraceable || (!programs.isStale() && programs.catalog().isEmpty() && locks.isEmpty())) {
-            return Optional.empty(); // nearly always
+            return Optional.empty(); // This is the common case.
         }
         UsedNames names = UsedNames.of(sql.get(), backslashEscapes);
         if (programs.isStale() && !names.keys().isEmpty()) {
@@ -74,20 +75,24 @@ public final class ProgramState {
         return statement.changesRows() || statement.callsRoutine() || statement.kind() == Statement.Kind.OTHER;
     }
 
-    /** Whether the statement under way may change {@link #isHeld}. */
+    /** Returns whether the current statement may change {@link #isHeld}. */
     public boolean mayChange() {
         return !expected.isEmpty();
     }
 
-    /** The leader's node has sent {@link #CHANGED}. Until it says more, the session counts as holding something. */
+    /**
+     * Called when the leader has sent {@link #CHANGED}. The session is assumed to hold state until the leader answers
+     * the query.
+     */
     public void announced() {
         announced = true;
     }
 
     /**
-     * This node's engine has answered the statement. Until it has named its locks, the session counts as holding them.
+     * Updates the state after the local engine has executed the statement. The session is assumed to hold all candidate
+     * locks until the engine has reported which ones it holds.
      *
-     * @param maySet false if the engine has reported that no {@code SET} was executed
+     * @param maySet false if the engine reported that no {@code SET} was executed
      * @param then runs on the event loop when {@link #isHeld} is up to date
      */
     public void settleHere(StoredPrograms programs, long connectionId, Channel engine, boolean maySet, Runnable then) {
@@ -102,7 +107,8 @@ public final class ProgramState {
         programs.heldBy(connectionId, locks)
                 .thenAcceptAsync(
                         held -> {
-                            if (engine.isActive()) { // else they are free because they were lost
+                            // Otherwise the locks are free only because the connection was lost.
+                            if (engine.isActive()) {
                                 locks = held;
                             }
                             then.run();
@@ -110,12 +116,15 @@ public final class ProgramState {
                         engine.eventLoop());
     }
 
-    /** Whether {@link #QUESTION} is due. An error has no room for {@link #CHANGED}. */
+    /**
+     * Returns whether {@link #QUESTION} must be sent. An error packet cannot carry {@link #CHANGED}, so a failed
+     * statement may need the query too.
+     */
     public boolean mustAsk(Statement statement, boolean failed) {
         return announced || (failed && mayRunPrograms(statement));
     }
 
-    /** The leader's node has answered {@link #QUESTION}. */
+    /** Applies the leader's response to {@link #QUESTION}. */
     public void told(String answer) {
         heldElsewhere = Boolean.parseBoolean(answer);
         announced = false;

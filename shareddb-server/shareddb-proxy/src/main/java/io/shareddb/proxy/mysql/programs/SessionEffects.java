@@ -9,9 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a stored program may leave in the session that runs it. Errs on the side of too much.
+ * The state that a stored program may leave in the calling session. The analysis is conservative and may report too
+ * much.
  *
- * @param locks the names of those that it takes
+ * @param locks the names of the locks that the program acquires
  */
 record SessionEffects(Set<String> locks, Set<Trait> traits) {
     static final SessionEffects NONE = new SessionEffects(Set.of(), Set.of());
@@ -25,21 +26,24 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
             + "|\\b(?:CALL|DIAGNOSTICS)\\b[^;@]{0,1000}+@(?!@)");
     private static final Pattern ASSIGNMENT = Pattern.compile("(?i)(?:\\bSET|,)\\s*+" + VARIABLE + "\\s*+=");
 
-    /** One that the same body does not drop afterwards. Engines do not report those that a query fills. */
+    /**
+     * Matches a temporary table that the same body does not drop afterwards. Engines do not report temporary tables
+     * that are filled by a query.
+     */
     private static final Pattern TEMPORARY_TABLE = Pattern.compile(
             "(?is)\\b(?:CREATE|REPLACE)\\s++TEMPORARY\\s++TABLE\\s*+(?:IF\\s++NOT\\s++EXISTS\\s*+)?+`?+(\\w*+)"
                     + "(?!.*?\\bDROP\\b[^;]{0,200}\\b\\1\\b)");
 
     private static final Pattern RELEASE = Pattern.compile("(?i)\\bRELEASE_(?:LOCK|ALL_LOCKS)\\b");
 
-    /** What else it does. */
+    /** An effect other than acquiring a named lock. */
     enum Trait {
         /**
-         * It leaves what no other connection can ask for: a user variable, a temporary table, or a lock with a computed
-         * name.
+         * The program leaves state that another connection cannot query: a user variable, a temporary table, or a lock
+         * with a computed name.
          */
         UNTRACEABLE,
-        /** It assigns a user variable with {@code SET}, which the engine reports if the statement succeeds. */
+        /** The program assigns a user variable with {@code SET}, which the engine reports if the statement succeeds. */
         SETS_VARIABLE,
         RELEASES_LOCKS
     }
@@ -49,7 +53,10 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
         traits = Set.copyOf(traits);
     }
 
-    /** Strings count as code: they may be executed, and engines show bodies without the escapes in them. */
+    /**
+     * Analyzes the body of a program. String literals are treated as code, because they may be executed and because
+     * engines show bodies with the escapes removed.
+     */
     static SessionEffects of(String body) {
         Set<String> locks = new HashSet<>();
         Set<Trait> traits = EnumSet.noneOf(Trait.class);

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows what the stored programs of this node's engine may leave in sessions. Reads them when a statement needs that,
- * so only on the leader. Thread-safe; asks the engine on threads of its own, which end when they are idle.
+ * Caches the session effects of the local engine's stored programs. The programs are read only when a statement needs
+ * them, and therefore only on the leader. Thread-safe. Queries run on dedicated threads, which terminate when idle.
  */
 public final class StoredPrograms {
     private static final Logger log = LoggerFactory.getLogger(StoredPrograms.class);
@@ -44,25 +44,32 @@ public final class StoredPrograms {
             THREADS,
             10,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // each session waits for its one task
+            new LinkedBlockingQueue<>(), // Each session queues at most one task and waits for it.
             new DefaultThreadFactory("stored-programs", true));
     private final AtomicLong version = new AtomicLong(1);
     private volatile long readVersion;
     private volatile ProgramCatalog catalog = ProgramCatalog.EMPTY;
-    private @Nullable CompletableFuture<Boolean> reading; // guarded by this
+    private @Nullable CompletableFuture<Boolean> reading; // Guarded by this.
 
-    /** {@code engine} gives connections with all privileges; empty while it does not run. */
+    /**
+     * Creates an empty cache.
+     *
+     * @param engine supplies connections with all privileges, or an empty value while the engine is not running
+     */
     public StoredPrograms(Supplier<Optional<DataSource>> engine) {
         this.engine = engine;
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** The engine may hold other programs now. */
+    /** Marks the catalog as stale, because the engine's programs may have changed. */
     public void invalidate() {
         version.incrementAndGet();
     }
 
-    /** The engine has executed the definition {@code sql}. Most definitions change nothing here. */
+    /**
+     * Invalidates the catalog if the DDL statement {@code sql}, which the engine has executed, may affect it. Most DDL
+     * does not.
+     */
     public void defined(String sql) {
         if (MAY_CHANGE_PROGRAMS.matcher(sql).find()
                 && (isStale()
@@ -81,7 +88,10 @@ public final class StoredPrograms {
         return catalog;
     }
 
-    /** Completes when the catalog is up to date, or statements have waited long enough for it. Never fails. */
+    /**
+     * Reloads the catalog. Completes when the catalog is up to date or the wait times out. Never completes
+     * exceptionally.
+     */
     synchronized CompletableFuture<Boolean> refresh() {
         CompletableFuture<Boolean> running = reading;
         if (running != null) {
@@ -119,13 +129,16 @@ public final class StoredPrograms {
         reading = null;
     }
 
-    /** Those of {@code locks} that a connection holds; all if the engine does not say. Never fails. */
+    /**
+     * Returns the subset of {@code locks} that a connection holds, or all of them if the query fails. Never completes
+     * exceptionally.
+     */
     CompletionStage<Set<String>> heldBy(long connectionId, Set<String> locks) {
         return CompletableFuture.supplyAsync(() -> askForLocks(connectionId, locks), threads)
                 .exceptionally(failure -> locks);
     }
 
-    /** On another connection, so that the session keeps its warnings and {@code ROW_COUNT()}. */
+    /** Queries the locks on a separate connection, so that the session keeps its warnings and {@code ROW_COUNT()}. */
     private Set<String> askForLocks(long connectionId, Set<String> locks) {
         try (AdminSession session = connect(QUERY_LIMIT)) {
             return locks.stream()

@@ -1,6 +1,6 @@
 /**
- * Locks and user variables that routines and triggers leave in a session. Engines do not report them, so the bodies are
- * read. Start at {@link io.shareddb.proxy.mysql.programs.ProgramState}.
+ * Tracks the locks and user variables that routines and triggers leave in a session. Engines do not report them, so the
+ * proxy analyzes the program bodies. Start at {@link io.shareddb.proxy.mysql.programs.ProgramState}.
  */
 @NullMarked
 package io.shareddb.proxy.mysql.programs;

@@ -29,18 +29,19 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code COM_CHANGE_USER}: a new login on the same connection. As with engines, the command brings the answer to the
- * nonce of the last login, and a client whose answer is missing or wrong is asked again with that nonce: libmariadb and
- * libmysqlclient know no other. Event loop only.
+ * Handles {@code COM_CHANGE_USER}, a new login on the same connection. As with the engines, the command carries the
+ * response to the nonce of the previous login. If that response is missing or wrong, the client is challenged again
+ * with the same nonce, because libmariadb and libmysqlclient support no other. Event loop only.
  *
  * <pre>
- * int&lt;1&gt; 11 | terminated string: user | int&lt;1&gt; length | authentication data | terminated string: database
+ * int&lt;1&gt; 11 | terminated string: user | int&lt;1&gt; length | authentication data
+ * terminated string: database
  * [ int&lt;2&gt; collation | [ terminated string: method | [ attributes ] ] ]
  * </pre>
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_change_user.html">manual</a>
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class ChangeUser {
     private final Session session;
     private final SessionStarter starter;
@@ -49,7 +50,7 @@ final class ChangeUser {
     private final int collation;
     private final String method;
     private final Nonce nonce;
-    private Bytes offered; // with the command; empty once it was judged
+    private Bytes offered; // Sent with the command; empty once it has been verified.
     private Accounts.@Nullable Entry entry;
     private @Nullable ServerExchange exchange;
 
@@ -72,7 +73,7 @@ final class ChangeUser {
                 session.nonce().orElseGet(() -> Nonce.random(session.context().random()));
     }
 
-    /** Reads the command; {@code packet} stays the caller's. */
+    /** Parses the command. The caller keeps ownership of {@code packet}. */
     static ChangeUser read(Session session, SessionStarter starter, ByteBuf packet) {
         ByteBuf body = packet.slice(packet.readerIndex() + HEADER_BYTES + 1, packet.readableBytes() - HEADER_BYTES - 1);
         String user = Fields.readTerminatedString(body);
@@ -89,7 +90,7 @@ final class ChangeUser {
         return new ChangeUser(session, starter, user, offered, database, collation, method);
     }
 
-    /** Looks for the account, and asks for the password. */
+    /** Looks up the account and starts the authentication. */
     void begin() {
         if (session.isPeer()) {
             ask(Optional.empty());
@@ -117,7 +118,7 @@ final class ChangeUser {
         Credential credential = found.map(Accounts.Entry::credential)
                 .orElseGet(() -> new Credential.PlainPassword(
                         Nonce.random(session.context().random()).bytes().toHex()));
-        // the client's own where that will do, so that it need not know another
+        // Prefer the client's own method, so that the client need not support another one.
         boolean own =
                 credential.methods().contains(method) || credential.fallbacks().contains(method);
         String asked = own ? method : credential.methods().get(0);
@@ -154,7 +155,7 @@ final class ChangeUser {
         throw new MalformedPacketException("no client address");
     }
 
-    /** What the client says to the method; {@code body} stays the caller's. */
+    /** Handles the client's authentication response. The caller keeps ownership of {@code body}. */
     void onAnswer(ByteBuf body) {
         ServerExchange asked = exchange;
         if (asked == null) {

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes commands about the connection itself, and the {@link Plan}s of all other commands. Event loop only. */
+/**
+ * Executes the commands that concern the connection itself, and the {@link Plan}s of all other commands. Event loop
+ * only.
+ */
 final class CommandHandler {
     private static final Logger log = LoggerFactory.getLogger(CommandHandler.class);
 
@@ -106,8 +109,11 @@ final class CommandHandler {
         }
     }
 
-    /** Runs {@code plan} when it is complete. A failure closes the session, because its client would wait forever. */
-    @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail in a way that matters
+    /**
+     * Runs {@code plan} when it completes. A failure closes the session, because the client would otherwise wait
+     * forever.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure to close the channel is harmless.
     private void runLater(CompletableFuture<Plan> plan) {
         if (plan.isDone() && !plan.isCompletedExceptionally()) {
             run(plan.join());
@@ -121,7 +127,10 @@ final class CommandHandler {
         });
     }
 
-    /** A connection that the session cannot do without must not reach its {@code wait_timeout} either. */
+    /**
+     * Answers {@code COM_PING}. Also pings the backend of a pinned session, so that it does not reach its
+     * {@code wait_timeout}.
+     */
     private void ping() {
         Runnable answer =
                 () -> session.client().reply(OkPacket.of(session.state().lastStatus()));
@@ -144,7 +153,7 @@ final class CommandHandler {
         run(Plan.answer(kills.kill(kill)));
     }
 
-    /** Lets the engine compute the id in the client's session, and then kills that session. */
+    /** Evaluates the id expression in the client's session, and then kills the session with that id. */
     private void kill(KillStatement.Computed kill) {
         String sql = "SELECT CAST((" + kill.id() + ") AS SIGNED) LIMIT 1";
         Statement query = StatementClassifier.classify(sql, session.state().backslashEscapes());

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns a client's command into a {@link Plan}. It writes nothing to the client. Event loop only. */
+/** Turns a client command into a {@link Plan} without writing to the client. Event loop only. */
 final class CommandParser {
     private static final Logger log = LoggerFactory.getLogger(CommandParser.class);
     private static final Statement READ_ANYWHERE = Statement.of(Kind.READ, Target.ANY);
@@ -56,9 +56,9 @@ final class CommandParser {
     private static final Statement OPTION_AS_AT_LOGIN =
             AT_LEADER.clearing(SessionPin.of(SessionPin.Reason.PROTOCOL_OPTION));
     private static final Statement FLUSH = Statement.of(Kind.OTHER, Target.LEADER);
-    /** {@code REFRESH_REPLICA} and {@code REFRESH_MASTER}. */
+    /** The flags {@code REFRESH_REPLICA} and {@code REFRESH_MASTER}. */
     private static final int RESETS_REPLICATION = 64 | 128;
-    /** Of the flags of an execution: it opens a cursor. */
+    /** The flags of {@code COM_STMT_EXECUTE} that open a cursor. */
     private static final int CURSORS = 1 | 2 | 4;
 
     private static final String[] REFUSED = new String[256];
@@ -86,7 +86,7 @@ final class CommandParser {
         this.sessions = new SessionQueries(session, kills);
     }
 
-    /** Parses a whole command; {@code packet} is owned by this method. */
+    /** Parses a complete command. This method takes ownership of {@code packet}. */
     Plan parse(int command, ByteBuf packet) {
         return switch (command) {
             case CommandCode.QUERY -> query(packet);
@@ -128,8 +128,8 @@ final class CommandParser {
     }
 
     /**
-     * Several statements in one query: on or off, which ties the session to its connection unless it is as the login
-     * had it.
+     * Classifies {@code COM_SET_OPTION}, which switches multi-statement queries on or off. The session is pinned while
+     * the option differs from its value at login.
      */
     private Statement option(ByteBuf packet) {
         int at = packet.readerIndex() + HEADER_BYTES + 1;
@@ -137,7 +137,10 @@ final class CommandParser {
         return on == session.capabilities().has(Capability.MULTI_STATEMENTS) ? OPTION_AS_AT_LOGIN : OPTION_CHANGED;
     }
 
-    /** Flushes this and that, as {@code FLUSH} does, and could reset what the cluster rests on. */
+    /**
+     * Plans {@code COM_REFRESH}, which works like {@code FLUSH}. Rejects the flags that would reset the replication
+     * state on which the cluster depends.
+     */
     private Plan refresh(ByteBuf packet) {
         int at = packet.readerIndex() + HEADER_BYTES + 1;
         if (packet.writerIndex() > at && (packet.getUnsignedByte(at) & RESETS_REPLICATION) != 0) {
@@ -173,7 +176,8 @@ final class CommandParser {
         if (sessions.mayConcern(sql)) {
             return aboutSessions(text.get(), packet);
         } else if (binlog.isPresent()) {
-            ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet)); // needs no release if it is not sent
+            // The copy needs no release if it is never sent.
+            ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet));
             packet.release();
             return new Plan.Deferred(
                     new BinlogStatements(session).execute(binlog.get()).thenApply(answer -> answer.<Plan>map(
@@ -195,11 +199,12 @@ final class CommandParser {
         }));
     }
 
-    /** Plans a statement.
+    /**
+     * Plans a query.
      *
-     * @param sql to be read for its grammar
-     * @param text as it is sent
-     * @param shape to be remembered with what the statement means; empty if it must be looked at each time
+     * @param sql the text to parse
+     * @param text the text as it is sent
+     * @param shape the normalized SQL under which the classification is cached, or empty if it must not be cached
      */
     private Plan query(String sql, String text, Optional<String> shape, ByteBuf packet) {
         Optional<KillStatement> kill = KillStatement.parse(sql);
@@ -239,14 +244,17 @@ final class CommandParser {
         return new Plan.Forward(aboutProxy ? request.with(ReadHint.of(sql)) : request);
     }
 
-    /** The text without what a dump holds of the cluster's own; empty if it stays refused. */
+    /**
+     * Removes the cluster's own objects from a statement of a dump. Returns empty if the statement must still be
+     * rejected.
+     */
     private Optional<String> passOver(String sql) {
         return session.context().engine().last().flatMap(engine -> engine.family()
                 .statements()
                 .passOver(sql, backslashEscapes(), session.state().journal().database()));
     }
 
-    /** Returns the plan for a statement about the proxy itself. If there is one, it owns {@code packet}. */
+    /** Returns the plan for a statement about the proxy itself. A returned plan takes ownership of {@code packet}. */
     private Optional<Plan> aboutProxy(String sql, String text, ByteBuf packet) {
         Optional<ProxyStatement> own = ProxyStatement.parse(sql);
         if (own.isPresent() && SessionTokens.answers(own.get())) {
@@ -276,7 +284,7 @@ final class CommandParser {
         }
         Optional<LocalEngine> engine = session.context().engine().last();
         if (engine.isEmpty()) {
-            return Optional.empty(); // whoever executes it looks again
+            return Optional.empty(); // The node that executes the statement checks it again.
         }
         boolean backslashEscapes = backslashEscapes();
         if (TrackerChange.isNamedIn(sql, backslashEscapes) && !leavesTrackers(classify(sql))) {
@@ -285,7 +293,10 @@ final class CommandParser {
         return engine.get().family().statements().refuse(sql, backslashEscapes).map(ProxyErrors::refused);
     }
 
-    /** It does not change what the engine reports, or in a way that is noticed and mended. */
+    /**
+     * Returns whether the statement leaves session tracking unchanged, or changes it in a way that the proxy detects
+     * and repairs.
+     */
     private static boolean leavesTrackers(Statement statement) {
         return statement.kind() == Kind.READ || statement.computes();
     }
@@ -317,7 +328,7 @@ final class CommandParser {
                         .with(ReadHint.of(sql)));
     }
 
-    /** Preparing executes nothing, but it asks for the tables. */
+    /** Returns the classification of the prepare step, which executes nothing but needs the statement's tables. */
     private static Statement preparation(Statement prepared) {
         return Statement.of(Kind.READ, prepared.target());
     }
@@ -357,7 +368,9 @@ final class CommandParser {
         return new Plan.Deferred(sessions.refresh(prepared).thenApply(done -> new Plan.Forward(request)));
     }
 
-    /** A cursor lives on the connection that opened it. */
+    /**
+     * Keeps the backend if the execution opens a cursor, because a cursor exists only on the connection that opened it.
+     */
     private void noteCursor(int command, ByteBuf packet, int header) {
         int flags = packet.readerIndex() + header + 1 + 4;
         if (command == CommandCode.STMT_EXECUTE
@@ -402,7 +415,10 @@ final class CommandParser {
                 .onlyOn(backend));
     }
 
-    /** Never answered: a statement that is unknown stays so until somebody executes it. */
+    /**
+     * Plans {@code COM_STMT_SEND_LONG_DATA}, which has no response. An unknown statement id is reported only when the
+     * client executes it.
+     */
     private Plan longData(ByteBuf packet) {
         PreparedStatement prepared = session.state().prepared().find(statementId(packet, HEADER_BYTES + 1));
         if (prepared == null) {
@@ -440,7 +456,7 @@ final class CommandParser {
         return packet.readableBytes() < offset + 4 ? -1 : packet.getUnsignedIntLE(packet.readerIndex() + offset);
     }
 
-    /** Parses a command that is too long for one buffer; {@code head} stays the caller's. */
+    /** Parses a command that is too long for one buffer. The caller keeps ownership of {@code head}. */
     Plan parseLarge(ByteBuf head) {
         int command = head.getUnsignedByte(head.readerIndex());
         switch (command) {
@@ -480,7 +496,7 @@ final class CommandParser {
         if (command == CommandCode.STMT_PREPARE) {
             session.state().prepared().forgetLast();
         }
-        if (session.isReadOnly()) { // its rules need all tokens at once
+        if (session.isReadOnly()) { // The read-only rules need all tokens at once.
             return new Plan.RejectLong(ProxyErrors.readOnlySession());
         }
         Optional<StatementPolicy> policy = session.context()

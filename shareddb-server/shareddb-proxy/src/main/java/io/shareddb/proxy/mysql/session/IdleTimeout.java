@@ -17,17 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What follows from a session's doing nothing: it gives its connections back, its client is hung up on; and so is one
- * that does not take what it asked for. Event loop only.
+ * Enforces the idle limits of a session. An idle session first releases its backends and is later disconnected. A
+ * client that does not read its response is disconnected too. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail in a way that matters
+@SuppressWarnings("FutureReturnValueIgnored") // A failure to close the channel is harmless.
 final class IdleTimeout {
     private static final Logger log = LoggerFactory.getLogger(IdleTimeout.class);
 
-    /** Somebody may still ask about the last statement's warnings or error. */
+    /**
+     * Extends the time before backends are released, because the client may still query the last statement's warnings
+     * or error.
+     */
     private static final int DIAGNOSTICS_FACTOR = 6;
 
-    /** All sessions are looked at often enough for longer limits. */
+    /**
+     * Timeouts up to this length get their own timer. The periodic check of all sessions is frequent enough for longer
+     * ones.
+     */
     private static final Duration SHORT = Duration.ofMinutes(1);
 
     private static final Duration PRESSED = Duration.ofMillis(100);
@@ -37,16 +43,16 @@ final class IdleTimeout {
 
     private long stuckSinceNanos;
     private long stuckBytes = -1;
-    private Optional<Duration> global = Optional.empty(); // as the session began
+    private Optional<Duration> global = Optional.empty(); // The global value when the session started.
     private @Nullable Future<?> timer;
-    private boolean watched; // a look at the session's own limit is due
+    private boolean watched; // True while a check of the session's own timeout is scheduled.
 
     IdleTimeout(Session session, CommandExecutor executor) {
         this.session = session;
         this.executor = executor;
     }
 
-    /** The session begins, or begins anew. */
+    /** Initializes the timeout when the session starts or is reset. */
     void startOver(SessionDefaults defaults) {
         boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
         global =
@@ -54,15 +60,15 @@ final class IdleTimeout {
         watch();
     }
 
-    /** Its {@code wait_timeout}, unless that is the engines' default. */
+    /** Returns the session's {@code wait_timeout}, or empty if it has the engine's default value. */
     private Optional<Duration> waitTimeout() {
         Optional<Duration> own = session.state().journal().waitTimeout();
         return own.isPresent() ? own : global;
     }
 
     /**
-     * The client has its answer: from now on the session is idle. A short limit that it has set itself is looked at on
-     * its own.
+     * Marks the session as idle after a response has been sent, and starts the timer if the session has a short
+     * timeout.
      */
     void answered() {
         session.client().active();
@@ -86,7 +92,7 @@ final class IdleTimeout {
                 .schedule(this::lookAtOwnLimit, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
     }
 
-    /** The session has ended. Its timer would keep it in memory. */
+    /** Cancels the timer, which would otherwise keep the closed session in memory. */
     void close() {
         if (timer != null) {
             timer.cancel(false);
@@ -105,9 +111,9 @@ final class IdleTimeout {
     }
 
     /**
-     * Looks at the clock.
+     * Checks the timeouts, and releases the backends or disconnects the client if one has expired.
      *
-     * @param pressed others wait for connections to the engine
+     * @param pressed whether other sessions are waiting for engine connections
      */
     void look(long nowNanos, boolean pressed) {
         ProxyConfig.Times times = session.context().config().times();
@@ -150,7 +156,7 @@ final class IdleTimeout {
                 : session.memory().blocksOthersLongerThan(limit, nowNanos);
     }
 
-    /** What the session itself has set, if it has. */
+    /** Returns the session's own idle timeout if it has one, or else the configured default. */
     private Duration limit(ProxyConfig.Times times) {
         boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
         return waitTimeout().orElse(interactive ? times.interactiveIdle() : times.idle());
@@ -163,7 +169,7 @@ final class IdleTimeout {
         return pressed && times.engineIdle().compareTo(PRESSED) > 0 ? PRESSED : times.engineIdle();
     }
 
-    /** How long what waits for the client has not become less. */
+    /** Returns how long the pending output to the client has not decreased, in nanoseconds. */
     private long stuckNanos(long nowNanos) {
         Channel channel = session.channel();
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
@@ -175,7 +181,10 @@ final class IdleTimeout {
         return nowNanos - stuckSinceNanos;
     }
 
-    /** As engines do it: MySQL says why, MariaDB just closes. */
+    /**
+     * Disconnects the idle client as the engine would: MySQL sends an error first, and MariaDB just closes the
+     * connection.
+     */
     private void hangUp() {
         Optional<ErrPacket> reason = session.context()
                 .engine()

@@ -7,44 +7,44 @@ import io.shareddb.proxy.mysql.local.Reply;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import java.util.concurrent.CompletionStage;
 
-/** The action that a client's command asks for. The {@link CommandHandler} carries it out. */
+/** The action that a client command requires. The {@link CommandHandler} executes it. */
 sealed interface Plan {
     Plan OK = new Local(Reply.OK);
     Plan SILENT = new Silent();
 
-    /** Returns a plan that answers with {@code error}. */
+    /** Returns a plan that responds with {@code error}. */
     static Plan reject(ErrPacket error) {
         return new Local(new Reply.Failure(error));
     }
 
-    /** Returns a plan that answers with {@code error} and closes the session. */
+    /** Returns a plan that responds with {@code error} and closes the session. */
     static Plan fatal(ErrPacket error) {
         return new Local(new Reply.Fatal(error));
     }
 
-    /** Returns a plan that sends {@code reply} when it is complete. */
+    /** Returns a plan that sends {@code reply} when it completes. */
     static Plan answer(CompletionStage<Reply> reply) {
         return new Deferred(reply.thenApply(Local::new));
     }
 
-    /** An engine executes {@code request}, which the plan owns. */
+    /** Forwards {@code request} to an engine. The plan owns the request. */
     record Forward(Request request) implements Plan {}
 
-    /** The proxy answers. */
+    /** Sends a reply from the proxy itself. */
     record Local(Reply reply) implements Plan {}
 
-    /** The command is done and has no response. */
+    /** Completes the command without a response. */
     record Silent() implements Plan {}
 
-    /** The plan depends on a lookup. It completes on the session's event loop. */
+    /** Waits for a plan that depends on a lookup. The stage completes on the session's event loop. */
     record Deferred(CompletionStage<Plan> plan) implements Plan {}
 
-    /** An engine has to compute the id of the session to kill. */
+    /** Lets an engine compute the id of the session to kill. */
     record ComputeKill(KillStatement.Computed kill) implements Plan {}
 
-    /** The rest of a long statement has to be received and checked. */
+    /** Receives and checks the rest of a long statement. */
     record ReceiveLong(int command, int textOffset, LongStatementCheck check) implements Plan {}
 
-    /** A long statement is refused when the client has sent all of it. */
+    /** Rejects a long statement after the client has sent all of it. */
     record RejectLong(ErrPacket error) implements Plan {}
 }

@@ -26,10 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop of one client's session: reads a command, lets the {@link CommandHandler} answer it or pass it to the
- * {@link CommandExecutor}, and continues with the next one. Event loop only.
+ * The command loop of one client session. It reads a command, lets the {@link CommandHandler} answer it or pass it to
+ * the {@link CommandExecutor}, and continues with the next one. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the session
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which closes the session.
 public final class ProxySession extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ProxySession.class);
 
@@ -59,12 +59,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         return handle;
     }
 
-    /** Counts a wrong password, and completes with {@code error} after a delay. */
+    /** Counts a failed login, and completes with {@code error} after a delay. */
     public CompletionStage<ErrPacket> denied(InetAddress address, String user, Supplier<ErrPacket> error) {
         return starter.denied(address, user, error);
     }
 
-    /** Opens the first connection for a client whose password was right; fails with {@link SqlException}. */
+    /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
     public CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Holder holder, boolean isPeer) {
         return starter.open(attempt, holder, isPeer);
     }
@@ -101,7 +101,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Ends the session, because its channel is closed. A commit with a token is awaited first. */
+    /** Closes the session after its channel has closed. A pending commit with a token completes first. */
     public void channelClosed() {
         if (executor.isCommitting()) {
             client.endAfterCommand();
@@ -110,7 +110,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Distributes the client's packets. */
+    /** Dispatches the client's packets. */
     private final class Commands implements CommandStream.Sink {
         @Override
         public boolean admits(int bytes) {

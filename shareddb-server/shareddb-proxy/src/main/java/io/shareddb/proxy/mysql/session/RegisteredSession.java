@@ -157,7 +157,7 @@ final class RegisteredSession implements SessionHandle {
         };
     }
 
-    /** For how long it has had the command at hand, or has been idle. */
+    /** Returns how long the session has been processing its current command, or has been idle. */
     private long millisInState() {
         Request request = active.current();
         long since = request == null ? session.client().lastActivityNanos() : request.startNanos();

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Shows what the sessions of one proxy do, and ends them, for those who manage it. Thread-safe, does not block. */
+/** Lets administrators inspect and kill the sessions of one proxy. Thread-safe and non-blocking. */
 public final class SessionMonitor {
     private final SessionRegistry sessions;
 
@@ -23,7 +23,7 @@ public final class SessionMonitor {
         this.sessions = sessions;
     }
 
-    /** All that have logged in, those of other nodes' proxies included. */
+    /** Returns the activity of all authenticated sessions, including peer sessions. */
     public CompletionStage<List<SessionActivity>> all() {
         List<CompletableFuture<Optional<SessionActivity>>> answers = new ArrayList<>();
         for (SessionHandle session : sessions.all()) {
@@ -35,15 +35,15 @@ public final class SessionMonitor {
                         .toList());
     }
 
-    /** Whether some statement has been running for longer than {@code limit}. Cheap. */
+    /** Returns whether any statement has been running for longer than {@code limit}. This check is cheap. */
     public boolean hasStatementOver(Duration limit) {
         return sessions.all().stream().anyMatch(session -> session.executesFor(limit.toNanos()));
     }
 
     /**
-     * Tells such statements what this node's engine says of them.
+     * Passes the local engine's observations to the statements that have been running for longer than {@code limit}.
      *
-     * @param engine by its number of the connection; null for connections that it does not have
+     * @param engine returns the observation for an engine connection id, or null for an unknown connection
      */
     public void observe(Duration limit, LongFunction<@Nullable Observation> engine) {
         sessions.all().stream()
@@ -51,7 +51,7 @@ public final class SessionMonitor {
                 .forEach(session -> session.eventLoop().execute(() -> session.observe(engine)));
     }
 
-    /** Whose session that is; empty if this proxy has none with this id. */
+    /** Returns the account of a client session, or empty if this proxy has no client session with that id. */
     public CompletionStage<Optional<Accounts.Account>> owner(long id) {
         return sessions.find(id)
                 .filter(session -> !session.isPeer())
@@ -60,9 +60,9 @@ public final class SessionMonitor {
     }
 
     /**
-     * Ends a session or its statement; one that is gone has ended.
+     * Kills a session or its current statement. Succeeds if the session no longer exists.
      *
-     * @return what stands against it
+     * @return the error, or empty on success
      */
     public CompletionStage<Optional<ErrPacket>> end(long id, boolean queryOnly) {
         return sessions.find(id)

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a session its initial state: at login, at a change of user and at a reset. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // the loop runs as long as the session
+/** Initializes the state of a session at login, on a change of user and on a reset. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
 final class SessionStarter {
     private final Session session;
     private final ProxyContext context;
@@ -42,7 +42,7 @@ final class SessionStarter {
         this.idleness = idleness;
     }
 
-    /** The password was wrong: completes with {@code error} after a while. */
+    /** Counts a failed login, and completes with {@code error} after a delay. */
     CompletionStage<ErrPacket> denied(InetAddress address, String user, Supplier<ErrPacket> error) {
         context.metrics().deniedLogins.increment();
         CompletableFuture<ErrPacket> told = new CompletableFuture<>();
@@ -53,9 +53,9 @@ final class SessionStarter {
         return told;
     }
 
-    /** Opens the first connection for a client whose password was right; fails with {@link SqlException}. */
+    /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
     CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Holder holder, boolean isPeer) {
-        if (session.isClosed()) { // the client hung up while its password was checked
+        if (session.isClosed()) { // The client disconnected while its password was being verified.
             return CompletableFuture.failedFuture(new SqlException(ProxyErrors.shutdown()));
         }
         session.admit(attempt, isPeer);
@@ -75,10 +75,10 @@ final class SessionStarter {
     }
 
     /**
-     * Starts over, as if just logged in.
+     * Resets the session to its state directly after login.
      *
-     * @param collation the session's; 0 for the engine's own. Those that a login has no room for are all of
-     *     {@code utf8mb4}
+     * @param collation the session's collation, or 0 for the engine's default. All ids that do not fit into a login
+     *     packet belong to {@code utf8mb4}.
      */
     CompletionStage<OkPacket> begin(SessionLogin.Holder holder, @Nullable String database, int collation) {
         boolean fitsLogin = collation <= SessionLogin.MAX_COLLATION;
@@ -99,15 +99,15 @@ final class SessionStarter {
     }
 
     /**
-     * Whether a connection could be had now; if nothing else is to be asked of the engine, the first statement opens
-     * it.
+     * Returns whether a backend could be opened now. If so, and the login needs nothing else from the engine, the first
+     * statement opens the backend.
      */
     private boolean engineServes() {
         var view = context.cluster().role();
         return context.engine().now().isPresent() && (view.writable() || view.readable());
     }
 
-    /** Forgets everything but the default database; the next statement gets a fresh connection. */
+    /** Discards all session state except the default database. The next statement gets a fresh backend. */
     void reset() {
         if (context.engine().resetForgetsCharset()) {
             session.useEnginesCollation();
@@ -115,7 +115,10 @@ final class SessionStarter {
         startOver(session.state().journal().database());
     }
 
-    /** The client gets the binlog until the session ends. That needs no engine, and outlives a leader. */
+    /**
+     * Switches the session to streaming the binlog until it closes. The stream needs no engine and survives a change of
+     * leader.
+     */
     void beginDump() {
         reset();
         session.client().beginDump();
@@ -135,7 +138,8 @@ final class SessionStarter {
                         context.progress().seenSeq()));
         state.journal().database(database);
         if (session.isReadOnly()) {
-            state.journal().add("TX ACCESS", "SET SESSION TRANSACTION READ ONLY", true); // others are so anyway
+            // Reader backends are read-only anyway.
+            state.journal().add("TX ACCESS", "SET SESSION TRANSACTION READ ONLY", true);
         }
     }
 }

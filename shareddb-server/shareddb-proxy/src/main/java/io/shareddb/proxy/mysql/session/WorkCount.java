@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What sessions are at on this node's engine while it leads. Thread-safe. */
+/**
+ * Counts the running statements and open transactions on the local engine while this node is the leader. Thread-safe.
+ */
 public final class WorkCount {
     private final SessionRegistry sessions;
 
@@ -16,7 +18,10 @@ public final class WorkCount {
         this.sessions = sessions;
     }
 
-    /** Asks each session on its event loop: a command that begins there later has seen the role of now. */
+    /**
+     * Polls each session on its event loop. Any command that starts after the poll is therefore guaranteed to see the
+     * node's current role.
+     */
     public CompletionStage<Work> now() {
         List<CompletableFuture<Work>> answers = new ArrayList<>();
         for (SessionHandle session : sessions.all()) {

@@ -1,5 +1,5 @@
 /**
- * The loop of a client's session: login, parsing of commands and idle limits. Start at
+ * The command loop of a client session: login, command parsing and idle timeouts. Start at
  * {@link io.shareddb.proxy.mysql.session.ProxySession}.
  */
 @NullMarked

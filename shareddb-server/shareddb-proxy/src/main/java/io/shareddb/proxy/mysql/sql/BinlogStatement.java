@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What binlog readers say before they ask for the stream, as far as the proxy has to know it. */
+/** A statement that a binlog reader sends before it requests the stream, and that the proxy must interpret. */
 public sealed interface BinlogStatement {
-    /** Questions that an engine would answer for its own binlog, which is not the one that readers get. */
+    /** A query that an engine would answer for its own binlog, which differs from the binlog that readers receive. */
     enum Question implements BinlogStatement {
         /** {@code SHOW MASTER STATUS} and its synonyms. */
         STATUS,
-        /** {@code SHOW REPLICA STATUS}: the leader's engine remembers that it has followed. */
+        /** {@code SHOW REPLICA STATUS}. The leader's engine would still report its earlier state as a follower. */
         REPLICA_STATUS,
         /** {@code SHOW BINARY LOGS}. */
         FILES,
@@ -23,13 +23,16 @@ public sealed interface BinlogStatement {
         SELECT_PURGED,
         /** {@code SHOW GLOBAL VARIABLES LIKE 'gtid_purged'}. */
         SHOW_PURGED,
-        /** {@code SHOW VARIABLES LIKE 'log_slave_updates'}: whether the binlog has what other servers committed. */
+        /**
+         * {@code SHOW VARIABLES LIKE 'log_slave_updates'}: whether the binlog contains the transactions of other
+         * servers.
+         */
         SLAVE_UPDATES,
-        /** The same under its newer name. */
+        /** {@code SHOW VARIABLES LIKE 'log_replica_updates'}, the newer name of {@code log_slave_updates}. */
         REPLICA_UPDATES
     }
 
-    /** User variables by which a reader describes the stream that it wants. */
+    /** A user variable with which a reader configures its stream. */
     enum Variable {
         GTIDS,
         UNTIL,
@@ -40,22 +43,22 @@ public sealed interface BinlogStatement {
     }
 
     /**
-     * A {@code SET} of such variables.
+     * A {@code SET} of stream variables.
      *
-     * @param values literals without their quotes; {@code ?} for other expressions
+     * @param values literals without their quotes, or {@code ?} for other expressions
      */
     record Settings(Map<Variable, String> values) implements BinlogStatement {}
 
-    /** Longer texts are not looked at. */
+    /** The maximum length of a text that is parsed. */
     int MAX_LENGTH = 16 << 10;
 
-    /** How they begin. Ordinary reads and writes are not searched any further. */
+    /** Matches the start of these statements, so that ordinary reads and writes are not searched further. */
     Pattern START = Pattern.compile("(?i)\\s*+(?:/\\*.{0,100}?\\*/\\s*+)?(?:set|show|select\\s*+@)");
 
-    /** Text without this is none of them. */
+    /** Matches keywords of which each of these statements contains at least one. */
     Pattern HINT = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|replica");
 
-    /** Reads {@code sql}; empty if it is something else. */
+    /** Parses {@code sql}, or returns empty if it is not a binlog statement. */
     static Optional<BinlogStatement> parse(String sql) {
         if (sql.length() > MAX_LENGTH
                 || !START.matcher(sql).lookingAt()

@@ -3,21 +3,21 @@ package io.shareddb.proxy.mysql.sql;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a read on a follower's node must see. */
+/** The consistency level, which defines how recent a read on a follower must be. */
 public enum Consistency {
-    /** Whatever the engine holds that is next to the client. */
+    /** A read sees whatever the local engine currently contains. */
     EVENTUAL,
-    /** At least what the session has written and read before, on any node. */
+    /** A read sees at least everything that the session has written or read before, on any node. */
     SESSION,
     /**
-     * At least what any session of the node has written, and has read at the leader: all connections of a pool see one
-     * server.
+     * A read sees at least everything that any session of this node has written, or has read on the leader. All
+     * connections of a pool therefore behave as if they used one server.
      */
     NODE,
-    /** Everything that was committed anywhere before the read began. */
+    /** A read sees everything that was committed anywhere before it started. */
     STRONG;
 
-    /** As settings and hints write it, in any case. */
+    /** Parses a level as written in settings and hints, ignoring case. Returns empty for an unknown name. */
     public static Optional<Consistency> of(String text) {
         for (Consistency consistency : values()) {
             if (consistency.name().equalsIgnoreCase(text.strip())) {
@@ -27,7 +27,7 @@ public enum Consistency {
         return Optional.empty();
     }
 
-    /** As settings write it. */
+    /** Returns the name of this level as written in settings. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

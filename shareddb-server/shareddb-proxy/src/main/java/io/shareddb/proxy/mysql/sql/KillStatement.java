@@ -6,21 +6,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code KILL [HARD | SOFT] [CONNECTION | QUERY] id}, where the id may be {@code CONNECTION_ID()}.
+ * The statement {@code KILL [HARD | SOFT] [CONNECTION | QUERY] id}, where the id may be {@code CONNECTION_ID()}.
  *
- * @param connectionId 0 to 2^63 - 1; {@link #OWN} for the session's own
- * @param queryOnly the statement alone, not the connection
+ * @param connectionId 0 to 2^63 - 1, or {@link #OWN} for the current session
+ * @param queryOnly whether to kill only the running statement and keep the connection
  * @see <a href="https://mariadb.com/kb/en/kill/">manual</a>
  */
 public record KillStatement(long connectionId, boolean queryOnly) {
-    /** {@code CONNECTION_ID()}. */
+    /** The id that represents {@code CONNECTION_ID()}. */
     public static final long OWN = -1;
 
-    private static final int MAX_LENGTH = 1000; // with comments
+    private static final int MAX_LENGTH = 1000; // The limit includes comments.
 
     /**
-     * Empty for other forms ({@code KILL USER}, {@code KILL QUERY ID}), for what only some engines execute, and for
-     * text that is no such statement. Holds no strings, so that it is the same in every {@code sql_mode}.
+     * Parses {@code sql}. Returns empty for other forms ({@code KILL USER}, {@code KILL QUERY ID}), for text with
+     * executable comments, and for other statements. The accepted syntax contains no strings, so the result does not
+     * depend on {@code sql_mode}.
      */
     public static Optional<KillStatement> parse(CharSequence sql) {
         if (!mayBeOne(sql)) {
@@ -62,13 +63,13 @@ public record KillStatement(long connectionId, boolean queryOnly) {
     /**
      * A {@code KILL} whose id may be any expression.
      *
-     * @param id its text
+     * @param id the text of the expression
      */
     public record Computed(String id, boolean queryOnly) {
         private static final Pattern FORM = Pattern.compile(
                 "(?i)\\s*KILL\\s++(?:(?:HARD|SOFT)\\s++)?+(?:(QUERY)\\s++|CONNECTION\\s++)?+(?!(?:ID|USER)\\b)([^;#]+);?\\s*");
 
-        /** Empty for other statements. */
+        /** Parses {@code sql}, or returns empty for other statements. */
         public static Optional<Computed> parse(String sql) {
             return Optional.of(sql)
                     .filter(KillStatement::mayBeOne)
@@ -78,7 +79,7 @@ public record KillStatement(long connectionId, boolean queryOnly) {
                     .map(found -> new Computed(found.group(2).strip(), found.group(1) != null));
         }
 
-        /** It cannot break out of the brackets that it is put in. */
+        /** Returns whether {@code id} is a single expression that cannot escape from enclosing parentheses. */
         private static boolean isOneExpression(String id) {
             if (id.contains("--") || id.contains("/*") || id.contains("\\") || id.contains("[")) {
                 return false;
@@ -94,7 +95,7 @@ public record KillStatement(long connectionId, boolean queryOnly) {
         }
     }
 
-    /** Most texts are told from it by their first character. */
+    /** Rules out most statements cheaply by their first character. */
     private static boolean mayBeOne(CharSequence sql) {
         int at = 0;
         while (at < sql.length() && sql.charAt(at) <= ' ') {

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * Words that may stand before a parenthesis in a read without anything happening but a result: keywords, types and the
- * engines' own functions without side effects. What is missing here goes to the leader, which is slower but right.
+ * The words that may precede a parenthesis in a read without causing side effects: keywords, types and built-in
+ * functions. A statement with any other such word is routed to the leader, which is slower but correct.
  */
 final class KnownFunctions {
     private static final Set<String> NAMES =
@@ -63,7 +63,7 @@ final class KnownFunctions {
 
     private KnownFunctions() {}
 
-    /** @param word in upper case */
+    /** Returns whether {@code word}, which must be in upper case, is known to have no side effects. */
     static boolean contains(String word) {
         return NAMES.contains(word);
     }

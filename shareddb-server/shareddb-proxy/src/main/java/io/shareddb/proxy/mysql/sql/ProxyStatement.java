@@ -4,74 +4,78 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** SQL that is about the proxy and never reaches an engine. */
+/** A statement that concerns the proxy and never reaches an engine. */
 public sealed interface ProxyStatement {
     /** {@code SHOW SHAREDDB STATUS}. */
     record ShowStatus() implements ProxyStatement {}
 
-    /** {@code SHOW SHAREDDB BARRIER}, from other nodes alone: the seq that a linearizable read must see. */
+    /** {@code SHOW SHAREDDB BARRIER}, for peers only. Returns the sequence number that a linearizable read must see. */
     record Barrier() implements ProxyStatement {}
 
     /**
-     * {@code SHOW SHAREDDB VARIABLES seq}, from other nodes alone: answered when this node's engine has the global
+     * {@code SHOW SHAREDDB VARIABLES seq}, for peers only. Completes when the local engine has applied the global
      * variables that were set up to that transaction.
      */
     record AdoptVariables(long seq) implements ProxyStatement {}
 
-    /**
-     * {@code SHOW SHAREDDB SESSIONS}, from other nodes alone: what this node has to say for {@code SHOW PROCESSLIST}.
-     */
+    /** {@code SHOW SHAREDDB SESSIONS}, for peers only. Returns this node's rows for {@code SHOW PROCESSLIST}. */
     record Sessions() implements ProxyStatement {}
 
-    /** {@code SHOW SHAREDDB WRITERS}, from other nodes alone: the connections that sessions use for writes. */
+    /** {@code SHOW SHAREDDB WRITERS}, for peers only. Returns the connections that sessions use for writes. */
     record Writers() implements ProxyStatement {}
 
     /**
      * {@code SHOW PROCESSLIST}.
      *
-     * @param full statements in full length
+     * @param full whether statements are shown without truncation
      */
     record ShowProcessList(boolean full) implements ProxyStatement {}
 
     /**
-     * {@code SHOW [SESSION] STATUS LIKE 'Ssl_cipher'}, or {@code 'Ssl_version'}: the engine knows nothing of the
-     * client's TLS.
+     * {@code SHOW [SESSION] STATUS LIKE 'Ssl_cipher'} or {@code 'Ssl_version'}. The proxy answers it, because the
+     * engine does not see the client's TLS connection.
      *
-     * @param cipher the one or the other
+     * @param cipher true for the cipher, false for the version
      */
     record TlsStatus(boolean cipher) implements ProxyStatement {}
 
-    /** {@code SHOW STATUS} for {@code Threads_connected} alone: no engine knows idle sessions, or those elsewhere. */
+    /**
+     * {@code SHOW STATUS} for {@code Threads_connected} only. The proxy answers it, because an engine sees neither idle
+     * sessions nor those of other nodes.
+     */
     record ThreadsConnected() implements ProxyStatement {}
 
     /**
      * {@code SELECT @@shareddb_…}.
      *
-     * @param variable in lower case, with its prefix
-     * @param column the result's name
+     * @param variable the name in lower case, including the prefix
+     * @param column the name of the result column
      */
     record Select(String variable, String column) implements ProxyStatement {}
 
     /**
      * {@code SET [SESSION] shareddb_… = value}.
      *
-     * @param variable in lower case, with its prefix
+     * @param variable the name in lower case, including the prefix
      */
     record Assign(String variable, String value) implements ProxyStatement {}
 
     /** {@code SHOW SHAREDDB OUTCOME 'token'}. */
     record ShowOutcome(String token) implements ProxyStatement {}
 
-    /** What all names begin with. */
+    /** The prefix of all proxy variables. */
     String PREFIX = "shareddb";
 
-    /** What the names of the status of TLS begin with. */
+    /** The prefix of the TLS status variables. */
     String TLS_PREFIX = "ssl";
 
-    /** How {@code Threads_connected} ends, from the letter that the others begin with. */
+    /**
+     * The suffix of {@code Threads_connected}. It starts with the same letter as the prefixes, so one scan finds all
+     * three.
+     */
     String CONNECTED = "s_connected";
 
-    /** Reads {@code sql}; empty if it is an engine's business. */
+    /** Parses {@code sql}, or returns empty if an engine must execute it. */
     static Optional<ProxyStatement> parse(CharSequence sql) {
         List<Token> tokens = Tokenizer.tokenize(sql).list();
         int size = tokens.size();
@@ -126,7 +130,10 @@ public sealed interface ProxyStatement {
         };
     }
 
-    /** What {@code SHOW STATUS LIKE} or {@code WHERE Variable_name =} asks for, in lower case; else empty. */
+    /**
+     * Returns the lower-case variable name from {@code SHOW STATUS LIKE} or {@code WHERE Variable_name =}, or an empty
+     * string for other statements.
+     */
     private static String statusVariable(List<Token> tokens) {
         Token scope = tokens.get(1);
         int at = scope.isWord("SESSION") || scope.isWord("LOCAL") || scope.isWord("GLOBAL") ? 2 : 1;
@@ -176,7 +183,7 @@ public sealed interface ProxyStatement {
                 && token.text().toLowerCase(Locale.ROOT).startsWith(PREFIX + "_");
     }
 
-    /** Whether {@code sql} mentions any of this at all: only then the other methods need be asked. */
+    /** Quickly checks whether {@code sql} may concern the proxy. If it does not, the caller can skip parsing. */
     static boolean mayConcernProxy(String sql) {
         for (int i = sql.length() - TLS_PREFIX.length(); i >= 0; i--) {
             char first = sql.charAt(i);

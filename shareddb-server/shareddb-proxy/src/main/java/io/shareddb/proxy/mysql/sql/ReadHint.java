@@ -6,20 +6,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a comment in a statement asks of the read: <code>/* shareddb: consistency=strong, min_seq=4711 *&#47;</code>.
+ * The read requirements given in a statement comment: <code>/* shareddb: consistency=strong, min_seq=4711
+ * *&#47;</code>.
  *
- * @param consistency empty for the session's
- * @param minSeq what it must see at least, on top of what its session must; 0 for nothing
+ * @param consistency the consistency level, or empty to use the session's level
+ * @param minSeq the minimum sequence number that the read must see in addition to the session's minimum, or 0 for none
  */
 public record ReadHint(Optional<Consistency> consistency, long minSeq) {
-    /** Asks for nothing. */
+    /** The hint without requirements. */
     public static final ReadHint NONE = new ReadHint(Optional.empty(), 0);
 
     private static final Pattern COMMENT = Pattern.compile("/\\*\\s*shareddb:([^*]*)\\*/", Pattern.CASE_INSENSITIVE);
     private static final Pattern PART = Pattern.compile("(\\w+)\\s*=\\s*(\\w+)");
     private static final Pattern SEQ = Pattern.compile("\\d{1,18}");
 
-    /** The first such comment in {@code sql}; what is unknown in it, or makes no sense, asks for nothing. */
+    /** Parses the first hint comment in {@code sql}. Unknown keys and invalid values are ignored. */
     public static ReadHint of(CharSequence sql) {
         Matcher comment = COMMENT.matcher(sql);
         if (!comment.find()) {

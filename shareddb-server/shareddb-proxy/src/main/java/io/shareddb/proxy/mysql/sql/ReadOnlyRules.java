@@ -5,36 +5,38 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a session that may change nothing can execute. Its transactions are read-only, so that the engine refuses to
- * change rows; these rules keep it from leaving that state, and from what engines allow all the same, such as writing
- * files, ending other sessions or calling procedures, which can begin transactions of their own. Stateless.
+ * Decides which statements a read-only session may execute. Stateless.
+ *
+ * <p>The session's transactions are read-only, so the engine refuses to change rows. These rules keep the session from
+ * leaving that mode. They also reject statements that engines still allow in it, such as writing files, killing other
+ * sessions, or calling procedures, which can begin their own transactions.
  */
 public final class ReadOnlyRules {
     private static final Set<String> READS =
             Set.of("SELECT", "WITH", "TABLE", "VALUES", "SHOW", "EXPLAIN", "DESCRIBE", "DESC", "HELP");
 
-    /** Sets variables from rows, or writes a file. */
+    /** The keyword that assigns rows to variables or writes them to a file. */
     private static final String INTO = "INTO";
 
-    /** Settings with which transactions could write again. */
+    /** The settings that could make transactions writable again. */
     private static final Set<String> ACCESS = Set.of("tx access", "tx_read_only", "transaction_read_only");
 
     private ReadOnlyRules() {}
 
     /**
-     * Whether {@code sql} is one statement that reads, or sets variables of its session to constants.
+     * Returns whether {@code sql} is a single statement that reads, or that sets session variables to constants.
      *
-     * @param sql as {@link StatementClassifier#classify(CharSequence, boolean)} takes it
-     * @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
+     * @param sql the text, encoded as for {@link StatementClassifier#classify(CharSequence, boolean)}
+     * @param backslashEscapes false if the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
      */
     public static boolean allow(CharSequence sql, boolean backslashEscapes) {
         Tokenizer.Tokens tokens = Tokenizer.tokenize(sql, backslashEscapes);
         List<List<Token>> statements = StatementClassifier.split(tokens.list());
         if (tokens.executableComments() || statements.size() > 1) {
-            return false; // engines differ in what they execute of such comments
+            return false; // Engines differ in which executable comments they run.
         }
         if (statements.isEmpty()) {
-            return true; // the engine says what it thinks of nothing
+            return true; // The engine responds to an empty query itself.
         }
         List<Token> statement = statements.get(0);
         if (statement.get(0).isWord("SET")) {

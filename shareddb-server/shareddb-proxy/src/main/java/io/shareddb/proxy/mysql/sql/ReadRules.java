@@ -6,15 +6,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Which statements only read, and which of those give the same answer on every engine that has the same rows. */
+/** Decides which statements only read, and which of those return the same result on every engine with the same rows. */
 final class ReadRules {
-    /**
-     * Where one of these stands as a word, the statement writes or locks; names like them must be quoted in SQL anyway.
-     */
+    /** Keywords that indicate a write or a lock. SQL requires quotes around identifiers with these names. */
     private static final Set<String> WRITES =
             Set.of("INTO", "UPDATE", "DELETE", "LOCK", "CALL", "PROCEDURE", "NEXTVAL", "LASTVAL", "SETVAL", "CURRVAL");
 
-    /** About the server or the session on it rather than about rows. */
+    /** Tables, schemas and columns that describe the server or its sessions instead of the data. */
     private static final Set<String> ABOUT_SERVER = Set.of(
             "PROCESSLIST",
             "PERFORMANCE_SCHEMA",
@@ -31,7 +29,7 @@ final class ReadRules {
             "CLIENT_STATISTICS",
             "INNODB_SYS_TABLESTATS",
             "INNODB_TABLESTATS",
-            "AUTO_INCREMENT"); // the next id: those that the leader has used up are in no binlog
+            "AUTO_INCREMENT"); // The binlog does not record ids that the leader has used up.
 
     private static final Set<String> LEADER_VARIABLES = Set.of(
             "IDENTITY",
@@ -44,10 +42,10 @@ final class ReadRules {
             "PSEUDO_THREAD_ID",
             "RAND_SEED1",
             "RAND_SEED2",
-            // an ALTER DATABASE changes them on its own connection alone
+            // ALTER DATABASE changes these two only on its own connection.
             "CHARACTER_SET_DATABASE",
             "COLLATION_DATABASE",
-            // what followers' engines are set to otherwise, and what names one engine
+            // The rest are configured differently on followers, or identify a single engine.
             "READ_ONLY",
             "SUPER_READ_ONLY",
             "INNODB_READ_ONLY",
@@ -65,11 +63,11 @@ final class ReadRules {
             "DATADIR",
             "PID_FILE");
 
-    /** Beginnings of counters of a session's own work. */
+    /** Matches the status counters that measure a session's own work. */
     private static final Pattern SESSION_COUNTERS =
             Pattern.compile("(?i)(com|handler|last_query|created_tmp|select|sort|bytes|questions).*");
 
-    /** Those of them that only the leader's connection counts. */
+    /** Matches the session counters that increase only on the connection to the leader. */
     private static final Pattern WRITE_COUNTERS = Pattern.compile(
             "(?i)(com|handler)\\\\?_(insert|write|update|delete|replace|load|call|begin|commit|rollback|create|alter|drop).*");
 
@@ -94,13 +92,13 @@ final class ReadRules {
             "PROCEDURE",
             "GRANTS");
 
-    /** About the program, the same on every node at any time. */
+    /** The {@code SHOW} subjects that describe the server software, which is the same on every node at all times. */
     private static final Set<String> SHOW_PROGRAM =
             Set.of("CHARACTER", "CHARSET", "COLLATION", "ENGINES", "PLUGINS", "PRIVILEGES");
 
     private ReadRules() {}
 
-    /** {@code SELECT}, {@code WITH}, {@code EXPLAIN}. */
+    /** Classifies a {@code SELECT}, {@code WITH} or {@code EXPLAIN} statement. */
     static Statement read(List<Token> tokens) {
         Target target = readsTables(tokens) ? Target.ANY : Target.NO_TABLES;
         Set<SessionPin> leaves = SessionMarks.of(tokens);
@@ -116,7 +114,7 @@ final class ReadRules {
                     if (locks(token, previous, next)) {
                         target = Target.LEADER;
                     } else if (isWrite(token, next) || (token.isWord("INSERT") && !next.isSymbol("("))) {
-                        // EXPLAIN ANALYZE DELETE, for one
+                        // An example is EXPLAIN ANALYZE DELETE.
                         return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves);
                     }
                     target = worse(target, ofWord(token, next, previous));
@@ -131,7 +129,7 @@ final class ReadRules {
                 case STRING, NUMBER, SYMBOL -> {}
             }
         }
-        // A function that we do not know may do anything; engines refuse it to write where it must not.
+        // An unknown function may have any effect. The engine rejects its writes where they are not allowed.
         if (callsUnknown(tokens)) {
             return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).leaving(SessionPin.Reason.ROUTINE);
         }
@@ -141,7 +139,7 @@ final class ReadRules {
         return SessionMarks.released(tokens).map(read::clearing).orElse(read);
     }
 
-    /** Whether the answer may depend on what is in the database; {@code FROM} inside a function counts as well. */
+    /** Returns whether the result may depend on the data. A {@code FROM} inside a function call also counts. */
     private static boolean readsTables(List<Token> tokens) {
         if (!tokens.get(0).isWord("SELECT") && !tokens.get(0).isWord("DO")) {
             return true;
@@ -157,7 +155,7 @@ final class ReadRules {
         return false;
     }
 
-    /** {@code SELECT * FROM information_schema.TABLES}: among all columns is the next id. */
+    /** Detects {@code SELECT * FROM information_schema.TABLES}, whose columns include the next auto-increment value. */
     private static boolean showsNextIds(List<Token> tokens) {
         boolean all = false;
         boolean tables = false;
@@ -170,7 +168,7 @@ final class ReadRules {
         return all && tables;
     }
 
-    /** To followers' engines all events are disabled. */
+    /** Detects a read of an event table. All events appear as disabled on a follower's engine. */
     private static boolean showsEvents(List<Token> tokens) {
         for (int i = 2; i < tokens.size(); i++) {
             if (tokens.get(i - 1).isSymbol(".") && isEventTable(tokens.get(i - 2), tokens.get(i))) {
@@ -185,7 +183,7 @@ final class ReadRules {
                 || (table.text().equalsIgnoreCase("EVENT") && database.text().equalsIgnoreCase("MYSQL"));
     }
 
-    /** A table of {@code INFORMATION_SCHEMA} that shows what the session did before. */
+    /** Detects an {@code INFORMATION_SCHEMA} table that describes the session's previous statements. */
     private static boolean isAboutLast(List<Token> tokens, int at) {
         return at > 1
                 && ABOUT_LAST.contains(tokens.get(at).text())
@@ -194,7 +192,8 @@ final class ReadRules {
     }
 
     /**
-     * {@code FOR UPDATE}, {@code FOR SHARE}, {@code LOCK IN SHARE MODE}: changes nothing, but others must wait for it.
+     * Detects {@code FOR UPDATE}, {@code FOR SHARE} and {@code LOCK IN SHARE MODE}, which change nothing but block
+     * other transactions.
      */
     private static boolean locks(Token token, Token previous, Token next) {
         return (previous.isWord("FOR") && (token.isWord("UPDATE") || token.isWord("SHARE")))
@@ -208,7 +207,7 @@ final class ReadRules {
 
     private static Target ofWord(Token token, Token next, Token previous) {
         if (previous.isWord("FOR") && token.isWord("CONNECTION")) {
-            return Target.LEADER; // EXPLAIN FOR CONNECTION: what that one executes
+            return Target.LEADER; // EXPLAIN FOR CONNECTION describes another connection's statement.
         }
         if (ABOUT_SERVER.contains(token.text()) && !previous.isWord("AS")) {
             return Target.LEADER;
@@ -232,7 +231,11 @@ final class ReadRules {
         };
     }
 
-    /** Only the leader's engine has the value that one server would have; {@code variable} is in upper case. */
+    /**
+     * Returns whether only the leader's engine has the value that a standalone server would have.
+     *
+     * @param variable the name in upper case
+     */
     static boolean differsOnFollowers(String variable) {
         return LEADER_VARIABLES.contains(variable) || variable.contains("GTID");
     }
@@ -248,7 +251,7 @@ final class ReadRules {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    /** {@code SHOW …}. */
+    /** Classifies a {@code SHOW} statement. */
     static Statement show(List<Token> tokens) {
         int at = 1;
         while (at < tokens.size()
@@ -265,7 +268,7 @@ final class ReadRules {
         if (what.equals("CREATE")
                 && at + 1 < tokens.size()
                 && (tokens.get(at + 1).isWord("TABLE") || tokens.get(at + 1).isWord("EVENT"))) {
-            return Statement.of(Kind.READ, Target.LEADER); // it shows the next id, or whether the event is enabled
+            return Statement.of(Kind.READ, Target.LEADER); // It shows the next id or the event's status.
         }
         boolean count = what.equals("COUNT"); // SHOW COUNT(*) WARNINGS
         if (SHOW_LAST.contains(what) || count) {
@@ -278,7 +281,7 @@ final class ReadRules {
         return Statement.of(Kind.READ, variables ? Target.LEADER : target);
     }
 
-    /** {@code SHOW SESSION STATUS}, or without {@code SESSION} what only sessions count. */
+    /** Detects {@code SHOW SESSION STATUS}, and {@code SHOW STATUS} for counters that measure a session's own work. */
     private static boolean asksForSessionsWork(List<Token> tokens, int at) {
         boolean like = at + 2 < tokens.size() && tokens.get(at + 1).isWord("LIKE");
         if (like && WRITE_COUNTERS.matcher(tokens.get(at + 2).text()).matches()) {
@@ -288,7 +291,7 @@ final class ReadRules {
                 || (like && SESSION_COUNTERS.matcher(tokens.get(at + 2).text()).matches());
     }
 
-    /** Whether a function is called that may do more than compute. */
+    /** Returns whether the statement calls a function that may have side effects. */
     static boolean callsUnknown(List<Token> tokens) {
         for (int i = 0; i + 1 < tokens.size(); i++) {
             if (!tokens.get(i + 1).isSymbol("(") || !tokens.get(i).isName()) {
@@ -307,7 +310,10 @@ final class ReadRules {
         return false;
     }
 
-    /** {@code WITH name (columns) AS}, {@code AS name (columns)}, {@code USE INDEX (…)}: names, not calls. */
+    /**
+     * Detects a name that is followed by a column list and is not a function call, as in {@code WITH name (columns) AS}
+     * or {@code AS name (columns)}.
+     */
     private static boolean namesColumns(List<Token> tokens, int at) {
         return at > 0
                 && (tokens.get(at - 1).isWord("AS")

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the words of a statement leave in its engine session, whatever kind of statement it is. */
+/** Detects the state that a statement of any kind leaves in its engine session. */
 final class SessionMarks {
-    /** What they answer, now or later, belongs to the connection. */
+    /** Functions whose current or later results depend on the connection. */
     private static final Set<String> OF_CONNECTION = Set.of("CONNECTION_ID", "NEXTVAL", "LASTVAL");
 
     private static final Set<String> READ_LOCKS = Set.of("RELEASE_LOCK", "RELEASE_ALL_LOCKS");
 
     private SessionMarks() {}
 
-    /** User variables that are assigned, named locks, {@code LAST_INSERT_ID(value)}, what sequences remember. */
+    /** Returns the pins for assigned user variables, named locks, {@code LAST_INSERT_ID(value)} and sequence values. */
     static Set<SessionPin> of(List<Token> tokens) {
         Set<SessionPin> marks = new HashSet<>(0);
-        boolean into = false; // of INTO @a, @b
+        boolean into = false; // This is true within the list of INTO @a, @b.
         for (int i = 0; i < tokens.size(); i++) {
             Token token = tokens.get(i);
             boolean variable = token.kind() == Token.Kind.USER_VARIABLE;
@@ -48,7 +48,10 @@ final class SessionMarks {
         return marks;
     }
 
-    /** What {@code SELECT RELEASE_LOCK('name')} and {@code SELECT RELEASE_ALL_LOCKS()}, alone, give back. */
+    /**
+     * Returns the pin that a standalone {@code SELECT RELEASE_LOCK('name')} or {@code SELECT RELEASE_ALL_LOCKS()}
+     * removes.
+     */
     static Optional<SessionPin> released(List<Token> tokens) {
         if (tokens.size() < 4 || !READ_LOCKS.contains(tokens.get(1).text())) {
             return Optional.empty();
@@ -59,7 +62,7 @@ final class SessionMarks {
                 && tokens.size() > 4
                 && tokens.get(3).kind() == Token.Kind.STRING
                 && tokens.get(4).isSymbol(")");
-        boolean alone = tokens.size() <= end + 1 // with an alias at most
+        boolean alone = tokens.size() <= end + 1 // At most an alias may follow.
                 || (tokens.size() == end + 2 && tokens.get(end).isWord("AS"));
         if (!alone || !(all || one) || !tokens.get(2).isSymbol("(")) {
             return Optional.empty();
@@ -68,8 +71,8 @@ final class SessionMarks {
     }
 
     /**
-     * Whether letter case matters depends on the engine. Empty for a name that is computed, or could not be asked
-     * about.
+     * Returns the lock name with its letter case, because some engines distinguish case. Returns an empty string if the
+     * name is computed or cannot be used safely in a query.
      */
     private static String literal(Token token) {
         boolean plain =

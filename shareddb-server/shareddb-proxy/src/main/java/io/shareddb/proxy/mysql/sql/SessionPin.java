@@ -4,77 +4,77 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Something that a statement leaves in its engine session and that cannot be made again elsewhere. As long as it is
- * there, the session stays on that connection.
+ * State that a statement leaves in its engine session and that cannot be recreated on another connection. The session
+ * stays on its connection while the state exists.
  *
- * @param reason what it is
- * @param name which one; empty where that does not matter or is not known
+ * @param reason the kind of state
+ * @param name the name of the lock, table or other object; empty if it is irrelevant or unknown
  */
 public record SessionPin(Reason reason, String name) {
-    /** Stands for every name in {@link Statement#clears}. */
+    /** The wildcard that matches every name in {@link Statement#clears}. */
     static final String ALL = "*";
 
-    /** Between the names of a database and a table. */
+    /** The separator between a database name and a table name. */
     public static final char IN_DATABASE = 0;
 
     /**
-     * A table has another name now. Where the session has temporary tables it may have been one of them, and which one
-     * is left when one is dropped is not known any more.
+     * Records that a table was renamed. If the session has temporary tables, the renamed table may be one of them, and
+     * the proxy can no longer tell which ones remain after a drop.
      */
     public static final SessionPin RENAMED_TABLE = new SessionPin(Reason.TEMPORARY_TABLE, "*renamed");
 
-    /** Why a session is tied to its connection to the leader. */
+    /** The reason why a session is pinned to its connection to the leader. */
     public enum Reason {
         USER_VARIABLE,
         TEMPORARY_TABLE,
-        /** {@code LOCK TABLES}, {@code FLUSH TABLES WITH READ LOCK}. */
+        /** A lock from {@code LOCK TABLES} or {@code FLUSH TABLES WITH READ LOCK}. */
         TABLE_LOCK,
-        /** {@code GET_LOCK}. */
+        /** A lock from {@code GET_LOCK}. */
         NAMED_LOCK,
         /**
-         * {@code FLUSH STATUS}: what the session does from then on is counted in one place. Does not outlive the
-         * connection, as counters do not.
+         * The session ran {@code FLUSH STATUS}, so one connection must count its further work. Like the counters, this
+         * pin does not outlive the connection.
          */
         SESSION_STATUS,
-        /** {@code PREPARE} in SQL. */
+        /** A statement prepared with the SQL command {@code PREPARE}. */
         SQL_STATEMENT,
-        /** {@code SET TRANSACTION}: for the next transaction only. */
+        /** A {@code SET TRANSACTION}, which applies to the next transaction only. */
         NEXT_TRANSACTION,
-        /** A variable whose value is neither in the text nor to be had from the engine. */
+        /** A variable whose value the proxy can read neither from the text nor from the engine. */
         SETTING,
-        /** A procedure or function changed something in the session: known once the engine reports it. */
+        /** A procedure or function changed the session. The proxy learns this when the engine reports it. */
         ROUTINE,
-        /** {@code LAST_INSERT_ID(value)}. */
+        /** A value set with {@code LAST_INSERT_ID(value)}. */
         INSERT_ID,
-        /** Too long to be looked at as a whole, or to be prepared again. */
+        /** A statement that is too long to be analyzed completely or to be prepared again. */
         LONG_STATEMENT,
-        /** Several statements were switched on or off with a command of their own. */
+        /** A protocol command enabled or disabled multi-statement support. */
         PROTOCOL_OPTION,
-        /** A statement that the proxy does not know. */
+        /** A statement that the proxy does not recognize. */
         UNKNOWN_STATEMENT;
 
-        /** As people and metrics see it. */
+        /** Returns the name that is shown to users and in metrics. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Of something that has no name. */
+    /** Returns a pin without a name. */
     public static SessionPin of(Reason reason) {
         return new SessionPin(reason, "");
     }
 
-    /** {@code GET_LOCK} with a name that is known. */
+    /** Returns whether this pin is a {@code GET_LOCK} with a known name. */
     public boolean isLockWithName() {
         return reason == Reason.NAMED_LOCK && !name.isEmpty() && !name.equals(ALL);
     }
 
-    /** Whether this, in {@link Statement#clears}, means {@code other}. */
+    /** Returns whether this pin, as an element of {@link Statement#clears}, removes {@code other}. */
     public boolean clears(SessionPin other) {
         return reason == other.reason && (name.equals(ALL) || name.equals(other.name));
     }
 
-    /** The same where one of two names of a table may lack its database. */
+    /** Returns whether this pin may remove {@code other}, given that either table name may lack its database. */
     boolean mayClear(SessionPin other) {
         return clears(other) || (reason == other.reason && (name.endsWith(other.name) || other.name.endsWith(name)));
     }

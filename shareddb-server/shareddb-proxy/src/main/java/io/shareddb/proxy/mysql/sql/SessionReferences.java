@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What statements ask about sessions, which engines would answer for their own connections: {@code CONNECTION_ID()},
- * the table {@code information_schema.PROCESSLIST}, and {@code KILL} among other statements. Stateless.
+ * Finds and rewrites references to sessions, which an engine would resolve against its own connections. These are
+ * {@code CONNECTION_ID()}, the table {@code information_schema.PROCESSLIST}, and {@code KILL} in a multi-statement
+ * query. Stateless.
  */
 public final class SessionReferences {
     private static final String CONNECTION_ID = "CONNECTION_ID";
@@ -21,8 +22,7 @@ public final class SessionReferences {
     private static final Pattern FOUND_ROWS = Pattern.compile("(?i)(?=[^;]*+;?\\s*$)[^;]*\\bFOUND_ROWS[(][)]");
 
     /**
-     * Where these are named, ids are those of an engine's connections, and {@code CONNECTION_ID()} is compared with
-     * them.
+     * Schemas and tables that contain the engine's connection ids, with which queries compare {@code CONNECTION_ID()}.
      */
     private static final Set<String> WITH_IDS_OF_ENGINES = Set.of(
             "PERFORMANCE_SCHEMA", "SYS", "INNODB_TRX", "INNODB_LOCKS", "INNODB_LOCK_WAITS", "METADATA_LOCK_INFO");
@@ -30,7 +30,7 @@ public final class SessionReferences {
     private static final Set<String> AFTER_SELECT_LIST =
             Set.of("FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "INTO", "FOR", "SET", "VALUES");
 
-    /** What may stand behind a table that has no alias. */
+    /** Keywords that may follow a table that has no alias. */
     private static final Set<String> AFTER_TABLE = Set.of(
             "WHERE",
             "GROUP",
@@ -58,7 +58,9 @@ public final class SessionReferences {
 
     private SessionReferences() {}
 
-    /** Whether {@code sql} may have one of them: only then the other methods need be asked. */
+    /**
+     * Returns whether {@code sql} may contain a session reference. If it does not, callers can skip the other methods.
+     */
     public static boolean mayBeIn(String sql) {
         for (int i = sql.length() - KILL.length(); i >= 0; i--) {
             int letter = sql.charAt(i) | 0x20;
@@ -78,8 +80,8 @@ public final class SessionReferences {
     }
 
     /**
-     * Puts {@code id} in place of each {@code CONNECTION_ID()}, under the same name where it is a column of a result.
-     * What a routine or view is defined as stays, and so does what is compared with ids of engines.
+     * Replaces each {@code CONNECTION_ID()} with {@code id}, and keeps the names of result columns. Definitions of
+     * routines and views are not changed, nor are queries that use the engine's connection ids.
      */
     public static String withConnectionId(String sql, boolean backslashEscapes, long id) {
         Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
@@ -88,12 +90,12 @@ public final class SessionReferences {
                 : withResult(sql, all, CONNECTION_ID, id);
     }
 
-    /** Whether {@code sql} may ask for the {@code FOUND_ROWS()} of a statement before it. */
+    /** Returns whether {@code sql} may read the {@code FOUND_ROWS()} of an earlier statement. */
     public static boolean usesFoundRows(String sql) {
         return sql.contains("()") && FOUND_ROWS.matcher(sql).lookingAt();
     }
 
-    /** As {@link #withConnectionId}, for {@code FOUND_ROWS()}. */
+    /** Replaces each {@code FOUND_ROWS()} with {@code rows}, in the manner of {@link #withConnectionId}. */
     public static String withFoundRows(String sql, boolean backslashEscapes, long rows) {
         return withResult(sql, Tokenizer.tokenize(sql, backslashEscapes), "FOUND_ROWS", rows);
     }
@@ -127,7 +129,7 @@ public final class SessionReferences {
         return copied == 0 ? sql : text.append(sql, copied, sql.length()).toString();
     }
 
-    /** Tells whether {@link #withLockOwners} changes {@code sql}. */
+    /** Returns whether {@link #withLockOwners} changes {@code sql}. */
     public static boolean asksForLockOwner(String sql, boolean backslashEscapes) {
         return !withLockOwners(sql, backslashEscapes, Map.of()).equals(sql);
     }
@@ -217,7 +219,7 @@ public final class SessionReferences {
         return begins && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM"));
     }
 
-    /** Names the database of the table, for a session whose default database that is. */
+    /** Qualifies the table {@code PROCESSLIST}, for a session whose default database is {@code information_schema}. */
     public static String withQualifiedProcessList(String sql, boolean backslashEscapes) {
         Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
         StringBuilder text = new StringBuilder(sql);
@@ -230,14 +232,12 @@ public final class SessionReferences {
         return text.toString();
     }
 
-    /** Whether {@code sql} reads the table. */
+    /** Returns whether {@code sql} reads {@code information_schema.PROCESSLIST}. */
     public static boolean readsProcessList(String sql, boolean backslashEscapes) {
         return !withProcessList(sql, backslashEscapes, "").equals(sql);
     }
 
-    /**
-     * Puts {@code table}, an expression that yields one, in place of {@code information_schema.PROCESSLIST} in a query.
-     */
+    /** Replaces {@code information_schema.PROCESSLIST} in a query with the table expression {@code table}. */
     public static String withProcessList(String sql, boolean backslashEscapes, String table) {
         Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
         List<Token> tokens = all.list();
@@ -266,7 +266,7 @@ public final class SessionReferences {
             Token next = i + 3 < tokens.size() ? tokens.get(i + 3) : Token.word("WHERE");
             text.append(sql, copied, all.list().get(i).begin());
             if (next.isSymbol(".")) {
-                text.append(sql, name, end); // a column of it
+                text.append(sql, name, end); // The name qualifies a column.
             } else {
                 text.append(table);
                 boolean alias = next.isName() && (next.kind() != Token.Kind.WORD || !AFTER_TABLE.contains(next.text()));
@@ -284,14 +284,16 @@ public final class SessionReferences {
     }
 
     /**
-     * A {@code KILL} among other statements.
+     * A {@code KILL} in a multi-statement query.
      *
-     * @param start where it begins in the text
-     * @param end behind its last character
+     * @param start the offset of its first character
+     * @param end the offset after its last character
      */
     public record Kill(KillStatement statement, int start, int end) {}
 
-    /** Those in a text of several statements, in order; empty for one that stands alone. */
+    /**
+     * Returns the {@code KILL} statements of a multi-statement query in order, or an empty list for a single statement.
+     */
     public static List<Kill> kills(String sql, boolean backslashEscapes) {
         Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
         List<Token> tokens = all.list();

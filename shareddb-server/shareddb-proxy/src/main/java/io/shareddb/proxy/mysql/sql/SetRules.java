@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Which {@code SET} statements can be repeated on another connection with the same effect. */
+/** Decides which {@code SET} statements can be replayed on another connection with the same effect. */
 final class SetRules {
-    /** Not settings of a session but orders to it, or tied to the one engine session. */
+    /** Variables that act as commands rather than settings, or that belong to one engine session. */
     private static final Set<String> NOT_REPEATABLE = Set.of(
             "INSERT_ID",
             "LAST_INSERT_ID",
@@ -21,27 +21,33 @@ final class SetRules {
             "RAND_SEED2",
             "PROFILING");
 
-    /** Each assignment changes a part of the value, so that only the engine knows the whole. */
+    /** Variables of which an assignment changes only a part, so that only the engine knows the complete value. */
     private static final Set<String> IN_PARTS =
             Set.of("OPTIMIZER_SWITCH", "OPTIMIZER_TRACE", "OPTIMIZER_TRACE_FEATURES", "DEBUG", "DEBUG_DBUG");
 
-    /** Of those that are not repeatable: they can be switched off. */
+    /** The variables in {@link #NOT_REPEATABLE} that can be switched off again. */
     private static final Set<String> CAN_END = Set.of("TIMESTAMP", "PROFILING");
 
-    /** After {@code @@} without a scope they are for the next transaction only. */
+    /** Variables that apply to the next transaction only if they are written with {@code @@} and no scope. */
     private static final Set<String> OF_NEXT_TRANSACTION =
             Set.of("TRANSACTION_ISOLATION", "TX_ISOLATION", "TRANSACTION_READ_ONLY", "TX_READ_ONLY");
 
-    /** About transactions: for the leader's connection alone, as the local one stays read-only. */
+    /**
+     * Transaction settings. They apply only to the connection to the leader, because the local connection stays
+     * read-only.
+     */
     private static final Set<String> LEADER_ONLY =
             Set.of("AUTOCOMMIT", "TX_READ_ONLY", "TRANSACTION_READ_ONLY", "SQL_LOG_BIN");
 
-    /** What the engine reports is the proxy's business too, so that the engine is asked what became of these. */
+    /**
+     * The prefix of the session tracking variables. The proxy depends on them too, so it reads their values back from
+     * the engine.
+     */
     private static final String TRACKERS = "SESSION_TRACK_";
 
     private SetRules() {}
 
-    /** A variable that says what the engine reports. */
+    /** Returns whether {@code name} is a session tracking variable. */
     static boolean isTracker(Token name) {
         return name.text().toUpperCase(Locale.ROOT).startsWith(TRACKERS);
     }
@@ -53,7 +59,7 @@ final class SetRules {
             boolean access = rest.stream().anyMatch(token -> token.isWord("READ") || token.isWord("WRITE"))
                     && rest.stream().anyMatch(token -> token.isWord("ONLY") || token.isWord("WRITE"));
             if (rest.stream().anyMatch(token -> token.isSymbol(","))) {
-                return Statement.of(Kind.OTHER, Target.LEADER).about("TX,TX ACCESS"); // a reader takes the first alone
+                return Statement.of(Kind.OTHER, Target.LEADER).about("TX,TX ACCESS"); // A reader needs only the first.
             }
             return Statement.of(Kind.SET, access ? Target.LEADER : Target.ANY).about(access ? "TX ACCESS" : "TX");
         }
@@ -76,7 +82,7 @@ final class SetRules {
         return assignments(rest);
     }
 
-    /** Whether {@code NAMES} or {@code CHARACTER SET}, with what follows, stands at {@code at}. */
+    /** Returns whether a {@code NAMES} or {@code CHARACTER SET} clause starts at index {@code at}. */
     private static boolean isNames(List<Token> tokens, int at) {
         if (at + 1 >= tokens.size() || tokens.get(at + 1).isSymbol("=")) {
             return false;
@@ -96,13 +102,13 @@ final class SetRules {
         Set<SessionPin> leaves = new HashSet<>(SessionMarks.of(tokens));
         Target target = Target.ANY;
         boolean computed = ReadRules.callsUnknown(tokens);
-        boolean others = false; // than settings of the session
-        boolean globalScope = false; // a scope holds up to the next one
+        boolean others = false;
+        boolean globalScope = false; // A scope applies until the next scope keyword.
         int at = 0;
         while (at < tokens.size()) {
             if (isNames(tokens, at)) {
                 names.add("NAMES");
-                computed |= !tokens.get(at).isWord("NAMES") // the default database decides as well
+                computed |= !tokens.get(at).isWord("NAMES") // The default database also affects the result.
                         || tokens.get(at + 1).isWord("DEFAULT");
                 at = endOfValue(tokens, at) + 1;
                 continue;
@@ -158,7 +164,7 @@ final class SetRules {
         if (others || !leaves.isEmpty()) {
             return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).about(detail);
         }
-        boolean mixed = target == Target.LEADER && names.size() > 1; // a reader needs some of them, so not this text
+        boolean mixed = target == Target.LEADER && names.size() > 1; // A reader needs only some of these settings.
         if (computed || mixed) {
             return Statement.of(Kind.OTHER, ReadRules.worse(target, targetOfValues(tokens)))
                     .about(detail);
@@ -166,13 +172,13 @@ final class SetRules {
         return Statement.of(Kind.SET, target).about(detail);
     }
 
-    /** Where all that the values are computed from is the same. */
+    /** Returns the target on which all inputs of the assigned values are correct. */
     private static Target targetOfValues(List<Token> tokens) {
         Statement read = ReadRules.read(tokens);
         return read.kind() == Kind.READ ? read.target() : Target.LEADER;
     }
 
-    /** Where the comma behind the value is, or the end. */
+    /** Returns the index of the comma after the value, or the number of tokens. */
     private static int endOfValue(List<Token> tokens, int start) {
         int depth = 0;
         for (int i = start; i < tokens.size(); i++) {
@@ -186,19 +192,25 @@ final class SetRules {
     }
 
     /**
-     * Drivers switch autocommit on after each login: it is on everywhere unless the leader's connection is tied
-     * already.
+     * Returns whether the value means "on". Drivers enable autocommit after each login, and it is already enabled on
+     * every connection unless the session is pinned to the leader.
      */
     private static boolean isOn(Token value) {
         return value.text().equals("1") || value.isWord("ON") || value.isWord("TRUE");
     }
 
-    /** {@code SET timestamp = DEFAULT}, {@code SET profiling = 0}: as if it had never been set. */
+    /**
+     * Returns whether the value resets the variable, as in {@code SET timestamp = DEFAULT} or {@code SET profiling =
+     * 0}.
+     */
     private static boolean isEnd(Token value) {
         return value.isWord("DEFAULT") || value.isWord("OFF") || value.text().equals("0");
     }
 
-    /** A word, a text or a number, perhaps with a sign. What {@code DEFAULT} means can change. */
+    /**
+     * Returns whether the value is a word, a string or a number with an optional sign. {@code DEFAULT} is not a
+     * constant, because its meaning can change.
+     */
     private static boolean isConstant(List<Token> value) {
         if (value.get(0).isWord("DEFAULT")) {
             return false;
@@ -213,11 +225,11 @@ final class SetRules {
                     case WORD, STRING, NUMBER, QUOTED_NAME -> true;
                     case USER_VARIABLE, SYSTEM_VARIABLE, SYMBOL -> false;
                 };
-        List<Token> tail = value.subList(first + 1, value.size()); // of 0.5
+        List<Token> tail = value.subList(first + 1, value.size()); // This is the fraction of a number such as 0.5.
         return one && (tail.isEmpty() || (number && tail.stream().allMatch(SetRules::isNumberTail)));
     }
 
-    /** What follows the point in {@code 0.5}. */
+    /** Returns whether the token can be part of the fraction of a number such as {@code 0.5}. */
     private static boolean isNumberTail(Token token) {
         return token.isSymbol(".") || token.kind() == Token.Kind.NUMBER;
     }

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Statements that are neither reads nor changes of rows: what they leave in the session, and what they take away. */
+/** Determines which pins a statement adds and removes if it is neither a read nor DML. */
 final class StateRules {
-    /** What a later statement can take away again. */
+    /** The kinds of pin that a later statement can remove. */
     private static final Set<Reason> CAN_END = EnumSet.of(
             Reason.TEMPORARY_TABLE, Reason.TABLE_LOCK, Reason.NAMED_LOCK, Reason.SETTING, Reason.NEXT_TRANSACTION);
 
-    /** A temporary sequence is a temporary table. */
+    /** Includes {@code SEQUENCE}, because a temporary sequence is a temporary table. */
     private static final List<String> TABLE_WORDS = List.of("TABLE", "TABLES", "SEQUENCE");
 
     private StateRules() {}
 
-    /** One whose first word is known to the classifier. */
+    /** Classifies a statement whose first keyword the classifier has recognized. */
     static Statement other(List<Token> tokens) {
         Statement plain = Statement.of(Kind.OTHER, Target.LEADER).leaving(SessionMarks.of(tokens));
         Token second = tokens.size() > 1 ? tokens.get(1) : Token.word("");
@@ -45,7 +45,7 @@ final class StateRules {
         };
     }
 
-    /** {@code XA START} leaves a transaction that ends with {@code XA COMMIT} or {@code XA ROLLBACK}. */
+    /** Classifies an XA statement. {@code XA START} pins the session until {@code XA COMMIT} or {@code XA ROLLBACK}. */
     static Statement xa(Token second) {
         Statement plain = Statement.of(Kind.OTHER, Target.LEADER);
         SessionPin open = new SessionPin(Reason.UNKNOWN_STATEMENT, "XA");
@@ -56,12 +56,15 @@ final class StateRules {
         };
     }
 
-    /** {@code LOCK INSTANCE FOR BACKUP} is not undone by {@code UNLOCK TABLES}. */
+    /**
+     * Returns the pin for a lock. {@code LOCK INSTANCE FOR BACKUP} has its own, because {@code UNLOCK TABLES} does not
+     * release it.
+     */
     private static SessionPin lockMark(Token second) {
         return new SessionPin(Reason.TABLE_LOCK, second.isWord("INSTANCE") ? "INSTANCE" : "");
     }
 
-    /** {@code RENAME TABLE a TO b}, {@code ALTER TABLE a RENAME b}. */
+    /** Detects {@code RENAME TABLE a TO b} and {@code ALTER TABLE a RENAME b}. */
     private static boolean renamesTable(List<Token> tokens, Token second) {
         if (tokens.get(0).isWord("RENAME")) {
             return second.isWord("TABLE") || second.isWord("TABLES");
@@ -78,7 +81,10 @@ final class StateRules {
         return false;
     }
 
-    /** The first words may be {@code CREATE OR REPLACE TEMPORARY TABLE IF NOT EXISTS}. */
+    /**
+     * Classifies a {@code CREATE}, whose longest relevant prefix is {@code CREATE OR REPLACE TEMPORARY TABLE IF NOT
+     * EXISTS}.
+     */
     private static Statement create(List<Token> tokens, Statement plain) {
         if (StatementClassifier.definesRoutine(tokens)) {
             return Statement.of(Kind.OTHER, Target.LEADER);
@@ -98,7 +104,10 @@ final class StateRules {
         return plain;
     }
 
-    /** {@code DROP [TEMPORARY] TABLE [IF EXISTS] names};  {@code DROP PREPARE name}. */
+    /**
+     * Classifies a {@code DROP}. Only {@code DROP [TEMPORARY] TABLE [IF EXISTS] names} and {@code DROP PREPARE name}
+     * remove pins.
+     */
     private static Statement drop(List<Token> tokens, Statement plain, Token second) {
         if (second.isWord("PREPARE")) {
             return plain.clearing(statementMark(tokens, 2));
@@ -121,7 +130,10 @@ final class StateRules {
         return plain.clearing(tables);
     }
 
-    /** What a prepared text does happens when it is executed, but its text is here. */
+    /**
+     * Classifies a {@code PREPARE}. The prepared text takes effect at execution, but its pins are added now, because
+     * only this statement contains the text.
+     */
     private static Statement prepare(List<Token> tokens, Statement plain, Token name) {
         Statement meaning =
                 tokens.size() == 4 && tokens.get(2).isWord("FROM") ? meaningOf(tokens.get(3)) : Statement.UNKNOWN;
@@ -129,7 +141,7 @@ final class StateRules {
         leaves.add(statementMark(tokens, 1));
         boolean endsOtherwise = meaning.leaves().stream().anyMatch(mark -> CAN_END.contains(mark.reason()));
         if (endsOtherwise || !meaning.detail().isEmpty() || name.text().isEmpty()) {
-            leaves.add(SessionPin.of(Reason.UNKNOWN_STATEMENT)); // it is left again each time that the text is executed
+            leaves.add(SessionPin.of(Reason.UNKNOWN_STATEMENT)); // Each execution creates the state again.
         }
         return plain.leaving(leaves);
     }
@@ -139,7 +151,7 @@ final class StateRules {
         return Statement.of(Kind.OTHER, Target.LEADER).leaving(meaning.leaves()).about(meaning.detail());
     }
 
-    /** What a text in quotes does. */
+    /** Classifies the SQL in a string literal. */
     private static Statement meaningOf(Token text) {
         boolean literal = text.kind() == Token.Kind.STRING && text.text().indexOf('\\') < 0;
         return literal
@@ -158,7 +170,9 @@ final class StateRules {
         return new SessionPin(Reason.SQL_STATEMENT, name);
     }
 
-    /** The name, behind that of its database if that is there; empty if there is none. */
+    /**
+     * Returns the table name, qualified if the statement names the database, or an empty string if there is no name.
+     */
     private static String name(List<Token> tokens, int at) {
         if (at >= tokens.size() || !tokens.get(at).isName()) {
             return "";

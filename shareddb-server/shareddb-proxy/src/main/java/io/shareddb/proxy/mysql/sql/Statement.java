@@ -7,66 +7,72 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What one text from a client, often one statement, means for its session. Immutable.
+ * The classification of one query text, which is often a single statement. Immutable.
  *
- * @param kind what it does
+ * @param kind what the statement does
  * @param target where it may run while no transaction is open
- * @param leaves what it may leave in its engine session that cannot be made again elsewhere
- * @param clears what is gone from there once it has succeeded
- * @param detail names of the variables that it sets, in order; else empty
+ * @param leaves the state that it may leave in its engine session and that cannot be recreated on another connection
+ * @param clears the state that it removes if it succeeds
+ * @param detail the comma-separated names of the variables that it sets, in order; may be empty
  */
 public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<SessionPin> clears, String detail) {
-    /** What a statement does. */
+    /** The effect of a statement. */
     public enum Kind {
-        /** Returns rows, changes nothing, commits nothing. */
+        /** Returns rows, and neither changes nor commits anything. */
         READ,
-        /** {@code INSERT}, {@code UPDATE}, {@code DELETE}, {@code REPLACE}: commits only outside a transaction. */
+        /**
+         * An {@code INSERT}, {@code UPDATE}, {@code DELETE} or {@code REPLACE}, which commits only outside a
+         * transaction.
+         */
         CHANGE,
-        /** {@code LOAD DATA}: as {@link #CHANGE}, but its answer does not tell what {@code LAST_INSERT_ID()} is now. */
+        /**
+         * A {@code LOAD DATA}. It behaves like {@link #CHANGE}, but its response does not contain the new
+         * {@code LAST_INSERT_ID()}.
+         */
         LOAD,
-        /** Opens a transaction, and commits the one that was open. */
+        /** Opens a transaction, and commits any transaction that was open. */
         BEGIN,
         COMMIT,
         ROLLBACK,
-        /** Savepoints: commit nothing. */
+        /** A savepoint statement, which commits nothing. */
         SAVEPOINT,
-        /** Sets session variables to constants, so it can be repeated on another connection with the same effect. */
+        /** Sets session variables to constants, so it can be replayed on another connection with the same effect. */
         SET,
-        /** Chooses the default database. */
+        /** Selects the default database. */
         USE,
-        /** {@code KILL}; {@link KillStatement} knows more. */
+        /** A {@code KILL}, which {@link KillStatement} parses. */
         KILL,
         /**
-         * Frees room or changes no data: {@code DROP}, {@code TRUNCATE}, {@code UNLOCK}, some {@code SET}; may commit
-         * at any time.
+         * Frees disk space or changes no data, like {@code DROP}, {@code TRUNCATE}, {@code UNLOCK} and some forms of
+         * {@code SET}. It may commit at any time.
          */
         UPKEEP,
-        /** Anything else; may commit at any time. */
+        /** Any other statement. It may commit at any time. */
         OTHER
     }
 
-    /** In {@link #detail}: it sets global variables. */
+    /** The marker in {@link #detail} for a statement that sets global variables. */
     static final String GLOBALS = "GLOBAL";
 
-    /** In {@link #detail}: it creates, alters or drops an event. */
+    /** The marker in {@link #detail} for a statement that creates, alters or drops an event. */
     static final String EVENTS = "EVENT DEFINITION";
 
-    /** In {@link #detail}: it has settings of its own, which end with it. */
+    /** The marker in {@link #detail} for a statement with settings that apply only while it runs. */
     private static final String OWN_SETTINGS = "STATEMENT";
 
-    /** Where a statement may run while no transaction is open. */
+    /** The engines on which a statement may run while no transaction is open. */
     public enum Target {
-        /** Any engine, however far behind it is, since no table is read. */
+        /** Any engine, regardless of its lag, because the statement reads no table. */
         NO_TABLES,
-        /** Any engine that has applied what the session wrote. */
+        /** Any engine that has applied the session's writes. */
         ANY,
-        /** Where the statement before it ran, because it asks about that. */
+        /** The engine that ran the previous statement, because this statement refers to it. */
         LAST,
         /** The leader's engine. */
         LEADER
     }
 
-    /** What is known of a text that nobody understood. */
+    /** The classification of a text that the proxy does not recognize. */
     public static final Statement UNKNOWN = of(Kind.OTHER, Target.LEADER).leaving(SessionPin.Reason.UNKNOWN_STATEMENT);
 
     public Statement {
@@ -74,12 +80,12 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
         clears = Set.copyOf(clears);
     }
 
-    /** One that leaves nothing behind. */
+    /** Returns a statement that neither adds nor removes pins. */
     public static Statement of(Kind kind, Target target) {
         return new Statement(kind, target, Set.of(), Set.of(), "");
     }
 
-    /** The same, but it may leave this too. */
+    /** Returns a copy that also adds a pin for {@code reason}. */
     public Statement leaving(SessionPin.Reason reason) {
         return leaving(Set.of(SessionPin.of(reason)));
     }
@@ -93,12 +99,12 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
         return new Statement(kind, target, all, clears, detail);
     }
 
-    /** The same, known to need no room. */
+    /** Returns a copy that is known to need no disk space. */
     Statement asUpkeep() {
         return new Statement(Kind.UPKEEP, target, leaves, clears, detail);
     }
 
-    /** The same, but when it has succeeded this is gone. */
+    /** Returns a copy that removes {@code mark} if it succeeds. */
     public Statement clearing(SessionPin mark) {
         return clearing(Set.of(mark));
     }
@@ -107,12 +113,15 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
         return new Statement(kind, target, leaves, marks, detail);
     }
 
-    /** The same in {@code SET STATEMENT … FOR}. */
+    /** Returns the classification of this statement inside {@code SET STATEMENT … FOR}. */
     Statement withOwnSettings() {
         return detail.isEmpty() ? about(OWN_SETTINGS) : this;
     }
 
-    /** The engine reports a change of its session that has ended when the next statement begins. */
+    /**
+     * Returns whether the statement has its own settings. The engine reports them as a session change, although they no
+     * longer apply to the next statement.
+     */
     public boolean hasOwnSettings() {
         return detail.equals(OWN_SETTINGS);
     }
@@ -121,42 +130,45 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
         return new Statement(kind, target, leaves, clears, newDetail);
     }
 
-    /** It may tie the session to the connection that executes it. */
+    /** Returns whether the statement may pin the session to the connection that executes it. */
     public boolean pins() {
         return !leaves.isEmpty();
     }
 
-    /** It sets variables to what only the engine knows. */
+    /** Returns whether the statement sets variables to values that only the engine knows. */
     public boolean computes() {
         return kind == Kind.OTHER && !settings().isEmpty() && !hasOwnSettings();
     }
 
-    /** It sets global variables, perhaps among others. */
+    /** Returns whether the statement sets at least one global variable. */
     public boolean setsGlobals() {
         return !detail.isEmpty() && settings().contains(GLOBALS.toLowerCase(Locale.ROOT));
     }
 
-    /** It may enable or disable an event. */
+    /** Returns whether the statement may enable or disable an event. */
     public boolean changesEvents() {
         return detail.contains(EVENTS);
     }
 
-    /** It changes rows, and may fire triggers. */
+    /** Returns whether the statement changes rows, and may therefore fire triggers. */
     public boolean changesRows() {
         return kind == Kind.CHANGE || kind == Kind.LOAD;
     }
 
-    /** It calls a procedure, or functions that are not known. */
+    /** Returns whether the statement calls a procedure or an unknown function. */
     public boolean callsRoutine() {
         return leaves.stream().anyMatch(mark -> mark.reason() == SessionPin.Reason.ROUTINE);
     }
 
-    /** Whether it may need room on the disk. */
+    /** Returns whether the statement may need disk space. */
     public boolean grows() {
         return changesRows() || (kind == Kind.OTHER && !computes());
     }
 
-    /** Variables that it sets, in lower case; {@code names}, {@code tx} and {@code global} stand for others. */
+    /**
+     * Returns the variables that the statement sets, in lower case. The entries {@code names}, {@code tx} and
+     * {@code global} stand for groups of variables.
+     */
     public List<String> settings() {
         return detail.isEmpty()
                 ? List.of()
@@ -167,9 +179,10 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
     }
 
     /**
-     * Whether the engine may commit something while it executes this; if not, a lost connection means "rolled back".
+     * Returns whether the engine may commit while it executes this statement. If it cannot, a lost connection implies a
+     * rollback.
      *
-     * @param inTransaction a transaction was open before it
+     * @param inTransaction whether a transaction was open before the statement
      */
     public boolean mayCommit(boolean inTransaction) {
         return switch (kind) {

@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Reads a statement's text far enough to know what it means for its session. Stateless, thread-safe. */
+/** Parses a statement just far enough to determine its effect on the session. Stateless and thread-safe. */
 public final class StatementClassifier {
     private static final Set<String> BODIES = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
 
@@ -20,18 +20,18 @@ public final class StatementClassifier {
     private StatementClassifier() {}
 
     /**
-     * Looks at one statement or several separated by semicolons; several together are never more than the leader's.
+     * Classifies one statement, or several separated by semicolons. Several statements always run on the leader.
      *
-     * @param sql as the client sent it, UTF-8 read as Latin-1 or decoded
+     * @param sql the client's text, either decoded or as UTF-8 bytes read as Latin-1
      */
     public static Statement classify(CharSequence sql) {
         return classify(sql, true);
     }
 
     /**
-     * As {@link #classify(CharSequence)}.
+     * Classifies a text like {@link #classify(CharSequence)}, with the given escape mode.
      *
-     * @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
+     * @param backslashEscapes false if the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
      */
     public static Statement classify(CharSequence sql, boolean backslashEscapes) {
         Tokenizer.Tokens tokens = Tokenizer.tokenize(sql, backslashEscapes);
@@ -50,10 +50,10 @@ public final class StatementClassifier {
     }
 
     /**
-     * Classifies a text that is too long for an index of its tokens. The result errs on the side of too much: it pins
-     * the session, and it reports a change of global variables or events wherever the text has the keyword.
+     * Classifies a text that is too long for a token index. The result is conservative: it pins the session, and it
+     * reports a change of global variables or events whenever the text contains the keyword.
      *
-     * @param multiStatements whether the engine would execute further statements behind the first one
+     * @param multiStatements whether the engine would execute further statements after the first one
      */
     public static Statement classifyLong(CharSequence sql, boolean backslashEscapes, boolean multiStatements) {
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
@@ -75,7 +75,10 @@ public final class StatementClassifier {
                 .about(String.join(",", changed));
     }
 
-    /** MySQL's answers do not tell whether a session has that mode, and a hidden statement may be a {@code COMMIT}. */
+    /**
+     * Returns whether the text has several statements under {@code ANSI_QUOTES}. MySQL's responses do not show whether
+     * a session has that mode, and a hidden statement may be a {@code COMMIT}.
+     */
     private static boolean isSeveralWithAnsiQuotes(String sql) {
         return sql.contains("\\\"")
                 && sql.indexOf(';') >= 0
@@ -84,12 +87,12 @@ public final class StatementClassifier {
 
     private static Statement classify(Tokenizer.Tokens tokens, List<List<Token>> statements) {
         if (statements.isEmpty()) {
-            return Statement.of(Kind.READ, Target.NO_TABLES); // the engine says what it thinks of nothing
+            return Statement.of(Kind.READ, Target.NO_TABLES); // The engine responds to an empty query itself.
         }
         if (statements.size() > 1 && definesRoutine(statements.get(0))) {
             List<Token> last = statements.get(statements.size() - 1);
             Statement definition = Statement.of(Kind.OTHER, Target.LEADER);
-            boolean whole = last.get(0).isWord("END"); // else other statements may follow
+            boolean whole = last.get(0).isWord("END"); // Otherwise, further statements may follow the body.
             return whole ? definition : definition.leaving(SessionMarks.of(tokens.list()));
         }
         if (isBlock(statements.get(0))) {
@@ -111,7 +114,10 @@ public final class StatementClassifier {
         return statement;
     }
 
-    /** Several in one text: what they set is asked of the engine afterwards, as not all of them may be executed. */
+    /**
+     * Combines the statements of one text. The proxy reads their settings back from the engine afterwards, because some
+     * of the statements may not be executed.
+     */
     private static Statement together(Iterable<Statement> statements) {
         Set<SessionPin> leaves = new HashSet<>();
         Set<String> settings = new LinkedHashSet<>();
@@ -124,7 +130,10 @@ public final class StatementClassifier {
         return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).about(String.join(",", settings));
     }
 
-    /** What is gone once all of them have succeeded. Nothing is sure beside {@code USE} or unknown SQL. */
+    /**
+     * Returns the pins that are removed once all statements have succeeded. Returns none if the text contains
+     * {@code USE} or unknown SQL, which make the result uncertain.
+     */
     private static Set<SessionPin> clearedInTheEnd(Iterable<Statement> statements) {
         Set<SessionPin> cleared = new HashSet<>();
         for (Statement statement : statements) {
@@ -209,7 +218,10 @@ public final class StatementClassifier {
         };
     }
 
-    /** Its body may have semicolons of its own, and is not executed now. */
+    /**
+     * Returns whether the statement creates a stored program, whose body may contain semicolons and is not executed
+     * now.
+     */
     static boolean definesRoutine(List<Token> statement) {
         return statement.get(0).isWord("CREATE") && BODIES.contains(objectKind(statement));
     }
@@ -220,18 +232,21 @@ public final class StatementClassifier {
                 && objectKind(statement).equals("EVENT");
     }
 
-    /** The keyword for what is created, altered or dropped; empty if there is none. */
+    /** Returns the keyword for the kind of object that is created, altered or dropped, or an empty string. */
     private static String objectKind(List<Token> statement) {
         int at = 1;
         while (at < statement.size() && isBeforeKind(statement.get(at))) {
-            at += statement.get(at).isWord("DEFINER") ? 3 : 1; // with = and the user
+            at += statement.get(at).isWord("DEFINER") ? 3 : 1; // This also skips the = and the user.
         }
         return at < statement.size() && statement.get(at).kind() == Token.Kind.WORD
                 ? statement.get(at).text()
                 : "";
     }
 
-    /** What may stand between {@code CREATE} and what is created, the definer's host included. */
+    /**
+     * Returns whether the token may appear between {@code CREATE} and the object kind. This includes the definer's
+     * host.
+     */
     private static boolean isBeforeKind(Token token) {
         return token.isWord("OR")
                 || token.isWord("REPLACE")
@@ -242,7 +257,7 @@ public final class StatementClassifier {
                 || token.isSymbol(")");
     }
 
-    /** {@code BEGIN NOT ATOMIC … END}: what it leaves is reported as that of a routine is. */
+    /** Detects {@code BEGIN NOT ATOMIC … END}, whose session changes are reported like those of a routine. */
     private static boolean isBlock(List<Token> statement) {
         return statement.size() > 2
                 && statement.get(0).isWord("BEGIN")
@@ -259,7 +274,9 @@ public final class StatementClassifier {
         return set.kind() == Kind.OTHER && !ofSession ? set.asUpkeep() : set;
     }
 
-    /** {@code SET STATEMENT variable = value, … FOR statement}: nothing of the settings is left afterwards. */
+    /**
+     * Classifies {@code SET STATEMENT variable = value, … FOR statement}, whose settings do not outlast the statement.
+     */
     private static Statement setStatement(List<Token> tokens) {
         int depth = 0;
         for (int i = 2; i < tokens.size() - 1; i++) {

@@ -5,19 +5,19 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What statements have in common that differ in their values alone: {@code SELECT a FROM t WHERE id IN (?, ...)}.
- * Comments, line breaks and further rows of an {@code INSERT} are left out; so are all values, passwords among them.
- * Stateless.
+ * Builds the text that statements share if they differ only in their values, such as {@code SELECT a FROM t WHERE id IN
+ * (?, ...)}. The digest omits comments, line breaks, all rows of an {@code INSERT} but the first, and all values,
+ * including passwords. The static methods are stateless.
  */
 public final class StatementDigest {
-    /** Longest text. */
-    public static final int MAX_LENGTH = 1_000; // characters
+    /** The maximum length of a digest, in characters. */
+    public static final int MAX_LENGTH = 1_000;
 
-    private static final int MAX_READ = 4_000; // characters of the statement
+    private static final int MAX_READ = 4_000; // The digest covers only this prefix of a statement.
     private static final String VALUE = "?";
     private static final String MORE = ", ...";
 
-    /** Words in front of a parenthesis that are no functions. */
+    /** Keywords that can precede a parenthesis and are not functions. */
     private static final Set<String> BEFORE_LIST = Set.of(
             "ALL",
             "AND",
@@ -68,13 +68,16 @@ public final class StatementDigest {
         this.tokens = all.list();
     }
 
-    /** Of {@code sql}, one character for each byte; empty if it holds comments alone. */
+    /**
+     * Returns the digest of {@code sql}, which has one character per byte. The digest is empty if the text contains
+     * only comments.
+     */
     public static String of(String sql, boolean backslashEscapes) {
         String read = sql.length() <= MAX_READ ? sql : sql.substring(0, MAX_READ);
         return new StatementDigest(Tokenizer.tokenize(read, backslashEscapes)).write();
     }
 
-    /** Whether the text may hold a password. */
+    /** Returns whether the text may contain a password. */
     public static boolean mayHoldSecret(String sql) {
         String upper = sql.toUpperCase(Locale.ROOT);
         return List.of(SECRETS.split(" ", -1)).stream().anyMatch(upper::contains);
@@ -105,7 +108,7 @@ public final class StatementDigest {
         }
         if (token.kind() == Token.Kind.NUMBER) {
             while (isSymbol(at + 1, ".") && isKind(at + 2, Token.Kind.NUMBER)) {
-                at += 2; // 1.5
+                at += 2; // This skips the fraction of a number such as 1.5.
             }
         }
         append(
@@ -119,7 +122,7 @@ public final class StatementDigest {
         at++;
     }
 
-    /** The first row stands for all. */
+    /** Appends the first row of a {@code VALUES} list and abbreviates the remaining rows. */
     private void rows() {
         int end = closing(at);
         while (at <= end && at < tokens.size() && text.length() < MAX_LENGTH) {
@@ -131,7 +134,7 @@ public final class StatementDigest {
             more = true;
         }
         if (isSymbol(at, ",") && at + 1 == tokens.size()) {
-            at++; // the next row was not read
+            at++; // The text was truncated before the next row.
             more = true;
         }
         if (more) {
@@ -139,7 +142,10 @@ public final class StatementDigest {
         }
     }
 
-    /** Where the parenthesis at {@code open} is closed; the end if it is not. */
+    /**
+     * Returns the index of the parenthesis that closes the one at {@code open}, or the number of tokens if there is
+     * none.
+     */
     private int closing(int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
@@ -151,7 +157,7 @@ public final class StatementDigest {
         return tokens.size();
     }
 
-    /** Between the parenthesis at {@code open} and its end there is nothing but values. */
+    /** Returns whether the parentheses that start at {@code open} contain only values. */
     private boolean isValues(int open) {
         int end = closing(open);
         for (int i = open + 1; i < end; i++) {
@@ -179,7 +185,7 @@ public final class StatementDigest {
         return index < tokens.size() && tokens.get(index).kind() == kind;
     }
 
-    /** {@code x'4D'}, {@code _utf8mb4'a'}. */
+    /** Returns whether the current token is the prefix of a literal, as in {@code x'4D'} or {@code _utf8mb4'a'}. */
     private boolean isIntroducer() {
         Token token = tokens.get(at);
         return token.kind() == Token.Kind.WORD
@@ -190,7 +196,7 @@ public final class StatementDigest {
                                 && tokens.get(at + 1).begin() == tokens.get(at).begin() + 1));
     }
 
-    /** Of a number, and no operator between two values. */
+    /** Returns whether the token is the sign of a number rather than a binary operator. */
     private boolean isSign(Token token) {
         boolean sign = token.isSymbol("-") || token.isSymbol("+");
         if (!sign || !isKind(at + 1, Token.Kind.NUMBER) || at == 0) {
@@ -223,7 +229,7 @@ public final class StatementDigest {
                         > tokens.get(at - 1).begin() + before.text().length();
     }
 
-    /** {@code INSERT INTO t (a, b)}. */
+    /** Returns whether the current parenthesis opens a column list, as in {@code INSERT INTO t (a, b)}. */
     private boolean isColumnList() {
         return at > 1
                 && (tokens.get(at - 2).isWord("INTO") || tokens.get(at - 2).isWord("TABLE"));

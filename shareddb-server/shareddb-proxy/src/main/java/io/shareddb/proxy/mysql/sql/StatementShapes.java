@@ -6,22 +6,22 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers what statements mean, for others of the same shape: the same text but for numbers and what stands in single
- * quotes. Looking a shape up takes a fraction of reading the statement again. Thread-safe.
+ * Caches the classification of statements by their normalized SQL, which is the text without its numbers and
+ * single-quoted strings. A lookup takes a fraction of the time of a classification. Thread-safe.
  *
- * <p>Only plain reads and changes of rows have a shape, without comments, variables, backslashes, double quotes and
- * semicolons: in those neither numbers nor strings decide what they mean. For texts under {@code NO_BACKSLASH_ESCAPES}
- * it must not be asked.
+ * <p>Only plain reads and DML without comments, variables, backslashes, double quotes and semicolons are normalized,
+ * because numbers and strings do not affect their classification. Do not use this cache for sessions with
+ * {@code NO_BACKSLASH_ESCAPES}.
  */
 public final class StatementShapes {
-    private static final int MAX_LENGTH = 2_000; // characters
+    private static final int MAX_LENGTH = 2_000; // The unit is characters.
     private static final int MAX_SHAPES = 1_000;
     private static final String NUMBER = "0";
     private static final String STRING = "''";
 
     private final ConcurrentHashMap<String, Statement> known = new ConcurrentHashMap<>();
 
-    /** What {@code sql} has in common with others; empty if it must be read on its own. */
+    /** Returns the normalized form of {@code sql}, or empty if the text must be classified individually. */
     public static Optional<String> of(String sql) {
         // This loop runs for every query, so it avoids the work of the lexer by rejecting comments and escapes.
         int length = sql.length();
@@ -29,7 +29,7 @@ public final class StatementShapes {
             return Optional.empty();
         }
         StringBuilder shape = new StringBuilder(length);
-        int kept = 0; // up to here the text is in the shape
+        int kept = 0; // The text before this offset has been copied.
         int at = 0;
         while (at < length) {
             char c = sql.charAt(at);
@@ -40,7 +40,7 @@ public final class StatementShapes {
                     digits &= SqlTokens.isDigit(sql.charAt(at++));
                 }
                 if (isWord(sql, start, at, "EXECUTE") || isWord(sql, start, at, "PREPARE")) {
-                    return Optional.empty(); // of a string
+                    return Optional.empty(); // These statements take their SQL from a string.
                 }
                 if (digits) {
                     shape.append(sql, kept, start).append(NUMBER);
@@ -88,24 +88,24 @@ public final class StatementShapes {
         return found >= 0 && found < end;
     }
 
-    /** Variables, comments, statements that follow, and text that is cut by rules of the session. */
+    /** Detects variables, comments, further statements, and text whose tokens depend on the session's SQL mode. */
     private static boolean needsReading(char c, char next) {
         return c == '@' || c == '/' || c == '#' || c == ';' || c == '"' || c == '\\' || (c == '-' && next == '-');
     }
 
-    /** What statements of {@code shape} mean, if that is known. */
+    /** Returns the cached classification for {@code shape}, if there is one. */
     public Optional<Statement> find(String shape) {
         return Optional.ofNullable(known.get(shape));
     }
 
-    /** Remembers what one of {@code shape} means, unless that could be another thing for the next one. */
+    /** Caches a classification, unless it could differ for another statement with the same normalized SQL. */
     public void learn(String shape, Statement statement) {
         boolean plain = statement.kind() == Kind.READ || statement.kind() == Kind.CHANGE;
         if (!plain || statement.pins() || !statement.clears().isEmpty()) {
             return;
         }
         if (known.size() >= MAX_SHAPES) {
-            known.clear(); // whoever sends so many does not send the same ones again, or they are back soon
+            known.clear(); // Entries that are still in use will soon be added again.
         }
         known.put(shape, statement);
     }

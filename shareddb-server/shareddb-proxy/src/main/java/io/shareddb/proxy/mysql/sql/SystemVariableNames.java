@@ -19,13 +19,13 @@ final class SystemVariableNames {
         return isGlobal(name) ? name : name.substring(name.lastIndexOf('.') + 1);
     }
 
-    /** Tells whether an upper-case name starts with a global scope, as {@code GLOBAL.SQL_MODE} does. */
+    /** Returns whether an upper-case name starts with a global scope, as {@code GLOBAL.SQL_MODE} does. */
     static boolean isGlobal(String name) {
         int dot = name.indexOf('.');
         return dot > 0 && isGlobalScope(name.substring(0, dot));
     }
 
-    /** Tells whether an upper-case keyword is a scope that affects the whole server. */
+    /** Returns whether an upper-case keyword is a scope that affects the whole server. */
     static boolean isGlobalScope(String keyword) {
         return GLOBAL_SCOPES.contains(keyword);
     }

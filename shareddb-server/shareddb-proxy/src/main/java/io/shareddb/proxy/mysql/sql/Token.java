@@ -9,13 +9,18 @@ final class Token {
         WORD,
         /** A name in backticks. */
         QUOTED_NAME,
-        /** Text in single or double quotes; under ANSI_QUOTES the latter is a name. */
+        /**
+         * Text in single or double quotes. Under {@code ANSI_QUOTES}, the engine reads double-quoted text as a name.
+         */
         STRING,
         NUMBER,
-        /** {@code @name}, {@code @'name'} and so on. */
+        /**
+         * A user variable, such as {@code @name} or {@code @'name'}.
+         */
         USER_VARIABLE,
         /**
-         * {@code @@name} in upper case, without {@code session.} but with the other scopes, such as {@code GLOBAL.}.
+         * A system variable such as {@code @@name}. Its text is in upper case and keeps a global scope such as
+         * {@code GLOBAL.}, but not {@code session.}.
          */
         SYSTEM_VARIABLE,
         /** Any other character; {@code :=} is one token. */
@@ -27,7 +32,7 @@ final class Token {
     private final int begin;
     private final int end;
 
-    /** The token reaches from {@code begin} to before {@code end}, including its quotes. */
+    /** Creates a token from {@code begin} (inclusive) to {@code end} (exclusive), including its quotes. */
     Token(Kind kind, String sql, int begin, int end) {
         this.kind = kind;
         this.sql = sql;
@@ -48,7 +53,7 @@ final class Token {
         return begin;
     }
 
-    /** Returns {@link #written}, but a word in upper case. */
+    /** Returns {@link #written}, converted to upper case if the token is a word. */
     String text() {
         return kind == Kind.WORD ? written().toUpperCase(Locale.ROOT) : written();
     }
@@ -71,7 +76,7 @@ final class Token {
         return sql.substring(quote + 1, closed ? end - 1 : end);
     }
 
-    /** Tells whether this is a system variable that names its scope. */
+    /** Returns whether this is a system variable with an explicit scope. */
     boolean scoped() {
         return kind == Kind.SYSTEM_VARIABLE && sql.substring(begin, end).indexOf('.') >= 0;
     }
@@ -86,7 +91,7 @@ final class Token {
         return kind == Kind.SYMBOL && end - begin == symbol.length() && sql.startsWith(symbol, begin);
     }
 
-    /** Tells whether this is a name, quoted or not. */
+    /** Returns whether this is a name, quoted or not. */
     boolean isName() {
         return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
     }

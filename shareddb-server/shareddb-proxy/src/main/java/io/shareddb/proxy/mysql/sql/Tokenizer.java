@@ -28,17 +28,21 @@ final class Tokenizer {
         return tokenize(sql, true);
     }
 
-    /** {@code backslashEscapes} is false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}. */
+    /**
+     * Splits a text into tokens.
+     *
+     * @param backslashEscapes false if the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
+     */
     static Tokens tokenize(CharSequence sql, boolean backslashEscapes) {
         return read(sql.toString(), new SqlTokens(sql, backslashEscapes));
     }
 
-    /** Reads as under {@code ANSI_QUOTES}, where a backslash in double quotes is part of a name. */
+    /** Splits a text into tokens as under {@code ANSI_QUOTES}, where a backslash in double quotes is part of a name. */
     static Tokens tokenizeWithAnsiQuotes(CharSequence sql) {
         return read(sql.toString(), new SqlTokens(sql, true, true));
     }
 
-    @SuppressWarnings("EnumOrdinal") // the index lives in memory only
+    @SuppressWarnings("EnumOrdinal") // The ordinals are never persisted.
     private static Tokens read(String sql, SqlTokens cursor) {
         TokenIndex index = new TokenIndex(sql.length());
         while (cursor.advance() != SqlTokens.Kind.END) {
@@ -62,7 +66,7 @@ final class Tokenizer {
         return new Tokens(new TokenList(sql, index), cursor.sawExecutableComment());
     }
 
-    /** Moves over the names and points that directly follow {@code @@}. */
+    /** Skips the names and dots that directly follow {@code @@}. */
     private static void skipSystemName(String sql, SqlTokens cursor) {
         while (true) {
             int at = cursor.mark();

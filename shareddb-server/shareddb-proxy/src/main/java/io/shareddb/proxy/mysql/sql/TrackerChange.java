@@ -8,7 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which texts may change what an engine reports of a session's commits, by which the proxy holds their OKs. Stateless.
+ * Detects statements that may change how an engine reports a session's commits. The proxy needs these reports to hold
+ * back the OK packet of each commit. Stateless.
  */
 public final class TrackerChange {
     private static final Pattern NAME =
@@ -16,7 +17,7 @@ public final class TrackerChange {
 
     private static final HintScanner HINT = new HintScanner(List.of("session_track_"));
 
-    /** The refusal of a text that changes one of the variables. */
+    /** The refusal for a statement that changes one of the tracking variables. */
     public static final StatementPolicy.Refusal REFUSAL = new StatementPolicy.Refusal(
             "SET session_track_system_variables",
             "the proxy needs the engine to report each commit's GTID; leave it unchanged");
@@ -24,9 +25,9 @@ public final class TrackerChange {
     private TrackerChange() {}
 
     /**
-     * Whether {@code sql} names one of the variables, other than in data.
+     * Returns whether {@code sql} names one of the tracking variables outside of data.
      *
-     * @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
+     * @param backslashEscapes false if the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
      */
     public static boolean isNamedIn(CharSequence sql, boolean backslashEscapes) {
         if (!HINT.occursIn(sql)) {
@@ -36,7 +37,7 @@ public final class TrackerChange {
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
         boolean prepares = false;
         boolean inAnyString = false;
-        boolean inPreviousString = false; // under ANSI_QUOTES a string may be a name
+        boolean inPreviousString = false; // Under ANSI_QUOTES, a string may be a name.
         while (tokens.advance() != SqlTokens.Kind.END) {
             boolean named = name.region(tokens.begin(), tokens.mark()).find();
             if ((named && tokens.kind() != SqlTokens.Kind.STRING)

@@ -1,6 +1,6 @@
 /**
- * What a statement means for a proxy, told from its text alone: where it may run, what it leaves behind in its session,
- * whether it can commit. Unknown text means "the leader, and it may commit". Start at
+ * Classifies statements from their text alone: where a statement may run, which state it leaves in its session, and
+ * whether it can commit. An unknown statement runs on the leader and is assumed to commit. Start at
  * {@link io.shareddb.proxy.mysql.sql.StatementClassifier}.
  */
 @NullMarked

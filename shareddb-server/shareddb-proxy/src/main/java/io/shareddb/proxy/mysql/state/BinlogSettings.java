@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a session has said about the binlog stream that it will ask for. Immutable. */
+/** The variables that a session has set before it requests a binlog stream. Immutable. */
 public record BinlogSettings(Map<Variable, String> values) {
     public static final BinlogSettings NONE = new BinlogSettings(Map.of());
 
@@ -25,7 +25,7 @@ public record BinlogSettings(Map<Variable, String> values) {
         return new BinlogSettings(all);
     }
 
-    /** Why the stream cannot be as the reader wants it. */
+    /** Returns the reason why these settings are not supported, or empty if they are. */
     public Optional<String> unsupported() {
         if (number(Variable.SEMI_SYNC) != 0) {
             return Optional.of("commits do not wait for external replicas; turn semi-synchronous replication off");
@@ -36,14 +36,15 @@ public record BinlogSettings(Map<Variable, String> values) {
     }
 
     /**
-     * Combines these settings with the command that asks for the stream.
+     * Combines these settings with the command that requests the stream.
      *
      * @param command one of the two dump commands
      */
     public ReaderRequest request(Command command) {
         if (command instanceof ComBinlogDumpGtid dump) {
             boolean byFile =
-                    dump.have().isEmpty() && !dump.file().replace("\0", "").isEmpty(); // MySQL pads it
+                    // MySQL pads the file name with zero bytes.
+                    dump.have().isEmpty() && !dump.file().replace("\0", "").isEmpty();
             return request(
                     byFile ? null : dump.have().toString(),
                     new ComBinlogDump(dump.position(), dump.flags(), dump.serverId(), dump.file()));

@@ -1,13 +1,16 @@
 package io.shareddb.proxy.mysql.state;
 
-/** The state that a session has lost with a connection, and that its client must not silently miss. Event loop only. */
+/**
+ * The state that a session has lost with a connection. The proxy must report such a loss to the client. Event loop
+ * only.
+ */
 public final class LostState {
     private boolean insertIdLost;
     private boolean sequenceValuesLost;
     private boolean transactionLost;
     private boolean stateLost;
 
-    /** Notes what the connection to the leader held when it was lost. */
+    /** Records which state the connection to the leader held when it was lost. */
     void add(boolean transaction, boolean state, boolean sequenceValues, boolean insertId) {
         transactionLost |= transaction;
         stateLost |= state;
@@ -23,17 +26,20 @@ public final class LostState {
         sequenceValuesLost = false;
     }
 
-    /** It went with a connection, and no other was made since. */
+    /** Returns whether {@code LAST_INSERT_ID()} was lost with its connection and no insert has set it since. */
     public boolean insertIdLost() {
         return insertIdLost;
     }
 
-    /** What {@code LASTVAL} tells may have gone with a connection, and nothing since can have used a sequence. */
+    /**
+     * Returns whether the values of {@code LASTVAL} may have been lost with a connection, and no later statement can
+     * have used a sequence.
+     */
     public boolean sequenceValuesLost() {
         return sequenceValuesLost;
     }
 
-    /** A setting was on a connection alone, and that is gone. */
+    /** Records the loss of a setting that existed only on the lost connection. */
     public void settingLost() {
         stateLost = true;
     }

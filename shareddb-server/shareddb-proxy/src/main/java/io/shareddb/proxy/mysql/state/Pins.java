@@ -26,7 +26,7 @@ public final class Pins {
         return marks.isEmpty();
     }
 
-    /** Tells whether a pin stands for state that is lost with its connection. */
+    /** Returns whether any pin represents state that would be lost with its connection. */
     boolean isIrreplaceable() {
         return marks.stream().anyMatch(mark -> mark.reason() != Reason.SESSION_STATUS);
     }
@@ -39,7 +39,7 @@ public final class Pins {
         return marks.isEmpty() ? 0 : SessionPin.retainedBytes(marks);
     }
 
-    /** Begins a statement, whose pins {@link #unmark} can take back. */
+    /** Begins a statement, whose pins {@link #unmark} can remove again. */
     void beginStatement() {
         fresh.clear();
     }
@@ -47,7 +47,7 @@ public final class Pins {
     void mark(SessionPin mark, ProxyMetrics metrics) {
         if (mark.equals(SessionPin.RENAMED_TABLE)
                 && marks.stream().noneMatch(other -> other.reason() == mark.reason())) {
-            return; // it was none of the session's own
+            return; // The session has no temporary table to rename.
         }
         if (marks.isEmpty()) {
             metrics.tied(mark.reason());
@@ -57,18 +57,21 @@ public final class Pins {
         }
     }
 
-    /** The engine could not make sense of the statement that was marked last, so nothing of it was executed. */
+    /** Removes the pins of the last statement, after the engine failed to parse it and executed nothing. */
     public void unmark() {
         marks.removeAll(fresh);
     }
 
-    /** The statement that was marked last has failed, so it has neither made nor locked a table. */
+    /** Removes the table pins of the last statement, which failed and therefore neither created nor locked a table. */
     public void unmarkTables() {
         marks.removeIf(mark -> fresh.contains(mark)
                 && (mark.reason() == Reason.TEMPORARY_TABLE || mark.reason() == Reason.TABLE_LOCK));
     }
 
-    /** {@code statement} has succeeded. Locks are not always given back: see {@link #locksAfter}. */
+    /**
+     * Removes the pins that {@code statement} has released by succeeding. Locks with a known name are kept, because
+     * they may still be held; see {@link #locksAfter}.
+     */
     public void clear(Statement statement) {
         for (SessionPin cleared : statement.clears()) {
             if (!cleared.isLockWithName()) {
@@ -78,12 +81,12 @@ public final class Pins {
     }
 
     /**
-     * The session's locks, if {@code statement} is about some. Whether it holds them only the engine knows: they may be
-     * taken several times, or be another session's.
+     * Returns the session's named locks if {@code statement} acquires or releases any. The caller must check them with
+     * the engine, because a lock may be acquired several times or belong to another session.
      */
     public List<String> locksAfter(Statement statement) {
         if (statement.leaves().isEmpty() && statement.clears().isEmpty()) {
-            return List.of(); // nearly always
+            return List.of(); // This is by far the most common case.
         }
         boolean about = Stream.concat(statement.leaves().stream(), statement.clears().stream())
                 .anyMatch(mark -> mark.reason() == Reason.NAMED_LOCK);
@@ -95,17 +98,20 @@ public final class Pins {
                 : List.of();
     }
 
-    /** The session does not hold the lock {@code name}. */
+    /** Records that the session does not hold the lock {@code name}. */
     public void lockIsFree(String name) {
         marks.remove(new SessionPin(Reason.NAMED_LOCK, name));
     }
 
-    /** What {@code SET TRANSACTION} asked for was used, or undone. */
+    /** Removes the pin of {@code SET TRANSACTION} after its characteristics were used or reset. */
     public void nextTransactionIsAsAny() {
         marks.remove(SessionPin.of(Reason.NEXT_TRANSACTION));
     }
 
-    /** The same name means another table after another {@code USE}. */
+    /**
+     * Qualifies a temporary table with the default database, because {@code USE} changes the meaning of an unqualified
+     * name.
+     */
     private SessionPin qualified(SessionPin mark) {
         boolean plain = mark.reason() == Reason.TEMPORARY_TABLE
                 && !mark.equals(SessionPin.RENAMED_TABLE)
@@ -114,9 +120,9 @@ public final class Pins {
     }
 
     /**
-     * Whether the session may have a temporary table of this name: it has made one, or has given one a new name.
+     * Returns whether the session may have a temporary table of this name, because it has created or renamed one.
      *
-     * @param name in upper case, with its database if the statement names that
+     * @param name the name in upper case, qualified if the statement names the database
      */
     public boolean isTemporaryTable(String name) {
         String full = qualified(new SessionPin(Reason.TEMPORARY_TABLE, name.replace('.', SessionPin.IN_DATABASE)))
@@ -131,12 +137,12 @@ public final class Pins {
         return marks.stream().anyMatch(mark -> mark.reason() == reason);
     }
 
-    /** A setting of the session cannot be made on another connection. */
+    /** Pins the session because one of its settings cannot be replayed on another connection. */
     public void cannotRepeatSetting(ProxyMetrics metrics) {
         mark(SessionPin.of(Reason.SETTING), metrics);
     }
 
-    /** A routine changed something that cannot be made on another connection. */
+    /** Pins the session because a routine changed state that cannot be recreated on another connection. */
     public void changedByRoutine(ProxyMetrics metrics) {
         mark(SessionPin.of(Reason.ROUTINE), metrics);
     }

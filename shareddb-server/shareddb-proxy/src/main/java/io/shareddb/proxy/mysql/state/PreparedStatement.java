@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that a client prepared, with all that is needed to prepare and execute it on another connection as well.
- * The client's id for it is the proxy's; each {@link Backend} knows its own. Event loop only.
+ * A client's prepared statement, with everything needed to prepare and execute it on another connection. The proxy
+ * assigns the id that the client sees, and each {@link Backend} has its own id for the statement. Event loop only.
  */
 public final class PreparedStatement {
-    /** Longest long data that is held; more goes to the leader at once. */
+    /** The maximum amount of long data that the proxy buffers. Larger data is sent to the leader immediately. */
     public static final int MAX_HELD_BYTES = 1 << 20;
 
-    /** An estimate of the heap that a statement or a piece of long data occupies beside its content. */
+    /** The estimated heap that a statement or a piece of long data occupies in addition to its content. */
     public static final int OVERHEAD_BYTES = 512;
 
     private static final int ID_OFFSET = Packets.HEADER_BYTES + 1;
@@ -50,7 +50,7 @@ public final class PreparedStatement {
     private final boolean attributes;
     private ReadHint hint = ReadHint.NONE;
     private @Nullable StatementCounter counter;
-    private final List<ByteBuf> longData = new ArrayList<>(0); // ours
+    private final List<ByteBuf> longData = new ArrayList<>(0); // This object owns and releases the buffers.
     private int longDataBytes;
     private long countedBytes;
     private byte @Nullable [] types;
@@ -61,12 +61,15 @@ public final class PreparedStatement {
     private @Nullable Backend executedAt;
 
     /**
-     * @param id the client's, 1 to 2^32 - 2
-     * @param statement what executing it does
-     * @param sql its text; null if it was too long to be kept, so that it exists where it was prepared alone
-     * @param database the default one then; empty for none
-     * @param parameters how many, 0 to 65,535
-     * @param attributes executions may bring query attributes
+     * Creates a prepared statement.
+     *
+     * @param id the id that the client sees, 1 to 2^32 - 2
+     * @param statement the classification of its text
+     * @param sql the text, or null if it was too long to keep, in which case the statement exists only on the backend
+     *     that prepared it
+     * @param database the default database when it was prepared; empty for none
+     * @param parameters the number of parameters, 0 to 65,535
+     * @param attributes whether executions may carry query attributes
      */
     public PreparedStatement(
             long id, Statement statement, byte @Nullable [] sql, String database, int parameters, boolean attributes) {
@@ -92,14 +95,14 @@ public final class PreparedStatement {
     }
 
     /**
-     * In which the names in its text are looked up, whatever the session's default is when it is executed; empty for
-     * none.
+     * Returns the database in which names in the text are resolved, regardless of the session's default at execution.
+     * It is empty for none.
      */
     public String database() {
         return database;
     }
 
-    /** The client's text where the proxy has to look at each execution; else empty. */
+    /** Returns the client's text if the proxy must inspect each execution, or else an empty string. */
     public String template() {
         return template;
     }
@@ -108,7 +111,7 @@ public final class PreparedStatement {
         template = text;
     }
 
-    /** What its connection has to execute if an execution is interrupted. */
+    /** Returns the statements that the connection must run if an execution is interrupted. */
     public List<String> cleanup() {
         return cleanup;
     }
@@ -117,18 +120,21 @@ public final class PreparedStatement {
         cleanup = statements;
     }
 
-    /** From now on connections prepare this text, one character for each byte. */
+    /** Replaces the text that backends prepare from now on. The text has one character per byte. */
     public void redefine(String text) {
         sql = text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** What this execution does. The name of a lock may be its first parameter. */
+    /** Returns the classification of one execution, whose first parameter may be the name of a lock. */
     public Statement statementFor(ByteBuf packet) {
         String name = namesLock ? firstParameter(packet) : "";
         return name.isEmpty() ? statement : StatementClassifier.classify(text().replaceFirst("[?]", "'" + name + "'"));
     }
 
-    /** Of an execution whose {@linkplain #noteTypes types are known}; empty unless it is a number or a plain name. */
+    /**
+     * Returns the first parameter of an execution whose {@linkplain #noteTypes types are known}. Returns an empty
+     * string unless the parameter is a number or a plain name.
+     */
     public String firstParameter(ByteBuf packet) {
         byte[] known = types;
         Optional<ExecutionLayout> layout =
@@ -154,7 +160,7 @@ public final class PreparedStatement {
         }
     }
 
-    /** What a comment in its text asks for. */
+    /** Returns the read hint from a comment in the text. */
     public ReadHint hint() {
         return hint;
     }
@@ -163,17 +169,17 @@ public final class PreparedStatement {
         hint = asked;
     }
 
-    /** Grows with each change of {@link #noteTypes the parameters' types}; 0 before the first. */
+    /** Returns a counter that increases whenever {@link #noteTypes the parameter types} change. It starts at 0. */
     public long typesVersion() {
         return typesVersion;
     }
 
-    /** Its text, one character for each byte; empty if it was not kept. */
+    /** Returns the text with one character per byte, or an empty string if the text was not kept. */
     public String text() {
         return sql == null ? "" : new String(sql, StandardCharsets.ISO_8859_1);
     }
 
-    /** Counts its executions; null before the first. */
+    /** Returns the counter for executions of this statement, or null before the first execution. */
     @Nullable
     public StatementCounter counter() {
         return counter;
@@ -183,7 +189,10 @@ public final class PreparedStatement {
         counter = found;
     }
 
-    /** Returns by how many bytes its heap has grown since the last call; after {@code closed}, it counts as 0. */
+    /**
+     * Returns the growth of this statement's heap usage since the last call, in bytes. A closed statement counts as 0
+     * bytes.
+     */
     long recount(boolean closed) {
         long before = countedBytes;
         countedBytes = closed
@@ -201,22 +210,25 @@ public final class PreparedStatement {
     // Long data.
 
     /**
-     * Keeps a {@code COM_STMT_SEND_LONG_DATA} for the next execution; false, and the caller's still, if that is too
-     * much.
+     * Buffers a {@code COM_STMT_SEND_LONG_DATA} packet for the next execution, and releases {@code packet}.
+     *
+     * @return false if the data exceeds the limit or earlier data was already sent to a backend, in which case the
+     *     caller still owns the packet
      */
     public boolean hold(ByteBuf packet) {
         if (longDataAt != null || longDataBytes + packet.readableBytes() > MAX_HELD_BYTES) {
             return false;
         }
-        longData.add(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet))); // a slice would retain its whole buffer
+        // A slice would retain the whole underlying buffer.
+        longData.add(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet)));
         longDataBytes += packet.readableBytes();
         packet.release();
         return true;
     }
 
     /**
-     * Sends what is held to {@code backend}, where this statement has {@code installedId}; it stays here for another
-     * try.
+     * Sends the buffered long data to {@code backend}, where this statement has the id {@code installedId}. The data
+     * stays buffered for a retry.
      */
     public void sendHeld(Backend backend, long installedId) {
         for (ByteBuf packet : longData) {
@@ -229,13 +241,13 @@ public final class PreparedStatement {
         return !longData.isEmpty();
     }
 
-    /** Long data went to {@code backend} and is nowhere else: the next execution must go there too. */
+    /** Records that only {@code backend} has the long data, so the next execution must run there. */
     public void longDataAt(Backend backend) {
         longDataAt = backend;
         dropHeld();
     }
 
-    /** Some of it could not be sent: the next execution would use half of it. */
+    /** Records that some long data could not be sent, so the next execution would use incomplete data. */
     public void longDataLost() {
         longDataLost = true;
     }
@@ -249,7 +261,7 @@ public final class PreparedStatement {
         return longDataAt;
     }
 
-    /** It was executed or reset: the next execution begins without long data. */
+    /** Discards the long data after the statement was executed or reset. */
     public void forgetLongData() {
         longDataLost = false;
         longDataAt = null;
@@ -264,7 +276,7 @@ public final class PreparedStatement {
 
     // Executions.
 
-    /** Where its last execution ran, and left a cursor perhaps. */
+    /** Returns the backend of the last execution, which may have an open cursor. */
     @Nullable
     public Backend executedAt() {
         return executedAt;
@@ -279,14 +291,14 @@ public final class PreparedStatement {
     }
 
     /**
-     * Remembers the types of the parameters if the execution brings them.
+     * Records the parameter types if the execution contains them.
      *
-     * @param packet the whole or its beginning
-     * @param header where the command byte is in it
-     * @return whether it brings them, or needs none
+     * @param packet the complete packet or its beginning
+     * @param header the offset of the command byte in the packet
+     * @return whether the execution contains the types or needs none
      */
     public boolean noteTypes(int command, ByteBuf packet, int header) {
-        int start = packet.readerIndex() + header - Packets.HEADER_BYTES; // offsets count from a header
+        int start = packet.readerIndex() + header - Packets.HEADER_BYTES; // Offsets include a packet header.
         Optional<ExecutionLayout> layout = ExecutionLayout.of(command, packet, start, parameters, attributes);
         if (layout.isEmpty()) {
             return parameters == 0;
@@ -303,8 +315,8 @@ public final class PreparedStatement {
     }
 
     /**
-     * The same execution with the types that an earlier one brought; {@code packet} stays the caller's, the result is
-     * too.
+     * Returns the same execution with the parameter types of an earlier one. The caller owns both {@code packet} and
+     * the result.
      */
     public ByteBuf withTypes(ByteBufAllocator allocator, int command, ByteBuf packet) {
         byte[] known = types;

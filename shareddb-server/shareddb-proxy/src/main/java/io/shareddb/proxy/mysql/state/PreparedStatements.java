@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A session's prepared statements by the ids that its client knows. Event loop only. */
+/** The prepared statements of a session, indexed by the ids that its client sees. Event loop only. */
 public final class PreparedStatements {
-    /** MariaDB: the one that was prepared last. */
+    /** The id with which MariaDB refers to the most recently prepared statement. */
     private static final long LAST = 0xffff_ffffL;
 
     private final Map<Long, PreparedStatement> statements = new HashMap<>();
@@ -15,7 +15,7 @@ public final class PreparedStatements {
     private long retainedBytes;
     private @Nullable PreparedStatement last;
 
-    /** Gives {@code statement} an id; the others as for {@link PreparedStatement}. */
+    /** Registers a statement under a new id. The parameters are those of the {@link PreparedStatement} constructor. */
     public PreparedStatement add(
             Statement statement, byte @Nullable [] sql, String database, int parameters, boolean attributes) {
         while (nextId == LAST || nextId == 0 || statements.containsKey(nextId)) {
@@ -28,18 +28,18 @@ public final class PreparedStatements {
         return added;
     }
 
-    /** Null if there is none of that id. */
+    /** Returns the statement with this id, or null if there is none. */
     @Nullable
     public PreparedStatement find(long id) {
         return id == LAST ? last : statements.get(id);
     }
 
-    /** What was to be prepared last was not. */
+    /** Clears the most recently prepared statement after a prepare has failed. */
     public void forgetLast() {
         last = null;
     }
 
-    /** Forgets {@code statement} here. */
+    /** Removes {@code statement} from this session and releases its long data. */
     public void remove(PreparedStatement statement) {
         statements.remove(statement.id());
         statement.forgetLongData();
@@ -49,7 +49,7 @@ public final class PreparedStatements {
         }
     }
 
-    /** Some of them wait for their execution with data that only an engine has. */
+    /** Returns whether the next execution of any statement needs long data that only an engine has. */
     boolean hasLongDataAtEngine() {
         return !statements.isEmpty()
                 && statements.values().stream().anyMatch(statement -> statement.longDataAt() != null);
@@ -59,7 +59,7 @@ public final class PreparedStatements {
         return statements.size();
     }
 
-    /** Forgets all. */
+    /** Removes all statements and releases their long data. */
     public void clear() {
         statements.values().forEach(PreparedStatement::forgetLongData);
         statements.clear();

@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the history that a session's reads have to see, and how much of it the local engine has. Event loop only.
+ * Tracks which transactions a session's reads must see, and which of them the local engine has applied. Event loop
+ * only.
  */
 public final class ReadPosition {
     private @Nullable Consistency consistency;
@@ -14,7 +15,7 @@ public final class ReadPosition {
     private @Nullable String lastGtid;
     private @Nullable String appliedGtid;
 
-    /** Of reads, where the session has set it. */
+    /** Returns the consistency level for reads, if the session has set one. */
     public Optional<Consistency> consistency() {
         return Optional.ofNullable(consistency);
     }
@@ -23,7 +24,10 @@ public final class ReadPosition {
         consistency = wanted;
     }
 
-    /** What the session has written, read at the leader, or was told to see at least. */
+    /**
+     * Returns the highest sequence number that the session has written, has read on the leader, or has been asked to
+     * see.
+     */
     public long minSeq() {
         return minSeq;
     }
@@ -32,7 +36,7 @@ public final class ReadPosition {
         minSeq = Math.max(minSeq, seq);
     }
 
-    /** What the local engine is known to have applied. */
+    /** Returns the sequence number that the local engine is known to have applied. */
     public long appliedSeq() {
         return appliedSeq;
     }
@@ -42,8 +46,8 @@ public final class ReadPosition {
     }
 
     /**
-     * A connection to this node's engine, which may have been filled anew meanwhile: nothing is known of what it has
-     * applied.
+     * Resets the applied position for a new connection to the local engine, which may have been reseeded in the
+     * meantime.
      */
     public void readerOpened() {
         appliedSeq = 0;
@@ -54,13 +58,16 @@ public final class ReadPosition {
         lastGtid = gtid;
     }
 
-    /** The last write that the local engine must have applied before it serves a read; null if it has. */
+    /**
+     * Returns the GTID that the local engine must apply before it serves a read, or null if it has applied the
+     * session's last write.
+     */
     @Nullable
     public String awaitedGtid() {
         return lastGtid != null && lastGtid.equals(appliedGtid) ? null : lastGtid;
     }
 
-    /** The leader has said which seq the last commit is in. */
+    /** Records the sequence number that the leader reported for the last commit. */
     public void committedIn(long seq) {
         lastGtid = null;
         seen(seq);

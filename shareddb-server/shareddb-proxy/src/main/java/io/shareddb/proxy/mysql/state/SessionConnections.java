@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one session: at most one to the leader and one for local reads. Event loop only, but for
+ * The connections of one session: at most one to the leader and one for local reads. Event loop only, except for
  * {@link #engineId}.
  */
 public final class SessionConnections {
@@ -18,12 +18,12 @@ public final class SessionConnections {
     private @Nullable Backend reader;
     private volatile long engineId;
 
-    /** To the leader, if it is open. */
+    /** Returns the connection to the leader, if it is open. */
     public Optional<Backend> writer() {
         return Optional.ofNullable(writer);
     }
 
-    /** Null if it is not open. */
+    /** Returns the connection with the given role, or null if it is not open. */
     @Nullable
     public Backend at(ConnectionRole link) {
         return link == ConnectionRole.WRITER ? writer : reader;
@@ -33,7 +33,10 @@ public final class SessionConnections {
         return writer == backend || reader == backend;
     }
 
-    /** The id of the connection to this node's engine while this node leads; 0 for none. Any thread. */
+    /**
+     * Returns the id of the connection to the local engine while this node is the leader, or 0 if there is none. Any
+     * thread may call this method.
+     */
     public long engineId() {
         return engineId;
     }
@@ -47,7 +50,7 @@ public final class SessionConnections {
         }
     }
 
-    /** It is not one of these any more; closing it is the caller's business. */
+    /** Removes {@code backend} from this session. The caller is responsible for closing it. */
     public void forget(Backend backend) {
         if (writer == backend) {
             writer = null;
@@ -68,7 +71,7 @@ public final class SessionConnections {
         return open;
     }
 
-    /** Each of them takes more. */
+    /** Returns whether every open connection can accept more data. */
     public boolean areWritable() {
         return isWritable(writer) && isWritable(reader);
     }
@@ -84,7 +87,7 @@ public final class SessionConnections {
         }
     }
 
-    /** They are of no use here any more, but perhaps elsewhere. */
+    /** Releases all connections to the pool, where other sessions may reuse them. */
     public void giveAllTo(BackendPool pool) {
         for (Backend backend : open()) {
             forget(backend);
@@ -92,7 +95,7 @@ public final class SessionConnections {
         }
     }
 
-    /** Closes the local connection where the role leaves no use for it; one that is executing goes on. */
+    /** Closes the reader connection if the node's role no longer allows local reads. A busy connection stays open. */
     public void closeUnfitReader(RoleView view) {
         Backend local = reader;
         if (local != null && !local.busy() && (view.writable() || !view.readable())) {
@@ -101,12 +104,12 @@ public final class SessionConnections {
         }
     }
 
-    /** The connection to the leader, if it leads where nobody leads any more. */
+    /** Returns the writer connection if it points to a former leader. */
     public Optional<Backend> unfitWriter(RoleView view) {
         return writer().filter(open -> !fits(open.route(), view));
     }
 
-    /** Whether a connection with this route, to the leader, is of use in this role. */
+    /** Returns whether a writer connection with this route is still valid in the node's current role. */
     public static boolean fits(Backend.Route route, RoleView view) {
         if (route.local()) {
             return view.writable() && view.epoch() == route.epoch();

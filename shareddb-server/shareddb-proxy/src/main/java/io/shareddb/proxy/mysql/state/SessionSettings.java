@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be made again on another engine connection: the default database, and {@code SET} of session variables to
- * constants, in the order in which they were made. Event loop only.
+ * The session state that can be replayed on another engine connection: the default database, and the {@code SET}
+ * statements that assign constants to session variables, in their original order. Event loop only.
  *
- * <p>An entry replaces the one before it that sets exactly the same variables. Each has a version; a connection is up
- * to date once it has executed everything up to {@link #version()} and has the same {@link Backend#database}.
+ * <p>An entry replaces an earlier one that sets exactly the same variables. Each entry has a version. A connection is
+ * up to date once it has executed all entries up to {@link #version()} and has the same {@link Backend#database}.
  */
 public final class SessionSettings {
-    /** From here on it is {@link #isLong}: what one command more may add has room. */
+    /** The threshold for {@link #isLong}. It leaves room for the entries that one more command may add. */
     private static final int MANY_ENTRIES = 64;
 
     private static final long ENTRY_BYTES = 128;
@@ -44,12 +44,12 @@ public final class SessionSettings {
     private @Nullable String insertId;
 
     /**
-     * One setting.
+     * One recorded setting.
      *
-     * @param version place in the order, from 1
-     * @param names what it sets
+     * @param version its position in the order, from 1
+     * @param names the variables that it sets
      * @param sql the statement
-     * @param leaderOnly about transactions, so not for a connection that must stay read-only
+     * @param leaderOnly whether it is a transaction setting, which must not be replayed on a read-only connection
      */
     public record Entry(long version, String names, String sql, boolean leaderOnly) {}
 
@@ -76,10 +76,11 @@ public final class SessionSettings {
     }
 
     /**
-     * Adds a variable with the value that the engine has; false if that cannot be written as SQL.
+     * Adds a variable with the value that the engine reported.
      *
-     * @param value empty for NULL
-     * @param number it must be written without quotes
+     * @param value the value, or empty for NULL
+     * @param number whether the value must be written without quotes
+     * @return false if the assignment cannot be written as SQL
      */
     public boolean addValue(String variable, Optional<String> value, boolean number) {
         String text = value.orElse("");
@@ -95,52 +96,52 @@ public final class SessionSettings {
     }
 
     /**
-     * {@code SQL_AUTO_IS_NULL}: a read may ask for the row that the session has inserted last, which only the leader's
-     * connection knows.
+     * Returns whether {@code SQL_AUTO_IS_NULL} is on. A read may then select the session's last inserted row, which
+     * only the connection to the leader knows.
      */
     boolean autoIsNull() {
         return autoIsNull;
     }
 
-    /** What {@code SET wait_timeout} asks for; empty without. */
+    /** Returns the value of {@code SET wait_timeout}, or empty if the session has not set it. */
     public Optional<Duration> waitTimeout() {
         return Optional.ofNullable(waitTimeout);
     }
 
-    /** The session's {@code LAST_INSERT_ID()}, which connections made from now on must have. */
+    /** Records the session's {@code LAST_INSERT_ID()}, which must be restored on every new connection. */
     void insertId(String id) {
         insertId = id;
     }
 
-    /** It went with the leader's connection. */
+    /** Clears the insert id after it was lost with the connection to the leader. */
     void forgetInsertId() {
         insertId = null;
     }
 
-    /** What a new connection to the leader has to execute first. */
+    /** Returns the statement that a new connection to the leader must execute first. */
     public Optional<String> first() {
         return Optional.ofNullable(insertId).map(id -> "SET SESSION last_insert_id = " + id);
     }
 
-    /** Notes the default database, empty for none. */
+    /** Records the default database, which is empty for none. */
     public void database(String name) {
         database = name;
     }
 
-    /** Empty for none. */
+    /** Returns the default database, or an empty string if there is none. */
     public String database() {
         return database;
     }
 
     /**
-     * There are so many settings that further ones may have no place here: they must be made where everything is
-     * executed.
+     * Returns whether there are so many entries that further ones may not fit. The session must then execute all
+     * statements on one connection.
      */
     boolean isLong() {
         return entries.size() >= MANY_ENTRIES;
     }
 
-    /** Whether settings were dropped, so that the session cannot be made again. */
+    /** Returns whether settings were dropped, so that the session cannot be restored on another connection. */
     boolean overflowed() {
         return overflowed;
     }
@@ -149,7 +150,9 @@ public final class SessionSettings {
         return version;
     }
 
-    /** What a connection that has executed everything up to {@code applied} lacks. */
+    /**
+     * Returns the entries that a connection still needs if it has executed all entries up to version {@code applied}.
+     */
     public List<Entry> after(long applied, boolean leader) {
         if (applied == version) {
             return List.of();

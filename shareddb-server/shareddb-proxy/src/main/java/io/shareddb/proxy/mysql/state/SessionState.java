@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the proxy remembers of a session between two commands. Event loop only. */
+/** The state that the proxy keeps for a session between commands. Event loop only. */
 public final class SessionState {
     private final SessionSettings journal = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();
@@ -35,7 +35,10 @@ public final class SessionState {
     private @Nullable ConnectionRole lastLink;
     private boolean selectedLocally;
 
-    /** Drivers escape strings as the flags say, from the answer to their login on. */
+    /**
+     * Applies the engine's defaults. Drivers escape strings according to the status flags, starting with the login
+     * response.
+     */
     public void begin(SessionDefaults defaults) {
         if (!defaults.backslashEscapes()) {
             transaction.disableBackslashEscapes();
@@ -49,7 +52,7 @@ public final class SessionState {
         return journal;
     }
 
-    /** In which the client sends SQL. */
+    /** Returns the character set in which the client sends SQL. */
     public ClientCharset charset() {
         return charset;
     }
@@ -58,7 +61,7 @@ public final class SessionState {
         charset = sent;
     }
 
-    /** The engine reports that {@code variable} has this value now. */
+    /** Records the new value that the engine has reported for {@code variable}. */
     public void changed(String variable, String value) {
         if (variable.equals("character_set_client")) {
             charset = ClientCharset.of(value);
@@ -77,7 +80,7 @@ public final class SessionState {
         return lost;
     }
 
-    /** Notes the status flags of a response on the connection {@code link}. */
+    /** Records the status flags of a response on the connection with the role {@code link}. */
     public void answered(ConnectionRole link, ServerStatus status) {
         transaction.answered(link, status);
     }
@@ -91,12 +94,12 @@ public final class SessionState {
         return transaction.lastStatus();
     }
 
-    /** Tells whether a transaction is open at the leader. */
+    /** Returns whether a transaction is open on the leader. */
     public boolean inTransaction() {
         return transaction.inTransaction();
     }
 
-    /** Every statement has to go to the leader's connection. */
+    /** Returns whether every statement must run on the connection to the leader. */
     public boolean tied() {
         return !pins.isEmpty()
                 || programs.isHeld()
@@ -106,35 +109,40 @@ public final class SessionState {
                 || !transaction.isAutocommit();
     }
 
-    /** The leader's connection cannot be replaced by another one. */
+    /** Returns whether the connection to the leader holds state that cannot be restored on another connection. */
     boolean irreplaceable() {
         return journal.overflowed() || programs.isHeld() || pins.isIrreplaceable();
     }
 
     /**
-     * The engines' connections hold nothing that this session would miss, but for its
-     * {@link #insertIdUnknown insert id}. Stored procedures and functions may leave what nobody can see.
+     * Returns whether the backends hold no state that this session needs, apart from its {@link #insertIdUnknown insert
+     * id}. Stored procedures and functions may leave state that the proxy cannot detect.
      */
     public boolean mayRest() {
         return leavesNothing() && !settingUnseen && !prepared.hasLongDataAtEngine();
     }
 
-    /** Once it has ended, its connections are as good as new when they are reset, and hold nobody up until then. */
+    /**
+     * Returns whether the backends can be reused after the session ends: a reset cleans them completely, and they block
+     * no other session until then.
+     */
     public boolean leavesNothing() {
         return !tied() && !unseen;
     }
 
-    /** It may have left something at the engine that nobody can see. */
+    /** Records that the engine may hold session state that the proxy cannot detect. */
     public void leavesUnseen() {
         unseen = true;
     }
 
-    /** A setting was made at the engine that its client's own proxy thinks is there. */
+    /**
+     * Records that the forwarding proxy relies on a variable set on this backend, so the backend must not be released.
+     */
     public void leavesUnseenSetting() {
         settingUnseen = true;
     }
 
-    /** The last statement left an error or warnings to ask for. */
+    /** Returns whether the last statement left an error or warnings that the client may query. */
     public boolean diagnosed() {
         return diagnosed;
     }
@@ -143,29 +151,29 @@ public final class SessionState {
         diagnosed = now;
     }
 
-    /** The connection to the leader has a {@code LAST_INSERT_ID()} that is nowhere else. */
+    /** Returns whether only the connection to the leader knows the current {@code LAST_INSERT_ID()}. */
     public boolean insertIdUnknown() {
         return insertIdUnknown;
     }
 
-    /** The engine has made one: it may, but need not, be what {@code LAST_INSERT_ID()} is now. */
+    /** Records that the engine generated an id, which may or may not be the new {@code LAST_INSERT_ID()}. */
     public void insertIdMade() {
         insertIdUnknown = true;
         lost.insertIdReplaced();
     }
 
-    /** The engine may have made one and does not say so. */
+    /** Records that the engine may have generated an id without reporting it. */
     public void insertIdMayBeMade() {
         insertIdUnknown = true;
     }
 
-    /** The engine says what it is. */
+    /** Records the {@code LAST_INSERT_ID()} that the engine has reported. */
     public void insertIdKnown(String id) {
         insertIdUnknown = false;
         journal.insertId(id);
     }
 
-    /** What ties the session to the leader now, for people. */
+    /** Returns readable labels for the reasons that currently pin the session to the leader. */
     public Set<String> ties() {
         Set<String> reasons = new TreeSet<>();
         pins.addLabelsTo(reasons);
@@ -187,7 +195,7 @@ public final class SessionState {
         return reasons;
     }
 
-    /** Executing {@code statement} begins: it leaves its marks even if it fails half-way. */
+    /** Adds the pins of {@code statement} before it runs, because it may leave state even if it fails halfway. */
     public void mark(Statement statement, ProxyMetrics metrics) {
         pins.beginStatement();
         if (statement.changesRows() || statement.callsRoutine()) {
@@ -202,22 +210,22 @@ public final class SessionState {
         }
     }
 
-    /** Whether a backslash in a string escapes what follows. */
+    /** Returns whether a backslash in a string escapes the next character. */
     public boolean backslashEscapes() {
         return !lastStatus().has(StatusFlag.NO_BACKSLASH_ESCAPES);
     }
 
-    /** What the client wants to hear of its session's changes. */
+    /** Returns which session changes the client wants to have reported. */
     public TrackedChanges tracked() {
         return tracked;
     }
 
     /**
-     * What an engine said that a command changed in its session.
+     * The session changes that an engine reported for a command.
      *
-     * @param variables values by name in lower case
-     * @param stateChanged something else changed as well, or one of them
-     * @param explained that something need not have been done by what was executed
+     * @param variables the new values, by lower-case name
+     * @param stateChanged whether the engine reported a state change, which may concern these variables or other state
+     * @param explained whether the state change may have a cause other than the executed statement
      */
     public record Reported(Map<String, String> variables, boolean stateChanged, boolean explained) {
         public static final Reported NOTHING = new Reported(Map.of(), false, false);
@@ -236,12 +244,12 @@ public final class SessionState {
         return prepared.retainedBytes() + journal.retainedBytes() + pins.retainedBytes();
     }
 
-    /** The session is over, or starts over. */
+    /** Releases the prepared statements when the session is closed or reset. */
     public void discard() {
         prepared.clear();
     }
 
-    /** The leader's connection is gone while no command was under way on it. */
+    /** Records that the connection to the leader was lost while no command was running on it. */
     public void writerLost() {
         lost.add(inTransaction(), irreplaceable(), unseen, insertIdUnknown);
         if (insertIdUnknown) {
@@ -261,7 +269,10 @@ public final class SessionState {
         lastLink = link;
     }
 
-    /** The last result came from this follower's engine, which alone knows its {@code FOUND_ROWS()}. */
+    /**
+     * Returns whether the last result came from this follower's engine, which is the only one that knows its
+     * {@code FOUND_ROWS()}.
+     */
     public boolean selectedLocally() {
         return selectedLocally;
     }

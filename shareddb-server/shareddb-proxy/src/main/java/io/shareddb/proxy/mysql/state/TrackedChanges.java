@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which changes of its session a client wants to be told in OK packets: the {@code session_track_*} variables as the
- * client knows them. The engine's are never less than what the proxy needs. Begins with the engines' defaults. Event
- * loop only.
+ * The session changes that a client wants to have reported in OK packets. These are the {@code session_track_*}
+ * variables as the client sees them; the engine's own values always include what the proxy needs. A new instance has
+ * the engines' defaults. Event loop only.
  */
 public final class TrackedChanges {
-    /** The session variable that tells how far the history was when a statement ended. */
+    /** The session variable that reports the sequence number of the transaction history at the end of a statement. */
     public static final String SEQ = "shareddb_seq";
 
     private static final String VARIABLES = "session_track_system_variables";
@@ -29,12 +29,12 @@ public final class TrackedChanges {
     private boolean transactionState;
     private boolean transactionSql;
 
-    /** Whether {@code variable}, in lower case, is one of those that say what is tracked. */
+    /** Returns whether the lower-case name {@code variable} is a session tracking variable. */
     public static boolean isAbout(String variable) {
         return variable.startsWith("session_track_");
     }
 
-    /** Whether the client wants to hear how far the history is. */
+    /** Returns whether the client wants the sequence number to be reported. */
     public boolean seq() {
         return seq || variables.contains(ALL);
     }
@@ -43,16 +43,16 @@ public final class TrackedChanges {
         seq = wanted;
     }
 
-    /** Names of variables, in lower case; {@code *} for all. */
+    /** Returns the lower-case names of the tracked variables, where {@code *} means all. */
     public Set<String> variables() {
         return variables;
     }
 
     /**
-     * The client has set one of them.
+     * Records that the client has set a tracking variable.
      *
-     * @param value what the engine has now
-     * @param needed names that the proxy itself had put there: the client may have made a longer list from them
+     * @param value the value that the engine now has
+     * @param needed the names that the proxy added for itself, which remain in the value if the client appended to it
      */
     public void set(String variable, String value, Set<String> needed) {
         boolean on = value.equals("1") || value.equalsIgnoreCase("ON");
@@ -75,7 +75,7 @@ public final class TrackedChanges {
         }
     }
 
-    /** The names in a value of {@code session_track_system_variables}; changeable. */
+    /** Parses a value of {@code session_track_system_variables} into a mutable set of names. */
     static Set<String> namesIn(String value) {
         Set<String> names = new TreeSet<>();
         for (String name : value.split(",", -1)) {
@@ -86,7 +86,7 @@ public final class TrackedChanges {
         return names;
     }
 
-    /** Those of {@code changes} that the client wants; the same list if it wants all. */
+    /** Returns the changes that the client tracks, or the same list if it tracks all of them. */
     public List<SessionChange> shown(List<SessionChange> changes) {
         for (SessionChange change : changes) {
             if (!shows(change)) {

@@ -21,7 +21,7 @@ final class TransactionState {
         }
     }
 
-    /** When the transaction that is open began, as {@link System#nanoTime}. */
+    /** Returns the {@link System#nanoTime} at which the open transaction began. */
     long transactionNanos() {
         return transactionNanos;
     }
@@ -30,7 +30,7 @@ final class TransactionState {
         return lastStatus;
     }
 
-    /** A transaction is open at the leader. */
+    /** Returns whether a transaction is open on the leader. */
     boolean inTransaction() {
         return writerStatus.has(StatusFlag.IN_TRANSACTION);
     }

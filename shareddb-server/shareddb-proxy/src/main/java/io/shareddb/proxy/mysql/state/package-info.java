@@ -1,4 +1,7 @@
-/** What the proxy remembers of a session between two commands. Nothing here knows the session or its client. */
+/**
+ * The state that the proxy keeps for a session between commands. This package depends on neither the session nor its
+ * client.
+ */
 @NullMarked
 package io.shareddb.proxy.mysql.state;
 

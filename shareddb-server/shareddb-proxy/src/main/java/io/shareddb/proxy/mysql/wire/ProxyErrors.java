@@ -5,21 +5,21 @@ import io.shareddb.protocol.packet.ErrPacket;
 import java.time.Duration;
 
 /**
- * The errors that the proxy itself reports, with the engines' numbers and words where those exist. An application can
- * raise any number and SQLSTATE, so errors between nodes are recognised by their whole text.
+ * The errors that the proxy itself reports. They use the engines' numbers and messages where those exist. An
+ * application can raise any number and SQLSTATE, so nodes recognize each other's errors by the complete message.
  */
 public final class ProxyErrors {
-    /** The engine refuses a write since the transaction is read-only. */
+    /** The engine's error for a write in a read-only transaction. */
     public static final int READ_ONLY_TRANSACTION = 1792;
 
-    /** The engine runs with an option that forbids the statement, such as {@code --read-only}. */
+    /** The engine's error for a statement that one of its options forbids, such as {@code --read-only}. */
     public static final int OPTION_PREVENTS = 1290;
 
-    /** The engine does not understand the text. */
+    /** The engine's error for a statement that it cannot parse. */
     public static final int SYNTAX = 1064;
 
-    private static final int CONNECTION_LOST = 2013; // no engine sends it
-    private static final int NOT_LEADING = 9001; // no engine has it
+    private static final int CONNECTION_LOST = 2013; // No engine sends this client-side error.
+    private static final int NOT_LEADING = 9001; // No engine uses this number.
     private static final String NOT_LEADING_STATE = "SD001";
     private static final String UNKNOWN_STATE = "08007";
 
@@ -37,7 +37,7 @@ public final class ProxyErrors {
                         + connections + ")");
     }
 
-    /** The engine has no connection left. */
+    /** Returns whether the engine has reached its connection limit. */
     public static boolean isTooManyConnections(ErrPacket error) {
         return error.number() == 1040;
     }
@@ -58,7 +58,10 @@ public final class ProxyErrors {
                         + ")");
     }
 
-    /** The engine gives a client at the node's address another account than the one that is the client's. */
+    /**
+     * Returns the error for a client whose account cannot be used, because the engine matches the node's address to
+     * another account.
+     */
     public static ErrPacket accountUnreachable(String identity, String found) {
         return new ErrPacket(
                 1045,
@@ -69,7 +72,7 @@ public final class ProxyErrors {
                         + "; create the account with a host pattern that includes that address");
     }
 
-    /** The engine lets an account do nothing but change its password. */
+    /** Returns whether the engine allows the account only to change its password. */
     public static boolean isPasswordExpired(ErrPacket error) {
         return error.number() == 1820;
     }
@@ -123,7 +126,7 @@ public final class ProxyErrors {
                         + " ms (LEADER_WAIT); nothing was executed, try again");
     }
 
-    /** A read that this node's engine cannot answer, and nobody else did. */
+    /** Returns the error for a read that neither the local engine nor another node could serve. */
     public static ErrPacket noReader(Duration waited, String reason) {
         return new ErrPacket(
                 OPTION_PREVENTS,
@@ -132,7 +135,7 @@ public final class ProxyErrors {
                         + ": waited " + waited.toMillis() + " ms; nothing was executed, try again or use another node");
     }
 
-    /** Nobody knows how old the data of this node's engine are. */
+    /** Returns the error for a read while the age of the local engine's data is unknown. */
     public static ErrPacket staleRead(Duration withoutLeader) {
         return new ErrPacket(
                 OPTION_PREVENTS,
@@ -162,7 +165,10 @@ public final class ProxyErrors {
                 "no connection to " + where + ": " + cause + "; nothing was executed, try again");
     }
 
-    /** From one node to another, never to a client: it does not lead, and nothing of the command was executed. */
+    /**
+     * Returns the error with which a node reports that it is not the leader and has executed nothing. It is sent only
+     * to other nodes, never to clients.
+     */
     public static ErrPacket notLeading() {
         return new ErrPacket(NOT_LEADING, NOT_LEADING_STATE, "this node does not lead; nothing was executed");
     }
@@ -171,7 +177,7 @@ public final class ProxyErrors {
         return error.equals(notLeading());
     }
 
-    /** Whether another node says so of what it was asked. */
+    /** Returns whether another node reports that the outcome of a forwarded command is unknown. */
     public static boolean isOutcomeUnknown(ErrPacket error) {
         return error.equals(outcomeUnknown());
     }
@@ -184,8 +190,8 @@ public final class ProxyErrors {
     }
 
     /**
-     * For other nodes alone. A client gets no packet, as from a server that ends, and reports this error by itself;
-     * libmariadb would take the packet for a malformed one.
+     * Returns the error for a lost engine connection, which is sent only to other nodes. A client receives no packet,
+     * as if the server had crashed, and reports this error itself. libmariadb would treat the packet as malformed.
      */
     public static ErrPacket connectionLost() {
         return new ErrPacket(
@@ -195,7 +201,7 @@ public final class ProxyErrors {
                         + " statement failed; the statement was not retried, because it may be the cause");
     }
 
-    /** Engines end when they execute it. */
+    /** Returns the error for a statement that is refused because it has crashed engines. */
     public static ErrPacket endsEngines(Duration pause) {
         return new ErrPacket(
                 OPTION_PREVENTS,
@@ -204,7 +210,7 @@ public final class ProxyErrors {
                         + " s: engines crashed more than once while executing it; nothing was executed");
     }
 
-    /** There was no answer, or another node says that it got none. */
+    /** Returns whether no response arrived, either at this node or at the node that reports the error. */
     public static boolean isConnectionLost(ErrPacket error) {
         return error.equals(connectionLost());
     }
@@ -243,7 +249,7 @@ public final class ProxyErrors {
                         + ")");
     }
 
-    /** As engines refuse it in a transaction that only reads. */
+    /** Returns the error with which engines refuse a write in a read-only transaction. */
     public static ErrPacket readOnlySession() {
         return new ErrPacket(READ_ONLY_TRANSACTION, "25006", "Cannot execute statement in a READ ONLY transaction");
     }
@@ -268,7 +274,10 @@ public final class ProxyErrors {
                         + " received them before; nothing was executed, prepare the statement again");
     }
 
-    /** Drivers fall back to client-side prepared statements on this number. */
+    /**
+     * Returns the error for an exceeded session memory limit. Its number makes drivers fall back to client-side
+     * prepared statements.
+     */
     public static ErrPacket sessionMemoryFull(long sessionBytes, long nodeBytes) {
         return new ErrPacket(
                 1461,
@@ -278,7 +287,10 @@ public final class ProxyErrors {
                         + " MB for all sessions (a quarter of the operator's heap); close statements, or raise -Xmx");
     }
 
-    /** Has the number of {@code max_allowed_packet}, but leaves the connection open. */
+    /**
+     * Returns the error for an oversized statement. It has the number of the {@code max_allowed_packet} error, but the
+     * connection stays open.
+     */
     public static ErrPacket statementTooLong(long maxBytes) {
         return new ErrPacket(
                 1153,
@@ -320,27 +332,33 @@ public final class ProxyErrors {
         return new ErrPacket(1317, "70100", "Query execution was interrupted");
     }
 
-    /** It ends a block without its handler: {@code KILL QUERY}, a time limit, or an error with a warning's SQLSTATE. */
+    /**
+     * Returns whether the error terminates a block without running its handler. This applies to {@code KILL QUERY}, a
+     * statement timeout, and an error with the SQLSTATE of a warning.
+     */
     public static boolean escapesHandlers(ErrPacket error) {
         return error.number() == 1317 || error.number() == 1969 || "01000".equals(error.sqlState());
     }
 
-    /** The database is not there, or not for this account. */
+    /** Returns whether the database does not exist or the account may not access it. */
     public static boolean isDatabaseUnavailable(ErrPacket error) {
         return error.number() == 1049 || error.number() == 1044;
     }
 
-    /** The account is gone or locked, or has another password. */
+    /** Returns whether the account was dropped or locked, or has a different password. */
     public static boolean isLoginRefused(ErrPacket error) {
         return error.number() == 1045 || error.number() == 3118 || error.number() == 4151;
     }
 
-    /** The account has as many connections as it may. */
+    /** Returns whether the account has reached its connection limit. */
     public static boolean isAccountLimit(ErrPacket error) {
         return error.number() == 1203 || error.number() == 1226;
     }
 
-    /** For an open session that needs another connection to an engine; the SQLSTATE makes pools replace it. */
+    /**
+     * Returns the error for an open session whose account can no longer open an engine connection. The SQLSTATE makes
+     * connection pools replace the session.
+     */
     public static ErrPacket accountChanged(ErrPacket refusal) {
         return new ErrPacket(
                 refusal.number(),
@@ -360,7 +378,7 @@ public final class ProxyErrors {
                         + cause.getMessage());
     }
 
-    /** There is no such variable, or none that a session could have set for itself. */
+    /** Returns whether the variable does not exist or has no session scope. */
     public static boolean isNoSessionVariable(ErrPacket error) {
         return error.number() == 1193 || error.number() == 1238;
     }

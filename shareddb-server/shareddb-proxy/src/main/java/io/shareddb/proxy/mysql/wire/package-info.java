@@ -1,4 +1,4 @@
-/** The errors that the proxy itself gives to clients: MySQL number, SQLSTATE and text of each, in one place. */
+/** Defines the MySQL number, SQLSTATE and message of every error that the proxy itself sends to clients. */
 @NullMarked
 package io.shareddb.proxy.mysql.wire;
 

@@ -31,7 +31,7 @@ class ZstdCompressionTest {
         assertThat(memory.availablePermits()).isEqualTo(MEMORY_KB);
     }
 
-    /** Decodes a packet with the given body, which arrives in small parts. */
+    /** Decodes a packet whose body arrives in small chunks. */
     private static byte[] decode(Compression compression, ByteBuf body, int announced) {
         EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
         CompressedPackets.addTo(channel.pipeline(), channel.pipeline().firstContext(), compression);
@@ -106,7 +106,8 @@ class ZstdCompressionTest {
         for (int seed = 0; seed < 1000; seed++) {
             byte[] noise = new byte[200];
             new Random(seed).nextBytes(noise);
-            System.arraycopy(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd}, 0, noise, 0, 4); // zstd's mark
+            // This is zstd's magic number.
+            System.arraycopy(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd}, 0, noise, 0, 4);
             assertThatThrownBy(() -> decode(compression, Unpooled.wrappedBuffer(noise), 5000))
                     .isInstanceOf(MalformedPacketException.class);
         }

@@ -23,8 +23,8 @@ class ExecutionLayoutTest {
     private static final String PLAIN = "1a000000 17 01000000 00 01000000" // header, command, id, flags, one iteration
             + "00 01 0300 fd00" // no NULLs, types follow: INT and VAR_STRING
             + "05000000 03 74776f"; // 5, "two"
-    private static final String ATTRIBUTES = "2b000000 17 01000000 08 01000000" // flags: the count is sent
-            + "03 00 01" // three, no NULLs, types follow
+    private static final String ATTRIBUTES = "2b000000 17 01000000 08 01000000" // flags: the parameter count is sent
+            + "03 00 01" // three parameters, no NULLs, types follow
             + "0300 00 fd00 00 fd00 05 7472616365" // INT, VAR_STRING, and VAR_STRING "trace"
             + "05000000 03 74776f 01 78"; // 5, "two", "x"
     private static final Capabilities WITH_ATTRIBUTES = Capabilities.of(Capability.QUERY_ATTRIBUTES);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientCharsetTest {
-    /** Each character's last byte is 5c, that of a backslash. */
+    /** The last byte of each character is 0x5c, which is also the code of a backslash. */
     @ParameterizedTest
     @CsvSource({"big5, Big5, 功", "gbk, GBK, 誠", "sjis, Shift_JIS, 表", "cp932, windows-31j, 表", "gb18030, GB18030, 誠"})
     void aCharacterThatEndsAsABackslashEscapesNothing(String name, String javaName, String character) {
@@ -44,7 +44,7 @@ class ClientCharsetTest {
 
     @Test
     void aByteThatCannotFollowIsACharacterOfItsOwn() {
-        String sql = "SELECT '\u00bf', GET_LOCK('a', 1)"; // a quote is no second byte
+        String sql = "SELECT '\u00bf', GET_LOCK('a', 1)"; // A quote is not a valid trailing byte.
         for (ClientCharset charset : ClientCharset.values()) {
             assertThat(charset.hideTrailingBytes(sql)).isEqualTo(sql);
         }

@@ -26,7 +26,7 @@ class StatementShapesTest {
             "REPLACE ",
             "SELECTED ");
 
-    /** Whatever decides what a statement means is among them. */
+    /** SQL fragments that cover everything that affects a classification. */
     private static final List<String> PIECES = List.of(
             "1",
             "42",
@@ -87,10 +87,7 @@ class StatementShapesTest {
             "/*",
             "\\");
 
-    /**
-     * One that is met again tells what was learned from another, whatever stands between the quotes and however large
-     * the numbers are.
-     */
+    /** A cache hit returns the classification of another statement, so it must not depend on strings or numbers. */
     @Test
     void sameShapeMeansTheSame() {
         Random random = new Random(20_261_129);
@@ -121,7 +118,7 @@ class StatementShapesTest {
         return text.toString();
     }
 
-    /** Other numbers, other strings. */
+    /** Returns the text with different numbers and strings. */
     private static String changed(String text, Random random) {
         String number = String.valueOf(random.nextInt(100_000));
         String string =
