@@ -45,11 +45,11 @@ public final class Golden {
     }
 
     /** Returns every proper prefix of {@code payload}. */
-    public static List<ByteBuf> cuts(ByteBuf payload) {
-        List<ByteBuf> cuts = new ArrayList<>();
+    public static List<ByteBuf> truncations(ByteBuf payload) {
+        List<ByteBuf> prefixes = new ArrayList<>();
         for (int length = 0; length < payload.readableBytes(); length++) {
-            cuts.add(payload.copy(payload.readerIndex(), length));
+            prefixes.add(payload.copy(payload.readerIndex(), length));
         }
-        return cuts;
+        return prefixes;
     }
 }

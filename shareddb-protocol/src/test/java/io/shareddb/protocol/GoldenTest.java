@@ -119,7 +119,7 @@ class GoldenTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("examples")
-    void isReadToItsEndAndWrittenBack(String name, Function<ByteBuf, Payload> reader) {
+    void payloadSurvivesRoundTrip(String name, Function<ByteBuf, Payload> reader) {
         ByteBuf recorded = Golden.payload(name);
         ByteBuf in = recorded.slice();
         Payload value = reader.apply(in);
@@ -137,22 +137,22 @@ class GoldenTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("examples")
-    void survivesCutsAndNoise(String name, Function<ByteBuf, Payload> reader) {
+    void handlesTruncatedAndCorruptedPayloads(String name, Function<ByteBuf, Payload> reader) {
         ByteBuf recorded = Golden.payload(name);
-        Golden.cuts(recorded).forEach(cut -> survives(name, cut, reader));
+        Golden.truncations(recorded).forEach(truncated -> assertReadsOrRejects(name, truncated, reader));
         Random random = new Random(7);
         for (int i = 0; i < 300; i++) {
-            ByteBuf changed = recorded.copy();
+            ByteBuf corrupted = recorded.copy();
             for (int n = random.nextInt(4); n >= 0; n--) {
-                changed.setByte(random.nextInt(changed.readableBytes()), random.nextInt(256));
+                corrupted.setByte(random.nextInt(corrupted.readableBytes()), random.nextInt(256));
             }
-            survives(name, changed, reader);
+            assertReadsOrRejects(name, corrupted, reader);
             byte[] noise = new byte[random.nextInt(64)];
             random.nextBytes(noise);
             if (noise.length > 0) {
                 noise[0] = recorded.getByte(0);
             }
-            survives(name, Unpooled.wrappedBuffer(noise), reader);
+            assertReadsOrRejects(name, Unpooled.wrappedBuffer(noise), reader);
         }
     }
 
@@ -165,27 +165,27 @@ class GoldenTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    void eventSurvivesCutsAndNoise(String name, ByteBuf event) {
+    void handlesTruncatedAndCorruptedEvents(String name, ByteBuf event) {
         assertThat(Checksum.CRC32.verify(event)).isTrue();
         assertThat(readEvent(event.slice())).isNotEqualTo("");
         int type = EventHeader.type(event);
-        for (ByteBuf cut : Golden.cuts(event)) {
-            survives(name, cut, GoldenTest::readEvent);
+        for (ByteBuf truncated : Golden.truncations(event)) {
+            assertReadsOrRejects(name, truncated, GoldenTest::readEvent);
             // Repeat with a header length that matches the truncated event.
-            if (cut.readableBytes() >= EventHeader.BYTES) {
-                cut.setIntLE(9, cut.readableBytes());
-                survives(name, cut, GoldenTest::readEvent);
+            if (truncated.readableBytes() >= EventHeader.BYTES) {
+                truncated.setIntLE(9, truncated.readableBytes());
+                assertReadsOrRejects(name, truncated, GoldenTest::readEvent);
             }
         }
         Random random = new Random(7);
         for (int i = 0; i < 300; i++) {
-            ByteBuf changed = event.copy();
+            ByteBuf corrupted = event.copy();
             for (int n = random.nextInt(4); n >= 0; n--) {
-                changed.setByte(random.nextInt(changed.readableBytes()), random.nextInt(256));
+                corrupted.setByte(random.nextInt(corrupted.readableBytes()), random.nextInt(256));
             }
-            changed.setByte(4, type);
-            changed.setIntLE(9, changed.readableBytes());
-            survives(name, changed, GoldenTest::readEvent);
+            corrupted.setByte(4, type);
+            corrupted.setIntLE(9, corrupted.readableBytes());
+            assertReadsOrRejects(name, corrupted, GoldenTest::readEvent);
         }
     }
 
@@ -204,7 +204,7 @@ class GoldenTest {
     }
 
     @Test
-    void noiseNeverEscapesAReader() {
+    void randomInputCausesNoUnexpectedException() {
         Random random = new Random(11);
         for (int i = 0; i < 5000; i++) {
             byte[] noise = new byte[random.nextInt(80)];
@@ -212,24 +212,25 @@ class GoldenTest {
             if (noise.length > 0 && random.nextBoolean()) {
                 noise[0] = (byte) random.nextInt(4);
             }
-            survives("event packet", Unpooled.wrappedBuffer(noise), in -> EventPacket.ackWanted(in, true));
-            survives("event", Unpooled.wrappedBuffer(noise), GoldenTest::readEvent);
-            survives("gtid set", Unpooled.wrappedBuffer(noise), GtidSetCodec::read);
-            survives("command", Unpooled.wrappedBuffer(noise), in -> command(in, ATTRIBUTES));
-            survives("end", Unpooled.wrappedBuffer(noise), in -> OkPacket.readEnd(in, TRACK));
+            assertReadsOrRejects(
+                    "event packet", Unpooled.wrappedBuffer(noise), in -> EventPacket.readAckRequest(in, true));
+            assertReadsOrRejects("event", Unpooled.wrappedBuffer(noise), GoldenTest::readEvent);
+            assertReadsOrRejects("gtid set", Unpooled.wrappedBuffer(noise), GtidSetCodec::read);
+            assertReadsOrRejects("command", Unpooled.wrappedBuffer(noise), in -> command(in, ATTRIBUTES));
+            assertReadsOrRejects("end", Unpooled.wrappedBuffer(noise), in -> OkPacket.readEnd(in, TRACK));
         }
     }
 
-    private static void survives(String name, ByteBuf in, Function<ByteBuf, ?> reader) {
-        ByteBuf before = in.slice();
+    private static void assertReadsOrRejects(String name, ByteBuf in, Function<ByteBuf, ?> reader) {
+        ByteBuf original = in.slice();
         try {
             if (reader.apply(in) == null) {
-                fail(name + " reads null from " + ByteBufUtil.hexDump(before));
+                fail(name + " reads null from " + ByteBufUtil.hexDump(original));
             }
         } catch (MalformedPacketException | SqlException e) {
             // These exceptions are expected for malformed input.
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            fail(name + " cannot take " + ByteBufUtil.hexDump(before), e);
+            fail(name + " cannot take " + ByteBufUtil.hexDump(original), e);
         }
     }
 }

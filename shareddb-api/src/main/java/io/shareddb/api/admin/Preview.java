@@ -23,7 +23,7 @@ public record Preview(boolean allowed, List<Check> checks) {
      *
      * @throws ProblemException with status 409 if a check prevents the change
      */
-    public void require() {
+    public void requireAllowed() {
         if (!allowed) {
             throw new ProblemException(Problem.conflict(checks.stream()
                     .filter(check -> check.level().equals("error"))

@@ -12,7 +12,7 @@ public interface LoggedTransactions {
      * @param first the time of the oldest transaction
      * @param last the time of the newest transaction
      */
-    record Dates(
+    record DateRange(
             @JsonProperty("min_timestamp") long first,
             @JsonProperty("max_timestamp") long last) {}
 
@@ -25,11 +25,11 @@ public interface LoggedTransactions {
     record Entry(long seq, String query, long timestamp) {}
 
     /** Returns the time range of the history, or empty if the log holds no transactions. */
-    Optional<Dates> dates();
+    Optional<DateRange> dateRange();
 
     /**
-     * Returns up to {@code most} transactions in order, from {@code startMillis} (inclusive) to {@code endMillis}
+     * Returns up to {@code limit} transactions in order, from {@code startMillis} (inclusive) to {@code endMillis}
      * (exclusive).
      */
-    List<Entry> between(long startMillis, long endMillis, int most);
+    List<Entry> between(long startMillis, long endMillis, int limit);
 }

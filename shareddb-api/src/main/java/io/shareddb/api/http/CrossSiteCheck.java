@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record CrossSiteCheck(Supplier<String> ownHost) {
     private static final Pattern HOST = Pattern.compile("(\\[[0-9a-f:.]+]|[^\\[\\]:/@]+)(:[0-9]*)?");
     // "none" means that the user typed the URL.
-    private static final Set<String> OWN_SITE = Set.of("same-origin", "none");
+    private static final Set<String> ALLOWED_FETCH_SITES = Set.of("same-origin", "none");
     private static final HttpString SEC_FETCH_SITE = new HttpString("Sec-Fetch-Site");
     private static final HttpString SEC_FETCH_MODE = new HttpString("Sec-Fetch-Mode");
     private static final HttpString SEC_FETCH_DEST = new HttpString("Sec-Fetch-Dest");
@@ -45,7 +45,7 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
      */
     public void check(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
-        String authority = only(headers, Headers.HOST);
+        String authority = singleHeader(headers, Headers.HOST);
         Matcher host = HOST.matcher(authority == null ? "" : authority.toLowerCase(Locale.ROOT));
         if (authority == null || !host.matches()) {
             throw new ProblemException(Problem.badRequest("Host: " + authority + " (expected: one name or address)"));
@@ -66,14 +66,14 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
      */
     public void checkOrigin(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
-        String authority = String.valueOf(only(headers, Headers.HOST));
-        String origin = only(headers, Headers.ORIGIN);
-        if (origin != null && !isOrigin(origin, authority)) {
+        String authority = String.valueOf(singleHeader(headers, Headers.HOST));
+        String origin = singleHeader(headers, Headers.ORIGIN);
+        if (origin != null && !isSameOrigin(origin, authority)) {
             throw new ProblemException(Problem.forbidden(
                     "Origin: " + origin + " (expected: http://" + authority + "): cross-site requests are refused"));
         }
-        String site = only(headers, SEC_FETCH_SITE);
-        if (site != null && !OWN_SITE.contains(site) && !followsLink(exchange)) {
+        String site = singleHeader(headers, SEC_FETCH_SITE);
+        if (site != null && !ALLOWED_FETCH_SITES.contains(site) && !isTopLevelNavigation(exchange)) {
             throw new ProblemException(Problem.forbidden(
                     "Sec-Fetch-Site: " + site + " (expected: same-origin): cross-site requests are refused"));
         }
@@ -82,35 +82,35 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
     /**
      * Returns the value of a single-valued header. Repeated headers are joined, so that they match no expected value.
      */
-    private static @Nullable String only(HeaderMap headers, HttpString name) {
+    private static @Nullable String singleHeader(HeaderMap headers, HttpString name) {
         HeaderValues values = headers.get(name);
         return values == null ? null : String.join(", ", values);
     }
 
-    private static boolean isOrigin(String origin, String authority) {
+    private static boolean isSameOrigin(String origin, String authority) {
         return origin.equalsIgnoreCase("http://" + authority) || origin.equalsIgnoreCase("https://" + authority);
     }
 
     /** Returns whether the request is a top-level navigation, whose response is only displayed to the user. */
-    private static boolean followsLink(HttpServerExchange exchange) {
+    private static boolean isTopLevelNavigation(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
         return exchange.getRequestMethod().equals(Methods.GET)
-                && "navigate".equals(only(headers, SEC_FETCH_MODE))
-                && "document".equals(only(headers, SEC_FETCH_DEST));
+                && "navigate".equals(singleHeader(headers, SEC_FETCH_MODE))
+                && "document".equals(singleHeader(headers, SEC_FETCH_DEST));
     }
 
     private static boolean isLoopback(String host) {
         if (host.equals("localhost")) {
             return true;
         }
-        InetAddress address = address(host);
+        InetAddress address = parseAddress(host);
         return address != null && address.isLoopbackAddress();
     }
 
     /**
      * Parses an IP address. Returns null for a host name, which is not resolved because its owner controls the result.
      */
-    private static @Nullable InetAddress address(String host) {
+    private static @Nullable InetAddress parseAddress(String host) {
         try {
             return host.startsWith("[")
                     ? NetworkUtils.parseIpv6Address(host.substring(1, host.length() - 1))

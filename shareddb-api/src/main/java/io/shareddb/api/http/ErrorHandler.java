@@ -25,7 +25,7 @@ public record ErrorHandler(HttpHandler next) implements HttpHandler {
         try {
             next.handleRequest(exchange);
         } catch (ProblemException e) {
-            answer(exchange, e.problem());
+            sendProblem(exchange, e.problem());
         } catch (Exception e) {
             fail(exchange, e);
         }
@@ -39,14 +39,15 @@ public record ErrorHandler(HttpHandler next) implements HttpHandler {
             IoUtils.safeClose(connection);
         } else if (connection.getWorker().isShutdown()) {
             log.info("{} failed while the server was stopping: {}", request, FailureText.of(failure));
-            answer(exchange, Problem.unavailable("this node is stopping, and the outcome of the request is unknown"));
+            sendProblem(
+                    exchange, Problem.unavailable("this node is stopping, and the outcome of the request is unknown"));
         } else {
             log.error("{} failed", request, failure);
-            answer(exchange, Problem.internal("the request failed; see this node's log for the cause"));
+            sendProblem(exchange, Problem.internal("the request failed; see this node's log for the cause"));
         }
     }
 
-    private static void answer(HttpServerExchange exchange, Problem problem) {
+    private static void sendProblem(HttpServerExchange exchange, Problem problem) {
         if (exchange.isResponseStarted()) {
             exchange.setPersistent(false).endExchange();
         } else {

@@ -36,10 +36,10 @@ public final class HttpServer implements AutoCloseable {
     /** Anonymous connections must leave room for new ones, or stalled clients would block the probes. */
     private static final int MAX_ANONYMOUS_CONNECTIONS = 500;
 
-    private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
     private static final long MAX_ENTITY_BYTES = 1 << 20;
-    private static final int REQUEST_LIMIT_MILLIS = 30_000;
-    private static final int IDLE_LIMIT_MILLIS = 120_000;
+    private static final int REQUEST_TIMEOUT_MILLIS = 30_000;
+    private static final int IDLE_TIMEOUT_MILLIS = 120_000;
 
     private static final int BUFFER_BYTES = (16 << 10) - 20; // Undertow's default, which fits in one TLS record.
 
@@ -49,11 +49,12 @@ public final class HttpServer implements AutoCloseable {
     private final InetSocketAddress address;
 
     /** Prepares each accepted connection, and then passes it to {@code http}. */
-    private interface Opening {
+    private interface ConnectionInitializer {
         ChannelListener<StreamConnection> before(HttpOpenListener http, Function<SSLContext, UndertowXnioSsl> tls);
     }
 
-    private HttpServer(InetSocketAddress bind, int maxConnections, HttpHandler handler, Opening opening) {
+    private HttpServer(
+            InetSocketAddress bindAddress, int maxConnections, HttpHandler handler, ConnectionInitializer initializer) {
         shutdown = new GracefulShutdownHandler(new ErrorHandler(handler));
         ByteBufferPool buffers = new DefaultByteBufferPool(true, BUFFER_BYTES, -1, 4);
         HttpOpenListener http = new HttpOpenListener(buffers, httpOptions());
@@ -66,14 +67,16 @@ public final class HttpServer implements AutoCloseable {
                 .build();
         try {
             listener = worker.createStreamConnectionServer(
-                    bind,
+                    bindAddress,
                     ChannelListeners.openListenerAdapter(
-                            opening.before(http, context -> new UndertowXnioSsl(xnio, OptionMap.EMPTY, context))),
+                            initializer.before(http, context -> new UndertowXnioSsl(xnio, OptionMap.EMPTY, context))),
                     socketOptions(maxConnections));
         } catch (IOException | RuntimeException e) {
             worker.shutdownNow();
             throw new HttpBindException(
-                    "cannot listen on " + bind.getHostString() + ":" + bind.getPort() + ": " + rootMessage(e), e);
+                    "cannot listen on " + bindAddress.getHostString() + ":" + bindAddress.getPort() + ": "
+                            + rootMessage(e),
+                    e);
         }
         address = listener.getLocalAddress(InetSocketAddress.class);
         listener.resumeAccepts();
@@ -83,8 +86,8 @@ public final class HttpServer implements AutoCloseable {
         return OptionMap.builder()
                 .set(UndertowOptions.BUFFER_PIPELINED_DATA, true)
                 .set(UndertowOptions.MAX_ENTITY_SIZE, MAX_ENTITY_BYTES)
-                .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, REQUEST_LIMIT_MILLIS)
-                .set(UndertowOptions.NO_REQUEST_TIMEOUT, IDLE_LIMIT_MILLIS)
+                .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, REQUEST_TIMEOUT_MILLIS)
+                .set(UndertowOptions.NO_REQUEST_TIMEOUT, IDLE_TIMEOUT_MILLIS)
                 .set(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
                 .getMap();
     }
@@ -106,11 +109,11 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Starts a public server that speaks plain HTTP.
      *
-     * @param bind the address to listen on; port 0 selects a free port
+     * @param bindAddress the address to listen on; port 0 selects a free port
      * @throws HttpBindException if the address cannot be bound
      */
-    public static HttpServer start(InetSocketAddress bind, HttpHandler handler) {
-        return startPublic(bind, handler, (http, tls) -> http);
+    public static HttpServer start(InetSocketAddress bindAddress, HttpHandler handler) {
+        return startPublic(bindAddress, handler, (http, tls) -> http);
     }
 
     /**
@@ -120,25 +123,29 @@ public final class HttpServer implements AutoCloseable {
      * @param context holds the certificate that clients see
      * @throws HttpBindException if the address cannot be bound
      */
-    public static HttpServer start(InetSocketAddress bind, SSLContext context, HttpHandler handler) {
+    public static HttpServer start(InetSocketAddress bindAddress, SSLContext context, HttpHandler handler) {
         return startPublic(
-                bind,
+                bindAddress,
                 handler,
-                (http, tls) -> new TlsDetector(http, tls.apply(context), Duration.ofMillis(REQUEST_LIMIT_MILLIS)));
+                (http, tls) -> new TlsDetector(http, tls.apply(context), Duration.ofMillis(REQUEST_TIMEOUT_MILLIS)));
     }
 
     /**
      * Starts a server for other nodes.
      *
      * @param proxied whether each connection begins with a PROXY protocol header
-     * @param nodes the TLS configuration, which rejects peers without a node certificate; empty for plain HTTP
-     * @param self the name of this node in log messages about rejected peers
+     * @param nodeTls the TLS configuration, which rejects peers without a node certificate; empty for plain HTTP
+     * @param nodeName the name of this node in log messages about rejected peers
      * @throws HttpBindException if the address cannot be bound
      */
     public static HttpServer startForNodes(
-            InetSocketAddress bind, boolean proxied, Optional<NodeTls> nodes, String self, HttpHandler handler) {
-        return new HttpServer(bind, Integer.MAX_VALUE, handler, (http, tls) -> {
-            Optional<UndertowXnioSsl> ssl = nodes.map(proof -> tls.apply(WatchedContext.of(proof, self)));
+            InetSocketAddress bindAddress,
+            boolean proxied,
+            Optional<NodeTls> nodeTls,
+            String nodeName,
+            HttpHandler handler) {
+        return new HttpServer(bindAddress, Integer.MAX_VALUE, handler, (http, tls) -> {
+            Optional<UndertowXnioSsl> ssl = nodeTls.map(config -> tls.apply(LoggingSslContext.of(config, nodeName)));
             if (proxied) {
                 return new ProxyProtocolOpenListener(http, ssl.orElse(null), http.getBufferPool(), OptionMap.EMPTY);
             }
@@ -148,18 +155,19 @@ public final class HttpServer implements AutoCloseable {
         });
     }
 
-    private static HttpServer startPublic(InetSocketAddress bind, HttpHandler handler, Opening opening) {
+    private static HttpServer startPublic(
+            InetSocketAddress bindAddress, HttpHandler handler, ConnectionInitializer initializer) {
         AnonymousConnections anonymous = new AnonymousConnections(MAX_ANONYMOUS_CONNECTIONS);
         return new HttpServer(
-                bind,
+                bindAddress,
                 MAX_PUBLIC_CONNECTIONS,
-                anonymous.around(withWriteLimit(handler)),
-                (http, tls) -> anonymous.before(opening.before(http, tls)));
+                anonymous.around(withWriteTimeout(handler)),
+                (http, tls) -> anonymous.before(initializer.before(http, tls)));
     }
 
-    private static HttpHandler withWriteLimit(HttpHandler handler) {
+    private static HttpHandler withWriteTimeout(HttpHandler handler) {
         return BlockingWriteTimeoutHandler.builder()
-                .writeTimeout(WRITE_LIMIT)
+                .writeTimeout(WRITE_TIMEOUT)
                 .nextHandler(handler)
                 .build();
     }

@@ -17,7 +17,7 @@ public final class JsonResponses {
 
     /** Sends {@code problem} and completes the exchange. A browser receives a web page instead of JSON. */
     public static void sendProblem(HttpServerExchange exchange, Problem problem) {
-        if (ProblemPage.isWanted(exchange)) {
+        if (ProblemPage.prefersHtml(exchange)) {
             send(exchange, problem.status(), ProblemPage.MEDIA_TYPE, ProblemPage.of(problem));
         } else {
             send(exchange, problem.status(), Problem.MEDIA_TYPE, JsonBytes.of(problem));

@@ -28,7 +28,7 @@ public final class ProblemPage {
     private ProblemPage() {}
 
     /** Returns whether the request comes from a browser that will display the response, rather than from a script. */
-    public static boolean isWanted(HttpServerExchange exchange) {
+    public static boolean prefersHtml(HttpServerExchange exchange) {
         String accepted = exchange.getRequestHeaders().getFirst(Headers.ACCEPT);
         return exchange.getRequestMethod().equals(Methods.GET) && accepted != null && accepted.startsWith("text/html");
     }

@@ -37,7 +37,7 @@ public final class Routes {
     }
 
     /** Sets the handler for requests that match no path. */
-    public Routes otherwise(HttpHandler handler) {
+    public Routes fallback(HttpHandler handler) {
         routing.setFallbackHandler(handler);
         return this;
     }

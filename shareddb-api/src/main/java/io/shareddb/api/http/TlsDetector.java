@@ -22,12 +22,12 @@ record TlsDetector(HttpOpenListener http, UndertowXnioSsl tls, Duration timeout)
 
     @Override
     public void handleEvent(StreamConnection connection) {
-        XnioExecutor.Key closing = connection
+        XnioExecutor.Key timeoutTask = connection
                 .getIoThread()
                 .executeAfter(() -> IoUtils.safeClose(connection), timeout.toMillis(), TimeUnit.MILLISECONDS);
         connection.getSourceChannel().setReadListener(source -> {
             if (detect(connection, source)) {
-                closing.remove();
+                timeoutTask.remove();
             }
         });
         connection.getSourceChannel().resumeReads();

@@ -9,8 +9,8 @@ import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.CrossSiteCheck;
 import io.shareddb.api.http.HttpServer;
+import io.shareddb.api.http.JsonRequests;
 import io.shareddb.api.http.JsonResponses;
-import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Routes;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
@@ -22,7 +22,7 @@ import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.tls.NodeTls;
@@ -63,22 +63,22 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterServer.class);
-    private static final int MAX_SNAPSHOTS = 2;
+    private static final int MAX_CONCURRENT_SNAPSHOTS = 2;
 
     private final ClusterService service;
-    private final Semaphore snapshots = new Semaphore(MAX_SNAPSHOTS);
+    private final Semaphore snapshotPermits = new Semaphore(MAX_CONCURRENT_SNAPSHOTS);
     private final HttpServer server;
 
     /**
      * Starts the server.
      *
      * @param bind the address to listen on; port 0 selects a free port
-     * @param self the name of this node in log messages
+     * @param nodeName the name of this node in log messages
      * @param tls authenticates nodes; if empty, any client that can reach the address is trusted as a node
      * @throws io.shareddb.api.http.HttpBindException if the address cannot be bound
      */
-    public ClusterServer(InetSocketAddress bind, String self, Optional<NodeTls> tls, ClusterService service) {
-        this(bind, Optional.empty(), self, tls, service);
+    public ClusterServer(InetSocketAddress bind, String nodeName, Optional<NodeTls> tls, ClusterService service) {
+        this(bind, Optional.empty(), nodeName, tls, service);
     }
 
     /**
@@ -87,21 +87,25 @@ public final class ClusterServer implements AutoCloseable {
      * @param pending the shared port's connections; this server removes each one that delivers a request
      */
     public static ClusterServer behindSharedPort(
-            PendingConnections pending, String self, Optional<NodeTls> tls, ClusterService service) {
+            PendingConnections pending, String nodeName, Optional<NodeTls> tls, ClusterService service) {
         return new ClusterServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.of(pending), self, tls, service);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Optional.of(pending),
+                nodeName,
+                tls,
+                service);
     }
 
     private ClusterServer(
             InetSocketAddress bind,
             Optional<PendingConnections> proxied,
-            String self,
+            String nodeName,
             Optional<NodeTls> tls,
             ClusterService service) {
         this.service = service;
         HttpHandler routes = new Routes()
                 .get("/v1/node", exchange -> JsonResponses.sendJson(exchange, 200, service.report()))
-                .blocking("POST", "/v1/formation", this::formation)
+                .blocking("POST", "/v1/formation", this::handleBootstrap)
                 .blocking("POST", "/v1/transfer", operation(TransferRequest.class, service::transfer))
                 .blocking("POST", "/v1/drain", operation(DrainRequest.class, service::drain))
                 .blocking("POST", "/v1/remove", operation(RemoveRequest.class, service::remove))
@@ -111,19 +115,19 @@ public final class ClusterServer implements AutoCloseable {
                     return CompletableFuture.completedFuture(member);
                 }))
                 .blocking("POST", "/v1/accounts", operation(AccountQuery.class, service::accounts))
-                .blocking("POST", "/v1/password", operation(PasswordRequest.class, service::password))
-                .blocking("POST", "/v1/management", this::management)
-                .blocking("GET", "/v1/snapshot", this::snapshot)
+                .blocking("POST", "/v1/password", operation(PasswordRequest.class, service::changePassword))
+                .blocking("POST", "/v1/management", this::handleManagement)
+                .blocking("GET", "/v1/snapshot", this::sendSnapshot)
                 .handler();
-        HttpHandler checked = tls.isPresent() ? routes : withoutBrowsers(routes);
-        this.server = HttpServer.startForNodes(bind, proxied.isPresent(), tls, self, exchange -> {
+        HttpHandler checked = tls.isPresent() ? routes : withCrossSiteCheck(routes);
+        this.server = HttpServer.startForNodes(bind, proxied.isPresent(), tls, nodeName, exchange -> {
             proxied.ifPresent(pending -> pending.remove(exchange.getSourceAddress()));
             checked.handleRequest(exchange);
         });
     }
 
     /** Rejects cross-site requests. Without TLS, a web page could reach this port through a local browser. */
-    private HttpHandler withoutBrowsers(HttpHandler routes) {
+    private HttpHandler withCrossSiteCheck(HttpHandler routes) {
         CrossSiteCheck crossSite =
                 new CrossSiteCheck(() -> service.report().member().host());
         return exchange -> {
@@ -137,7 +141,7 @@ public final class ClusterServer implements AutoCloseable {
         return server.address();
     }
 
-    private void management(HttpServerExchange exchange) throws Exception {
+    private void handleManagement(HttpServerExchange exchange) throws Exception {
         byte[] body;
         try {
             body = exchange.getInputStream().readAllBytes(); // The server limits the size.
@@ -146,27 +150,27 @@ public final class ClusterServer implements AutoCloseable {
             exchange.getConnection().close();
             return;
         }
-        JsonResponses.sendJson(exchange, 200, management(Operations.read(body, ForwardedRequest.class)));
+        JsonResponses.sendJson(exchange, 200, handleManagement(JsonRequests.read(body, ForwardedRequest.class)));
     }
 
     /**
      * Handles a forwarded request. A problem is returned as a regular response, because it is meant for the original
      * client.
      */
-    private ForwardedResponse management(ForwardedRequest request) throws Exception {
+    private ForwardedResponse handleManagement(ForwardedRequest request) throws Exception {
         try {
-            return service.manage(request);
+            return service.handleForwarded(request);
         } catch (ProblemException e) {
             Problem problem = e.problem();
             return new ForwardedResponse(problem.status(), Problem.MEDIA_TYPE, JsonBytes.of(problem), Map.of());
         }
     }
 
-    private void formation(HttpServerExchange exchange) throws IOException {
+    private void handleBootstrap(HttpServerExchange exchange) throws IOException {
         byte[] body = exchange.getInputStream().readAllBytes(); // The server limits the size.
         try {
             Membership plan = ClusterJson.mapper().readValue(body, Membership.class);
-            JsonResponses.sendJson(exchange, 200, service.agree(plan));
+            JsonResponses.sendJson(exchange, 200, service.acceptPlan(plan));
         } catch (JsonProcessingException e) {
             throw new ProblemException(
                     Problem.badRequest("the request body is not a valid membership: " + e.getOriginalMessage()));
@@ -179,41 +183,43 @@ public final class ClusterServer implements AutoCloseable {
         return exchange -> {
             byte[] body = exchange.getInputStream().readAllBytes(); // The server limits the size.
             // The stage also captures an exception that the operation throws synchronously.
-            CompletionStage<Object> result = CompletableFuture.completedFuture(Operations.read(body, type))
-                    .thenCompose(request -> operation.apply(request).thenApply(answer -> answer));
+            CompletionStage<Object> result = CompletableFuture.completedFuture(JsonRequests.read(body, type))
+                    .thenCompose(request -> operation.apply(request).thenApply(response -> response));
             JsonResponses.sendJson(exchange, 200, Futures.await(result));
         };
     }
 
-    private void snapshot(HttpServerExchange exchange) {
-        CopyForm form = form(exchange);
-        SnapshotSource source = service.snapshot(form)
+    private void sendSnapshot(HttpServerExchange exchange) {
+        SnapshotFormat format = snapshotFormat(exchange);
+        SnapshotSource source = service.snapshot(format)
                 .orElseThrow(
                         () -> new ProblemException(Problem.unavailable("this node cannot provide a snapshot now")));
-        if (!snapshots.tryAcquire()) {
-            throw new ProblemException(Problem.busy(MAX_SNAPSHOTS + " snapshot transfers are already in progress"));
+        if (!snapshotPermits.tryAcquire()) {
+            throw new ProblemException(
+                    Problem.busy(MAX_CONCURRENT_SNAPSHOTS + " snapshot transfers are already in progress"));
         }
         try {
             exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "application/octet-stream");
-            log.info("snapshot transfer to {} started: form={}", exchange.getSourceAddress(), form);
+            log.info("snapshot transfer to {} started: form={}", exchange.getSourceAddress(), format);
             EnginePosition position = source.writeTo(exchange.getOutputStream(), progress -> {});
             exchange.getOutputStream().close();
             log.info("snapshot transfer to {} completed: position={}", exchange.getSourceAddress(), position.text());
         } catch (IOException | EngineException e) {
-            breakOff(exchange, e);
+            abortSnapshot(exchange, e);
         } finally {
-            snapshots.release();
+            snapshotPermits.release();
         }
     }
 
-    private static CopyForm form(HttpServerExchange exchange) {
-        String asked = Optional.ofNullable(exchange.getQueryParameters().get("form"))
+    private static SnapshotFormat snapshotFormat(HttpServerExchange exchange) {
+        String requested = Optional.ofNullable(exchange.getQueryParameters().get("form"))
                 .map(Deque::peekFirst)
                 .orElse("rows");
-        return switch (asked) {
-            case "rows" -> CopyForm.ROWS;
-            case "files" -> CopyForm.FILES;
-            default -> throw new ProblemException(Problem.badRequest("form: " + asked + " (expected: rows or files)"));
+        return switch (requested) {
+            case "rows" -> SnapshotFormat.ROWS;
+            case "files" -> SnapshotFormat.FILES;
+            default ->
+                throw new ProblemException(Problem.badRequest("form: " + requested + " (expected: rows or files)"));
         };
     }
 
@@ -221,7 +227,7 @@ public final class ClusterServer implements AutoCloseable {
      * Aborts a failed snapshot transfer. If the response has started, this closes the connection so that the receiver
      * cannot mistake the partial snapshot for a complete one.
      */
-    private static void breakOff(HttpServerExchange exchange, Exception reason) {
+    private static void abortSnapshot(HttpServerExchange exchange, Exception reason) {
         if (!exchange.isResponseStarted()) {
             log.warn("cannot provide a snapshot to {}: {}", exchange.getSourceAddress(), reason.getMessage());
             if (exchange.getOutputStream() instanceof UndertowOutputStream unsent) {

@@ -4,15 +4,15 @@ import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.peer.AccountAnswer;
 import io.shareddb.cluster.peer.AccountQuery;
+import io.shareddb.cluster.peer.AccountResponse;
 import io.shareddb.cluster.peer.JoinRequest;
 import io.shareddb.cluster.peer.JoinResult;
 import io.shareddb.cluster.peer.OperationService;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
 import io.shareddb.cluster.peer.PeerReport;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ public interface ClusterService extends OperationService {
      * @return the plan that this node has accepted
      * @throws IllegalArgumentException if the plan does not apply to this node
      */
-    Membership agree(Membership plan);
+    Membership acceptPlan(Membership plan);
 
     /**
      * Adds a new node to the cluster, or forwards the request to the leader. The stage fails with
@@ -43,21 +43,21 @@ public interface ClusterService extends OperationService {
      * Looks up accounts in the local engine. The stage fails with {@link io.shareddb.cluster.peer.OperationException}
      * if the engine is not running.
      */
-    CompletionStage<AccountAnswer> accounts(AccountQuery query);
+    CompletionStage<AccountResponse> accounts(AccountQuery query);
 
     /**
      * Changes a password. The stage fails with {@link io.shareddb.cluster.peer.OperationException} if this node is not
      * the leader.
      */
-    CompletionStage<PasswordResult> password(PasswordRequest request);
+    CompletionStage<PasswordResult> changePassword(PasswordRequest request);
 
     /** Returns a source for a snapshot of the local engine, or empty if none is currently available in this format. */
-    Optional<SnapshotSource> snapshot(CopyForm form);
+    Optional<SnapshotSource> snapshot(SnapshotFormat format);
 
     /**
      * Handles a management API request that another node has forwarded. Blocks.
      *
      * @throws io.shareddb.api.admin.ProblemException if the endpoint rejects the request
      */
-    ForwardedResponse manage(ForwardedRequest request) throws Exception;
+    ForwardedResponse handleForwarded(ForwardedRequest request) throws Exception;
 }

@@ -9,9 +9,9 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
-import io.shareddb.cluster.peer.AccountAnswer;
 import io.shareddb.cluster.peer.AccountClient;
 import io.shareddb.cluster.peer.AccountQuery;
+import io.shareddb.cluster.peer.AccountResponse;
 import io.shareddb.cluster.peer.DrainRequest;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.JoinRequest;
@@ -28,7 +28,7 @@ import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.cluster.repair.SnapshotFetcher;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.tls.NodeTls;
@@ -50,11 +50,11 @@ import java.util.concurrent.TimeUnit;
 /** The client for the {@link ClusterServer} of other nodes. Thread-safe. */
 public final class HttpPeerClient
         implements PeerClient, OperationClient, AccountClient, SnapshotFetcher, AutoCloseable {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
-    private static final Duration OPERATION_LIMIT = Duration.ofSeconds(20);
-    private static final Duration SNAPSHOT_BEGIN_LIMIT = Duration.ofSeconds(60);
-    private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SNAPSHOT_START_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration SNAPSHOT_READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final Optional<NodeTls> tls;
     private final ExecutorService executor;
@@ -64,101 +64,101 @@ public final class HttpPeerClient
     /**
      * Creates a client without connecting to any node.
      *
-     * @param own the id of this node, used in thread names
+     * @param self the id of this node, used in thread names
      * @param tls authenticates nodes, as in {@link ClusterServer}
      */
-    public HttpPeerClient(NodeId own, Optional<NodeTls> tls) {
+    public HttpPeerClient(NodeId self, Optional<NodeTls> tls) {
         this.tls = tls;
-        this.executor = Executors.newFixedThreadPool(2, task -> daemon(task, own + "-peer-client"));
-        this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, own + "-peer-timer"));
+        this.executor = Executors.newFixedThreadPool(2, task -> newDaemonThread(task, self + "-peer-client"));
+        this.timer = Executors.newSingleThreadScheduledExecutor(task -> newDaemonThread(task, self + "-peer-timer"));
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_LIMIT)
+                .connectTimeout(CONNECT_TIMEOUT)
                 .executor(executor);
-        tls.ifPresent(proof -> builder.sslContext(proof.context()).sslParameters(proof.parameters()));
+        tls.ifPresent(nodeTls -> builder.sslContext(nodeTls.context()).sslParameters(nodeTls.parameters()));
         this.client = builder.build();
     }
 
-    private static Thread daemon(Runnable task, String name) {
+    private static Thread newDaemonThread(Runnable task, String name) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
     }
 
     @Override
-    public CompletionStage<PeerReport> report(PeerAddress address) {
-        return ask(address, "GET", "/v1/node", new byte[0], ANSWER_LIMIT, PeerReport.class);
+    public CompletionStage<PeerReport> fetchReport(PeerAddress address) {
+        return send(address, "GET", "/v1/node", new byte[0], RESPONSE_TIMEOUT, PeerReport.class);
     }
 
     @Override
     public CompletionStage<Membership> propose(PeerAddress address, Membership plan) {
-        return ask(address, "POST", "/v1/formation", JsonBytes.of(plan), ANSWER_LIMIT, Membership.class);
+        return send(address, "POST", "/v1/formation", JsonBytes.of(plan), RESPONSE_TIMEOUT, Membership.class);
     }
 
     @Override
     public CompletionStage<TransferResult> transfer(PeerAddress leader, TransferRequest request) {
-        return ask(leader, "POST", "/v1/transfer", JsonBytes.of(request), OPERATION_LIMIT, TransferResult.class);
+        return send(leader, "POST", "/v1/transfer", JsonBytes.of(request), OPERATION_TIMEOUT, TransferResult.class);
     }
 
     @Override
     public CompletionStage<DrainRequest> drain(PeerAddress address, DrainRequest request) {
-        return ask(address, "POST", "/v1/drain", JsonBytes.of(request), ANSWER_LIMIT, DrainRequest.class);
+        return send(address, "POST", "/v1/drain", JsonBytes.of(request), RESPONSE_TIMEOUT, DrainRequest.class);
     }
 
     @Override
     public CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request) {
-        return ask(leader, "POST", "/v1/remove", JsonBytes.of(request), OPERATION_LIMIT, RemoveRequest.class);
+        return send(leader, "POST", "/v1/remove", JsonBytes.of(request), OPERATION_TIMEOUT, RemoveRequest.class);
     }
 
     @Override
     public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
-        return ask(address, "POST", "/v1/join", JsonBytes.of(request), OPERATION_LIMIT, JoinResult.class);
+        return send(address, "POST", "/v1/join", JsonBytes.of(request), OPERATION_TIMEOUT, JoinResult.class);
     }
 
     @Override
-    public CompletionStage<Member> announce(PeerAddress address, Member own) {
-        return ask(address, "POST", "/v1/announce", JsonBytes.of(own), ANSWER_LIMIT, Member.class);
+    public CompletionStage<Member> announce(PeerAddress address, Member self) {
+        return send(address, "POST", "/v1/announce", JsonBytes.of(self), RESPONSE_TIMEOUT, Member.class);
     }
 
     @Override
-    public CompletionStage<AccountAnswer> accounts(PeerAddress address, AccountQuery query) {
-        return ask(address, "POST", "/v1/accounts", JsonBytes.of(query), ANSWER_LIMIT, AccountAnswer.class);
+    public CompletionStage<AccountResponse> fetchAccounts(PeerAddress address, AccountQuery query) {
+        return send(address, "POST", "/v1/accounts", JsonBytes.of(query), RESPONSE_TIMEOUT, AccountResponse.class);
     }
 
     @Override
-    public CompletionStage<PasswordResult> password(PeerAddress leader, PasswordRequest request) {
-        return ask(leader, "POST", "/v1/password", JsonBytes.of(request), OPERATION_LIMIT, PasswordResult.class);
+    public CompletionStage<PasswordResult> setPassword(PeerAddress leader, PasswordRequest request) {
+        return send(leader, "POST", "/v1/password", JsonBytes.of(request), OPERATION_TIMEOUT, PasswordResult.class);
     }
 
     /** Forwards a management API request to the node at {@code address}. */
-    public CompletionStage<ForwardedResponse> manage(PeerAddress address, ForwardedRequest request) {
-        Duration limit = request.method().equals("GET") ? ANSWER_LIMIT : OPERATION_LIMIT;
-        return ask(address, "POST", "/v1/management", JsonBytes.of(request), limit, ForwardedResponse.class);
+    public CompletionStage<ForwardedResponse> forward(PeerAddress address, ForwardedRequest request) {
+        Duration timeout = request.method().equals("GET") ? RESPONSE_TIMEOUT : OPERATION_TIMEOUT;
+        return send(address, "POST", "/v1/management", JsonBytes.of(request), timeout, ForwardedResponse.class);
     }
 
-    private <T> CompletionStage<T> ask(
-            PeerAddress address, String method, String path, byte[] body, Duration limit, Class<T> answerType) {
+    private <T> CompletionStage<T> send(
+            PeerAddress address, String method, String path, byte[] body, Duration timeout, Class<T> responseType) {
         HttpRequest request;
         try {
-            request = request(address, method, path, body).timeout(limit).build();
+            request = newRequest(address, method, path, body).timeout(timeout).build();
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(
                     new PeerException(Reason.FAILED, address + " is not a valid address", e));
         }
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
                 // The request's own timeout applies only until the response headers arrive.
-                .orTimeout(limit.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
                     if (failure != null) {
                         throw unreachable(address, failure);
                     }
-                    return read(address, response, answerType);
+                    return parseResponse(address, response, responseType);
                 });
     }
 
-    private static <T> T read(PeerAddress address, HttpResponse<byte[]> response, Class<T> type) {
+    private static <T> T parseResponse(PeerAddress address, HttpResponse<byte[]> response, Class<T> type) {
         if (response.statusCode() != 200) {
-            throw refusal(address, response.statusCode(), response.body());
+            throw toException(address, response.statusCode(), response.body());
         }
         try {
             return ClusterJson.mapper().readValue(response.body(), type);
@@ -168,7 +168,7 @@ public final class HttpPeerClient
         }
     }
 
-    private static RuntimeException refusal(PeerAddress address, int status, byte[] body) {
+    private static RuntimeException toException(PeerAddress address, int status, byte[] body) {
         String detail;
         try {
             JsonNode problem = ClusterJson.mapper().readTree(body);
@@ -185,20 +185,20 @@ public final class HttpPeerClient
     }
 
     private PeerException unreachable(PeerAddress address, Throwable failure) {
-        Optional<String> refusal = tls.flatMap(proof -> proof.explain(failure));
-        if (refusal.isPresent()) {
-            return new PeerException(Reason.REFUSED, address + ": " + refusal.get(), failure);
+        Optional<String> tlsError = tls.flatMap(nodeTls -> nodeTls.explain(failure));
+        if (tlsError.isPresent()) {
+            return new PeerException(Reason.REFUSED, address + ": " + tlsError.get(), failure);
         }
-        Throwable cause = Failures.cause(failure);
-        String why = FailureText.ofRequest(address.host(), cause);
-        return new PeerException(Reason.UNREACHABLE, address + ": " + why, cause);
+        Throwable cause = Failures.unwrap(failure);
+        String reason = FailureText.ofRequest(address.host(), cause);
+        return new PeerException(Reason.UNREACHABLE, address + ": " + reason, cause);
     }
 
     @Override
-    public InputStream open(Member donor, CopyForm form) throws IOException {
-        String path = form == CopyForm.FILES ? "/v1/snapshot?form=files" : "/v1/snapshot";
-        HttpRequest request = request(donor.api(), "GET", path, new byte[0])
-                .timeout(SNAPSHOT_BEGIN_LIMIT)
+    public InputStream open(Member donor, SnapshotFormat format) throws IOException {
+        String path = format == SnapshotFormat.FILES ? "/v1/snapshot?form=files" : "/v1/snapshot";
+        HttpRequest request = newRequest(donor.apiAddress(), "GET", path, new byte[0])
+                .timeout(SNAPSHOT_START_TIMEOUT)
                 .build();
         HttpResponse<InputStream> response;
         try {
@@ -207,21 +207,21 @@ public final class HttpPeerClient
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } catch (IOException e) {
-            throw new IOException(unreachable(donor.api(), e).getMessage(), e);
+            throw new IOException(unreachable(donor.apiAddress(), e).getMessage(), e);
         }
         InputStream body = response.body();
         try {
             if (response.statusCode() != 200) {
-                throw refusal(donor.api(), response.statusCode(), body.readNBytes(10_000));
+                throw toException(donor.apiAddress(), response.statusCode(), body.readNBytes(10_000));
             }
         } catch (PeerException | OperationException e) {
             body.close();
             throw new IOException(e.getMessage(), e);
         }
-        return new StallGuard(body, STALL_LIMIT, timer);
+        return new ReadTimeoutInputStream(body, SNAPSHOT_READ_TIMEOUT, timer);
     }
 
-    private HttpRequest.Builder request(PeerAddress address, String method, String path, byte[] body) {
+    private HttpRequest.Builder newRequest(PeerAddress address, String method, String path, byte[] body) {
         String scheme = tls.isPresent() ? "https://" : "http://";
         return HttpRequest.newBuilder(URI.create(scheme + address.authority() + path))
                 .method(

@@ -37,7 +37,7 @@ class ErrorHandlerTest {
     }
 
     @Test
-    void clientThatDisconnectsDuringTheResponseIsNoError() throws Exception {
+    void disconnectDuringTheResponseIsNotLoggedAsAnError() throws Exception {
         try (HttpServer server = serve(exchange -> {
             while (true) {
                 exchange.getOutputStream().write(new byte[1 << 16]);
@@ -52,7 +52,7 @@ class ErrorHandlerTest {
     }
 
     @Test
-    void failureOfTheHandlerIsAnError() throws Exception {
+    void handlerFailureIsLoggedAsAnError() throws Exception {
         try (HttpServer server = serve(exchange -> {
                     throw new IOException("the disk failed");
                 });

@@ -35,7 +35,7 @@ class HttpServerTest {
                 Socket client = new Socket(loopback, server.address().getPort());
                 clients.add(client);
                 if (withheldBodyBytes > 0 || i % 2 == 1) {
-                    assertAnswered(client, withheldBodyBytes);
+                    assertResponds(client, withheldBodyBytes);
                 }
             }
         } finally {
@@ -70,7 +70,7 @@ class HttpServerTest {
     }
 
     @Test
-    void stalledAnonymousRequestsMakeRoomButAnAuthenticatedOneStays() throws IOException, InterruptedException {
+    void stalledAnonymousRequestsAreEvictedButAuthenticatedOnesAreNot() throws IOException, InterruptedException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         List<Socket> clients = new ArrayList<>();
         BlockingQueue<HttpServerExchange> stalled = new LinkedBlockingQueue<>();
@@ -105,7 +105,7 @@ class HttpServerTest {
         client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static void assertAnswered(Socket client, int withheldBodyBytes) throws IOException {
+    private static void assertResponds(Socket client, int withheldBodyBytes) throws IOException {
         client.setSoTimeout(60_000); // This is shorter than the server's idle timeout.
         sendHeaders(client, withheldBodyBytes);
         assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");

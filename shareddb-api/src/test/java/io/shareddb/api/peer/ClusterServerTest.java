@@ -15,8 +15,8 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
-import io.shareddb.cluster.peer.AccountAnswer;
 import io.shareddb.cluster.peer.AccountQuery;
+import io.shareddb.cluster.peer.AccountResponse;
 import io.shareddb.cluster.peer.DrainRequest;
 import io.shareddb.cluster.peer.JoinRequest;
 import io.shareddb.cluster.peer.JoinResult;
@@ -29,9 +29,9 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotReader;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -90,7 +90,7 @@ class ClusterServerTest {
         }
 
         @Override
-        public Membership agree(Membership plan) {
+        public Membership acceptPlan(Membership plan) {
             if (!plan.clusterName().equals("shop")) {
                 throw new IllegalArgumentException("plan: cluster 'office' (expected: 'shop')");
             }
@@ -119,32 +119,32 @@ class ClusterServerTest {
         }
 
         @Override
-        public CompletionStage<AccountAnswer> accounts(AccountQuery query) {
+        public CompletionStage<AccountResponse> accounts(AccountQuery query) {
             if (query.user().equals("early")) {
                 throw new OperationException("the engine has not started");
             }
-            return CompletableFuture.completedFuture(new AccountAnswer(
-                    List.of(new AccountAnswer.Account(query.user(), "%", "mysql_native_password", "2a41", false))));
+            return CompletableFuture.completedFuture(new AccountResponse(
+                    List.of(new AccountResponse.Account(query.user(), "%", "mysql_native_password", "2a41", false))));
         }
 
         @Override
-        public CompletionStage<PasswordResult> password(PasswordRequest request) {
+        public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
             return CompletableFuture.completedFuture(
                     new PasswordResult(request.user().equals("new")));
         }
 
         @Override
-        public void announce(Member said) {
-            announced.add(said);
+        public void announce(Member peer) {
+            announced.add(peer);
         }
 
         @Override
-        public ForwardedResponse manage(ForwardedRequest request) {
+        public ForwardedResponse handleForwarded(ForwardedRequest request) {
             throw new ProblemException(Problem.notFound(request.path()));
         }
 
         @Override
-        public Optional<SnapshotSource> snapshot(CopyForm form) {
+        public Optional<SnapshotSource> snapshot(SnapshotFormat form) {
             return source;
         }
     };
@@ -173,7 +173,7 @@ class ClusterServerTest {
     };
 
     @BeforeEach
-    void listen() {
+    void captureWarnings() {
         appender.start();
         logger.addAppender(appender);
     }
@@ -185,11 +185,11 @@ class ClusterServerTest {
         server.close();
     }
 
-    private static <T> T get(CompletionStage<T> stage) {
+    private static <T> T await(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }
 
-    private static PeerException failure(CompletionStage<?> stage) {
+    private static PeerException awaitFailure(CompletionStage<?> stage) {
         try {
             stage.toCompletableFuture().join();
         } catch (CompletionException e) {
@@ -200,31 +200,31 @@ class ClusterServerTest {
 
     /** A node sends this query to its peers when a client connects while the cluster is starting. */
     @Test
-    void refusalThatAnOperationThrowsReachesTheCaller() {
-        assertThatThrownBy(() -> get(client.accounts(address, new AccountQuery("early"))))
+    void synchronousOperationFailureReachesCaller() {
+        assertThatThrownBy(() -> await(client.fetchAccounts(address, new AccountQuery("early"))))
                 .hasMessageContaining("the engine has not started");
     }
 
     @Test
-    void accountsAreToldAndPasswordsChanged() {
-        assertThat(get(client.accounts(address, new AccountQuery("app"))).accounts())
-                .containsExactly(new AccountAnswer.Account("app", "%", "mysql_native_password", "2a41", false));
-        assertThat(get(client.password(address, new PasswordRequest("new", "%", "a password"))))
+    void returnsAccountsAndChangesPasswords() {
+        assertThat(await(client.fetchAccounts(address, new AccountQuery("app"))).accounts())
+                .containsExactly(new AccountResponse.Account("app", "%", "mysql_native_password", "2a41", false));
+        assertThat(await(client.setPassword(address, new PasswordRequest("new", "%", "a password"))))
                 .isEqualTo(new PasswordResult(true));
     }
 
     @Test
-    void operationsAreDoneOrRefusedWithTheReason() {
+    void operationsSucceedOrFailWithReason() {
         RemoveRequest removal = new RemoveRequest("b", false);
-        assertThat(get(client.remove(address, removal))).isEqualTo(removal);
+        assertThat(await(client.remove(address, removal))).isEqualTo(removal);
         Member replica = new Member(new NodeId("r"), "r", "127.0.0.1", 3307, 7071, 8008, NodeKind.REPLICA);
-        assertThat(get(client.join(address, new JoinRequest("shop", replica, true, false))))
+        assertThat(await(client.join(address, new JoinRequest("shop", replica, true, false))))
                 .isEqualTo(new JoinResult(membership, List.of(member, replica), null));
-        get(client.announce(address, replica));
+        await(client.announce(address, replica));
         assertThat(announced).containsExactly(replica);
-        assertThat(get(client.report(address)).log()).isEqualTo(log);
+        assertThat(await(client.fetchReport(address)).log()).isEqualTo(log);
         DrainRequest drain = new DrainRequest("a", true);
-        assertThat(get(client.drain(address, drain))).isEqualTo(drain);
+        assertThat(await(client.drain(address, drain))).isEqualTo(drain);
         assertThat(client.transfer(address, new TransferRequest("b", false)))
                 .failsWithin(Duration.ofSeconds(5))
                 .withThrowableThat()
@@ -234,8 +234,8 @@ class ClusterServerTest {
     }
 
     @Test
-    void nodeTellsAnotherOneWhoItIsAndHowItDoes() {
-        PeerReport report = get(client.report(address));
+    void reportContainsIdentityAndStatus() {
+        PeerReport report = await(client.fetchReport(address));
         assertThat(report.member()).isEqualTo(member);
         assertThat(report.agreed()).isEqualTo(membership);
         assertThat(report.status().leader()).isEqualTo(new NodeId("b"));
@@ -243,12 +243,12 @@ class ClusterServerTest {
     }
 
     @Test
-    void formationIsAgreedTo() {
-        assertThat(get(client.propose(address, membership))).isEqualTo(membership);
+    void bootstrapPlanIsAccepted() {
+        assertThat(await(client.propose(address, membership))).isEqualTo(membership);
     }
 
     @Test
-    void formationThatIsNotForThisNodeIsRefusedWithTheReason() {
+    void bootstrapPlanOfAnotherClusterIsRejectedWithReason() {
         assertThat(client.propose(address, new Membership("c2", "office", List.of(member))))
                 .failsWithin(Duration.ofSeconds(5))
                 .withThrowableThat()
@@ -258,9 +258,9 @@ class ClusterServerTest {
     }
 
     @Test
-    void wrongSecretIsRefusedAndBothSidesSayWhy() throws Exception {
-        try (HttpPeerClient stranger = new HttpPeerClient(CALLER, tls("node3", "other"))) {
-            PeerException failure = failure(stranger.report(address));
+    void wrongSecretIsRejectedAndReportedOnBothSides() throws Exception {
+        try (HttpPeerClient untrusted = new HttpPeerClient(CALLER, tls("node3", "other"))) {
+            PeerException failure = awaitFailure(untrusted.fetchReport(address));
             assertThat(failure.reason()).isEqualTo(PeerException.Reason.REFUSED);
             assertThat(failure)
                     .hasMessageContaining("its certificate (CN=node1 of ")
@@ -269,16 +269,16 @@ class ClusterServerTest {
                     .startsWith("node1 has no connection with a peer at 127.0.0.1:")
                     .contains("it rejects this node's certificate")
                     .endsWith("is CLUSTER_SECRET the same on all nodes?");
-            assertThatThrownBy(() -> stranger.open(donor, CopyForm.ROWS)).hasMessageContaining("CLUSTER_SECRET");
+            assertThatThrownBy(() -> untrusted.open(donor, SnapshotFormat.ROWS)).hasMessageContaining("CLUSTER_SECRET");
         }
     }
 
     @Test
-    void whoShowsNoCertificateGetsNoAnswer() throws Exception {
-        HttpClient curious =
-                HttpClient.newBuilder().sslContext(TrustsAll.context()).build();
+    void clientWithoutCertificateIsRejected() throws Exception {
+        HttpClient anonymous =
+                HttpClient.newBuilder().sslContext(TrustAllManager.context()).build();
         HttpRequest request = HttpRequest.newBuilder(uri("/v1/node")).build();
-        assertThatThrownBy(() -> curious.send(request, HttpResponse.BodyHandlers.ofString()))
+        assertThatThrownBy(() -> anonymous.send(request, HttpResponse.BodyHandlers.ofString()))
                 .isInstanceOf(IOException.class);
         assertThat(warnings.poll(10, TimeUnit.SECONDS))
                 .startsWith("node1 has no connection with a peer at 127.0.0.1:")
@@ -286,24 +286,25 @@ class ClusterServerTest {
     }
 
     @Test
-    void whoSpeaksPlainHttpGetsNoAnswer() throws Exception {
+    void plainHttpClientIsRejected() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.port())) {
             socket.setSoTimeout(10_000);
             socket.getOutputStream()
                     .write("GET /v1/node HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            byte[] answer = socket.getInputStream().readAllBytes();
-            assertThat(new String(answer, StandardCharsets.ISO_8859_1)).doesNotContain("HTTP");
+            byte[] response = socket.getInputStream().readAllBytes();
+            assertThat(new String(response, StandardCharsets.ISO_8859_1)).doesNotContain("HTTP");
         }
         assertThat(warnings.poll(10, TimeUnit.SECONDS)).contains("it does not use TLS");
     }
 
     @Test
-    void withoutTlsPagesOfOtherSitesGetNoAnswer() throws Exception {
+    void crossSiteRequestIsRejectedWithoutTls() throws Exception {
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (ClusterServer plain = new ClusterServer(free, "node1", Optional.empty(), service);
                 HttpPeerClient peer = new HttpPeerClient(CALLER, Optional.empty())) {
             int port = plain.address().getPort();
-            assertThat(get(peer.report(new PeerAddress("127.0.0.1", port))).member())
+            assertThat(await(peer.fetchReport(new PeerAddress("127.0.0.1", port)))
+                            .member())
                     .isEqualTo(member);
             HttpRequest page = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/node"))
                     .header("Origin", "http://evil.example")
@@ -327,28 +328,28 @@ class ClusterServerTest {
     }
 
     @Test
-    void nobodyThereIsUnreachable() {
-        PeerException failure = failure(client.report(new PeerAddress("127.0.0.1", 1)));
+    void closedPortIsReportedAsUnreachable() {
+        PeerException failure = awaitFailure(client.fetchReport(new PeerAddress("127.0.0.1", 1)));
         assertThat(failure.reason()).isEqualTo(PeerException.Reason.UNREACHABLE);
     }
 
     @Test
-    void copyIsStreamed() throws IOException {
+    void snapshotIsStreamed() throws IOException {
         byte[] bytes = "row\n".repeat(100_000).getBytes(StandardCharsets.UTF_8);
         source = Optional.of((out, progress) -> {
             out.write(bytes);
             return position();
         });
-        try (InputStream in = client.open(donor, CopyForm.ROWS)) {
+        try (InputStream in = client.open(donor, SnapshotFormat.ROWS)) {
             assertThat(in.readAllBytes()).isEqualTo(bytes);
         }
     }
 
     @Test
-    void severalThreadsWriteOneCopy() throws Exception {
+    void severalThreadsCanWriteOneSnapshot() throws Exception {
         int threads = 4;
-        int pieces = 40;
-        byte[] piece = new byte[256 << 10];
+        int chunks = 40;
+        byte[] chunk = new byte[256 << 10];
         source = Optional.of((out, progress) -> {
             SnapshotWriter writer = new SnapshotWriter(out);
             List<CompletableFuture<Void>> writers = new ArrayList<>();
@@ -356,32 +357,32 @@ class ClusterServerTest {
                 int table = i;
                 writers.add(CompletableFuture.runAsync(
                         () -> {
-                            byte[] own = piece.clone();
-                            new Random(table).nextBytes(own); // Random bytes do not compress.
-                            for (int j = 0; j < pieces; j++) {
-                                write(writer, new SnapshotFrame.Rows(table, 1, ByteBuffer.wrap(own)));
+                            byte[] data = chunk.clone();
+                            new Random(table).nextBytes(data); // Random bytes do not compress.
+                            for (int j = 0; j < chunks; j++) {
+                                write(writer, new SnapshotFrame.Rows(table, 1, ByteBuffer.wrap(data)));
                             }
                         },
                         task -> new Thread(task).start()));
             }
             writers.forEach(CompletableFuture::join);
-            writer.write(new SnapshotFrame.End((long) threads * pieces));
-            return new MariaDbFamily().position("0-1-1");
+            writer.write(new SnapshotFrame.End((long) threads * chunks));
+            return new MariaDbFlavor().parsePosition("0-1-1");
         });
         long rows = 0;
-        try (InputStream in = client.open(donor, CopyForm.ROWS)) {
+        try (InputStream in = client.open(donor, SnapshotFormat.ROWS)) {
             SnapshotReader reader = new SnapshotReader(in);
             SnapshotFrame frame = reader.read();
-            while (frame instanceof SnapshotFrame.Rows some) {
-                byte[] expected = new byte[piece.length];
-                new Random(some.table()).nextBytes(expected);
-                assertThat(some.values()).isEqualTo(ByteBuffer.wrap(expected));
-                rows += some.count();
+            while (frame instanceof SnapshotFrame.Rows rowsFrame) {
+                byte[] expected = new byte[chunk.length];
+                new Random(rowsFrame.table()).nextBytes(expected);
+                assertThat(rowsFrame.values()).isEqualTo(ByteBuffer.wrap(expected));
+                rows += rowsFrame.count();
                 frame = reader.read();
             }
             assertThat(frame).isEqualTo(new SnapshotFrame.End(rows));
         }
-        assertThat(rows).isEqualTo((long) threads * pieces);
+        assertThat(rows).isEqualTo((long) threads * chunks);
     }
 
     private static void write(SnapshotWriter writer, SnapshotFrame frame) {
@@ -393,30 +394,31 @@ class ClusterServerTest {
     }
 
     @Test
-    void nodeWithoutACopySaysSo() {
-        assertThatThrownBy(() -> client.open(donor, CopyForm.ROWS))
+    void unavailableSnapshotIsReported() {
+        assertThatThrownBy(() -> client.open(donor, SnapshotFormat.ROWS))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot provide a snapshot");
     }
 
     @Test
-    void copyThatFailsAtItsBeginningSaysWhy() {
+    void earlySnapshotFailureReportsReason() {
         source = Optional.of((out, progress) -> {
             out.write(new byte[10]);
             throw new IOException("cannot read the table m");
         });
-        assertThatThrownBy(() -> client.open(donor, CopyForm.ROWS)).hasMessageContaining("cannot read the table m");
+        assertThatThrownBy(() -> client.open(donor, SnapshotFormat.ROWS))
+                .hasMessageContaining("cannot read the table m");
     }
 
     @Test
-    void copyThatBreaksOffIsNotTakenForTheWhole() {
+    void abortedSnapshotFailsTheReader() {
         source = Optional.of((out, progress) -> {
             out.write(new byte[200_000]);
             out.flush();
             throw new IOException("the engine went away");
         });
         assertThatThrownBy(() -> {
-                    try (InputStream in = client.open(donor, CopyForm.ROWS)) {
+                    try (InputStream in = client.open(donor, SnapshotFormat.ROWS)) {
                         in.readAllBytes();
                     }
                 })
@@ -424,7 +426,7 @@ class ClusterServerTest {
     }
 
     @Test
-    void onlySomeCopiesAreMadeAtOnce() throws Exception {
+    void concurrentSnapshotsAreLimited() throws Exception {
         CountDownLatch release = new CountDownLatch(1);
         source = Optional.of((out, progress) -> {
             out.write(new byte[100_000]);
@@ -438,9 +440,10 @@ class ClusterServerTest {
             }
             return position();
         });
-        try (InputStream first = client.open(donor, CopyForm.ROWS);
-                InputStream second = client.open(donor, CopyForm.ROWS)) {
-            assertThatThrownBy(() -> client.open(donor, CopyForm.ROWS)).hasMessageContaining("already in progress");
+        try (InputStream first = client.open(donor, SnapshotFormat.ROWS);
+                InputStream second = client.open(donor, SnapshotFormat.ROWS)) {
+            assertThatThrownBy(() -> client.open(donor, SnapshotFormat.ROWS))
+                    .hasMessageContaining("already in progress");
             release.countDown();
             assertThat(first.readAllBytes()).hasSize(100_000);
             assertThat(second.readAllBytes()).hasSize(100_000);
@@ -448,7 +451,7 @@ class ClusterServerTest {
     }
 
     private static EnginePosition position() {
-        return new MariaDbFamily().position("0-1-1");
+        return new MariaDbFlavor().parsePosition("0-1-1");
     }
 
     private URI uri(String path) {

@@ -4,7 +4,7 @@ import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.ContentDigest.Part;
 import io.shareddb.engine.EngineContent.Database;
 import io.shareddb.engine.EngineContent.Table;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 final class ContentComparison {
     private static final int MAX_DIFFERENCES = 20;
-    private static final String DATABASE = "database ";
+    private static final String DATABASE_PREFIX = "database ";
 
     private ContentComparison() {}
 
@@ -29,7 +29,7 @@ final class ContentComparison {
      *
      * @param engines the engines by node name, in the order in which they are to be listed
      */
-    static String describe(Map<String, FoundEngine> engines) {
+    static String describe(Map<String, EngineProbeResult> engines) {
         List<String> summaries = new ArrayList<>();
         engines.forEach((node, engine) -> summaries.add(node + " ("
                 + engine.content().databases().stream()
@@ -37,21 +37,21 @@ final class ContentComparison {
                         .collect(Collectors.joining(", "))
                 + ")"));
         Map<String, ContentDigest> digests = new LinkedHashMap<>();
-        List<String> reading = new ArrayList<>();
+        List<String> inProgress = new ArrayList<>();
         engines.forEach((node, engine) -> {
             ContentDigest digest = engine.digest();
             if (digest == null) {
-                reading.add(node + " has not started");
+                inProgress.add(node + " has not started");
             } else if (digest.finished()) {
                 digests.put(node, digest);
             } else {
-                reading.add(node + " has read " + digest.tablesRead() + " of " + digest.tables() + " tables");
+                inProgress.add(node + " has read " + digest.tablesRead() + " of " + digest.tables() + " tables");
             }
         });
         return String.join(" and ", summaries) + ". "
-                + (reading.isEmpty()
-                        ? compared(digests)
-                        : "The engines are being compared: " + String.join(", ", reading));
+                + (inProgress.isEmpty()
+                        ? describeDifferences(digests)
+                        : "The engines are being compared: " + String.join(", ", inProgress));
     }
 
     private static String summary(Database database) {
@@ -60,12 +60,13 @@ final class ContentComparison {
         return database.name() + ": " + tables + (tables == 1 ? " table" : " tables") + ", about " + rows + " rows";
     }
 
-    private static String compared(Map<String, ContentDigest> digests) {
+    private static String describeDifferences(Map<String, ContentDigest> digests) {
         List<String> differences = new ArrayList<>();
-        Set<String> unread = new TreeSet<>();
-        Set<String> elsewhere = new TreeSet<>(); // Databases missing on some nodes; their objects are not listed.
-        for (String name : names(digests)) {
-            if (elsewhere.stream().anyMatch(database -> isIn(name, database))) {
+        Set<String> uncomparedTables = new TreeSet<>();
+        Set<String> missingDatabases =
+                new TreeSet<>(); // Databases missing on some nodes; their objects are not listed.
+        for (String name : objectNames(digests)) {
+            if (missingDatabases.stream().anyMatch(database -> belongsToDatabase(name, database))) {
                 continue;
             }
             Map<String, Part> parts = new LinkedHashMap<>();
@@ -77,50 +78,52 @@ final class ContentComparison {
             });
             if (parts.size() < digests.size()) {
                 differences.add(name + " is on " + String.join(", ", parts.keySet()) + " only");
-                if (name.startsWith(DATABASE)) {
-                    elsewhere.add(name.substring(DATABASE.length()));
+                if (name.startsWith(DATABASE_PREFIX)) {
+                    missingDatabases.add(name.substring(DATABASE_PREFIX.length()));
                 }
                 continue;
             }
-            if (distinct(parts.values().stream().map(Part::definition)) > 1) {
+            if (countDistinct(parts.values().stream().map(Part::definition)) > 1) {
                 differences.add(name + " is defined differently");
             }
             boolean table = name.startsWith("table ");
             if (table
                     && parts.values().stream().anyMatch(part -> part.checksum().isEmpty())) {
-                unread.add(name);
-            } else if (distinct(parts.values().stream().map(Part::rows)) > 1) {
+                uncomparedTables.add(name);
+            } else if (countDistinct(parts.values().stream().map(Part::rows)) > 1) {
                 differences.add("rows of " + name + ": "
                         + parts.entrySet().stream()
                                 .map(each -> each.getValue().rows() + " on " + each.getKey())
                                 .collect(Collectors.joining(", ")));
-            } else if (distinct(parts.values().stream().map(Part::checksum)) > 1) {
+            } else if (countDistinct(parts.values().stream().map(Part::checksum)) > 1) {
                 differences.add("rows of " + name + ": same count, different values");
             }
         }
-        String rest = unread.isEmpty() ? "" : "; too large to compare in time: " + listed(new ArrayList<>(unread));
+        String suffix = uncomparedTables.isEmpty()
+                ? ""
+                : "; too large to compare in time: " + joinTruncated(new ArrayList<>(uncomparedTables));
         return differences.isEmpty()
-                ? "No difference was found in definitions, row counts or checksums" + rest
-                : "The engines differ: " + listed(differences) + rest;
+                ? "No difference was found in definitions, row counts or checksums" + suffix
+                : "The engines differ: " + joinTruncated(differences) + suffix;
     }
 
-    private static boolean isIn(String name, String database) {
+    private static boolean belongsToDatabase(String name, String database) {
         return name.contains(" " + database + ".") && !name.startsWith("account ");
     }
 
-    private static String listed(List<String> all) {
-        int more = all.size() - MAX_DIFFERENCES;
-        return String.join("; ", all.subList(0, Math.min(MAX_DIFFERENCES, all.size())))
-                + (more > 0 ? "; and " + more + " more" : "");
+    private static String joinTruncated(List<String> items) {
+        int omitted = items.size() - MAX_DIFFERENCES;
+        return String.join("; ", items.subList(0, Math.min(MAX_DIFFERENCES, items.size())))
+                + (omitted > 0 ? "; and " + omitted + " more" : "");
     }
 
-    private static Set<String> names(Map<String, ContentDigest> digests) {
+    private static Set<String> objectNames(Map<String, ContentDigest> digests) {
         Set<String> names = new TreeSet<>();
         digests.values().forEach(digest -> names.addAll(digest.parts().keySet()));
         return names;
     }
 
-    private static long distinct(Stream<?> values) {
+    private static long countDistinct(Stream<?> values) {
         return values.distinct().count();
     }
 }

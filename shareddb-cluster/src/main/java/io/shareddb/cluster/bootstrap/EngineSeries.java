@@ -1,6 +1,6 @@
 package io.shareddb.cluster.bootstrap;
 
-import io.shareddb.cluster.bootstrap.AdoptionChoice.Candidate;
+import io.shareddb.cluster.bootstrap.AdoptionDecision.Candidate;
 import io.shareddb.engine.EngineKind;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +14,10 @@ public final class EngineSeries {
     private EngineSeries() {}
 
     /** Returns why the engines examined so far are incompatible, or empty if they are compatible. */
-    static Optional<String> problem(List<Candidate> candidates) {
+    static Optional<String> findIncompatibility(List<Candidate> candidates) {
         List<EngineKind> kinds =
                 candidates.stream().flatMap(each -> each.kind().stream()).toList();
-        if (kinds.stream().allMatch(kind -> kind.fits(kinds.get(0)))) {
+        if (kinds.stream().allMatch(kind -> kind.isCompatibleWith(kinds.get(0)))) {
             return Optional.empty();
         }
         return Optional.of("the engines are incompatible: "
@@ -32,8 +32,8 @@ public final class EngineSeries {
     }
 
     /** Returns why the {@code joining} engine cannot join the cluster, or empty if it can. */
-    public static Optional<String> problem(EngineKind cluster, EngineKind joining) {
-        return cluster.fits(joining)
+    public static Optional<String> findIncompatibility(EngineKind cluster, EngineKind joining) {
+        return cluster.isCompatibleWith(joining)
                 ? Optional.empty()
                 : Optional.of("its engine is " + joining.describe() + ", but the cluster uses " + cluster.describe()
                         + " (expected: any " + cluster.series() + ")");

@@ -1,5 +1,5 @@
 /**
- * Forms exactly one cluster from new nodes. Start at {@link io.shareddb.cluster.bootstrap.Formation}.
+ * Forms exactly one cluster from new nodes. Start at {@link io.shareddb.cluster.bootstrap.Bootstrap}.
  *
  * <pre>
  * New ──all CLUSTER_SIZE new nodes reachable, lowest id writes the plan──► Accepted ──all accepted──► Formed

@@ -16,58 +16,58 @@ public final class CachedDiscovery implements Discovery {
     /** A directory of nodes. */
     public interface Directory {
         /** Looks up the addresses of the nodes. Blocks for a few seconds at most. */
-        Set<PeerAddress> ask() throws IOException, InterruptedException;
+        Set<PeerAddress> lookup() throws IOException, InterruptedException;
 
         /** Returns a description for log messages. */
         String describe();
     }
 
     private final Directory directory;
-    private final Duration keep;
+    private final Duration ttl;
     private final LongSupplier nanoTime;
-    private Set<PeerAddress> known = Set.of(); // guarded by this
-    private String problem = ""; // guarded by this
-    private long askedNanos; // guarded by this
-    private boolean asked; // guarded by this
+    private Set<PeerAddress> cachedAddresses = Set.of(); // guarded by this
+    private String lastError = ""; // guarded by this
+    private long lastLookupNanos; // guarded by this
+    private boolean lookedUp; // guarded by this
 
     /**
      * Creates the cache without performing a lookup.
      *
-     * @param keep the time after a successful or failed lookup until the next one
+     * @param ttl the time after a successful or failed lookup until the next one
      * @param nanoTime a monotonic clock, in nanoseconds
      */
-    public CachedDiscovery(Directory directory, Duration keep, LongSupplier nanoTime) {
+    public CachedDiscovery(Directory directory, Duration ttl, LongSupplier nanoTime) {
         this.directory = directory;
-        this.keep = keep;
+        this.ttl = ttl;
         this.nanoTime = nanoTime;
     }
 
     @Override
     public synchronized Set<PeerAddress> addresses() {
-        if (asked && nanoTime.getAsLong() - askedNanos < keep.toNanos()) {
-            return known;
+        if (lookedUp && nanoTime.getAsLong() - lastLookupNanos < ttl.toNanos()) {
+            return cachedAddresses;
         }
         try {
-            Set<PeerAddress> found = directory.ask();
-            if (!found.equals(known)) {
+            Set<PeerAddress> found = directory.lookup();
+            if (!found.equals(cachedAddresses)) {
                 log.info("{} resolves to {}", directory.describe(), found);
             }
-            known = Set.copyOf(found);
-            problem = "";
+            cachedAddresses = Set.copyOf(found);
+            lastError = "";
         } catch (IOException e) {
-            note(FailureText.of(e));
+            logFailure(FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        asked = true;
-        askedNanos = nanoTime.getAsLong();
-        return known;
+        lookedUp = true;
+        lastLookupNanos = nanoTime.getAsLong();
+        return cachedAddresses;
     }
 
-    private synchronized void note(String now) {
-        if (!now.equals(problem)) {
-            log.warn("cannot resolve {}, using the last result ({}): {}", directory.describe(), known, now);
-            problem = now;
+    private synchronized void logFailure(String error) {
+        if (!error.equals(lastError)) {
+            log.warn("cannot resolve {}, using the last result ({}): {}", directory.describe(), cachedAddresses, error);
+            lastError = error;
         }
     }
 }

@@ -21,7 +21,7 @@ public record DnsDirectory(String name, int port, Resolver resolver) implements 
     }
 
     @Override
-    public Set<PeerAddress> ask() throws IOException {
+    public Set<PeerAddress> lookup() throws IOException {
         Set<PeerAddress> found = new LinkedHashSet<>();
         for (InetAddress address : resolver.resolve(name)) {
             found.add(new PeerAddress(address.getHostAddress(), port));

@@ -32,14 +32,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class FluxInstances implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FluxInstances.class);
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_BYTES = 4 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final URI location;
     private final ScheduledThreadPoolExecutor executor;
-    private volatile Set<InetAddress> known = Set.of();
-    private @Nullable String problem; // Executor thread only.
+    private volatile Set<InetAddress> cachedAddresses = Set.of();
+    private @Nullable String lastError; // Executor thread only.
 
     private FluxInstances(URI location) {
         this.location = location;
@@ -53,11 +53,11 @@ public final class FluxInstances implements AutoCloseable {
      * @param application the application name, consisting of letters, digits, {@code -}, {@code _} and {@code .}
      * @param period the delay between one response and the next request
      */
-    public static FluxInstances of(URI api, String application, Duration period) {
+    public static FluxInstances start(URI api, String application, Duration period) {
         String base = api.toString().endsWith("/") ? api.toString() : api + "/";
         FluxInstances instances = new FluxInstances(URI.create(base).resolve("apps/location/" + application));
         var unused =
-                instances.executor.scheduleWithFixedDelay(instances::ask, 0, period.toMillis(), TimeUnit.MILLISECONDS);
+                instances.executor.scheduleWithFixedDelay(instances::poll, 0, period.toMillis(), TimeUnit.MILLISECONDS);
         return instances;
     }
 
@@ -65,63 +65,63 @@ public final class FluxInstances implements AutoCloseable {
      * Returns the immutable result of the last successful poll, or an empty set before the first one. Does not block.
      */
     public Set<InetAddress> addresses() {
-        return known;
+        return cachedAddresses;
     }
 
-    private void ask() {
+    private void poll() {
         try {
             Set<InetAddress> found = read(fetch());
-            if (!found.equals(known)) {
+            if (!found.equals(cachedAddresses)) {
                 log.info("{} lists {} instances: {}", location, found.size(), found);
             }
-            known = Set.copyOf(found);
-            problem = null;
+            cachedAddresses = Set.copyOf(found);
+            lastError = null;
         } catch (IOException | RuntimeException e) {
-            String now = FailureText.of(e);
-            if (!now.equals(problem)) {
-                log.warn("cannot get the instances from {}: {}; last known: {}", location, now, known);
+            String error = FailureText.of(e);
+            if (!error.equals(lastError)) {
+                log.warn("cannot get the instances from {}: {}; last known: {}", location, error, cachedAddresses);
             }
-            problem = now;
+            lastError = error;
         }
     }
 
     private byte[] fetch() throws IOException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         HttpURLConnection connection = (HttpURLConnection) location.toURL().openConnection();
-        connection.setConnectTimeout((int) LIMIT.toMillis());
-        connection.setReadTimeout((int) LIMIT.toMillis());
+        connection.setConnectTimeout((int) TIMEOUT.toMillis());
+        connection.setReadTimeout((int) TIMEOUT.toMillis());
         connection.setRequestProperty("Accept", "application/json");
         try {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
                 throw new IOException("status " + connection.getResponseCode() + " (expected: 200)");
             }
             try (InputStream body = connection.getInputStream()) {
-                return read(body, deadline);
+                return read(body, deadlineNanos);
             }
         } finally {
             connection.disconnect();
         }
     }
 
-    /** Reads the response body. The deadline enforces {@link #LIMIT} even if the body arrives in small chunks. */
-    private static byte[] read(InputStream body, long deadline) throws IOException {
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        byte[] piece = new byte[8192];
-        for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
-            answer.write(piece, 0, count);
-            if (answer.size() > MAX_BYTES || System.nanoTime() - deadline > 0) {
+    /** Reads the response body. The deadline enforces {@link #TIMEOUT} even if the body arrives in small chunks. */
+    private static byte[] read(InputStream body, long deadlineNanos) throws IOException {
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        byte[] chunk = new byte[8192];
+        for (int count = body.read(chunk); count >= 0; count = body.read(chunk)) {
+            response.write(chunk, 0, count);
+            if (response.size() > MAX_BYTES || System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException(
-                        "more than " + MAX_BYTES + " bytes, or not complete within " + LIMIT.toSeconds() + "s");
+                        "more than " + MAX_BYTES + " bytes, or not complete within " + TIMEOUT.toSeconds() + "s");
             }
         }
-        return answer.toByteArray();
+        return response.toByteArray();
     }
 
     /** Parses the addresses in a response. Ports are dropped, because they belong to the FluxOS node. */
-    static Set<InetAddress> read(byte[] answer) throws IOException {
+    static Set<InetAddress> read(byte[] response) throws IOException {
         JsonNode root;
         try {
-            root = JSON.readTree(answer);
+            root = JSON.readTree(response);
         } catch (JsonProcessingException e) {
             throw new IOException("no JSON", e);
         }
@@ -132,19 +132,19 @@ public final class FluxInstances implements AutoCloseable {
         Set<InetAddress> addresses = new HashSet<>();
         for (JsonNode instance : root.path("data")) {
             String ip = instance.path("ip").asText();
-            boolean port = ip.indexOf(':') >= 0 && ip.indexOf(':') == ip.lastIndexOf(':');
+            boolean hasPort = ip.indexOf(':') >= 0 && ip.indexOf(':') == ip.lastIndexOf(':');
             String host = ip.startsWith("[")
                     ? ip.substring(1, Math.max(1, ip.indexOf(']')))
-                    : port ? ip.substring(0, ip.indexOf(':')) : ip;
+                    : hasPort ? ip.substring(0, ip.indexOf(':')) : ip;
             byte[] bytes = NetUtil.createByteArrayFromIpAddressString(host);
             if (bytes != null) {
-                addresses.add(inet(bytes));
+                addresses.add(toInetAddress(bytes));
             }
         }
         return addresses;
     }
 
-    private static InetAddress inet(byte[] bytes) throws UnknownHostException {
+    private static InetAddress toInetAddress(byte[] bytes) throws UnknownHostException {
         return InetAddress.getByAddress(bytes);
     }
 

@@ -24,13 +24,13 @@ public record StaticPeers(Set<PeerAddress> addresses) implements Discovery {
         Set<PeerAddress> addresses = new LinkedHashSet<>();
         for (String entry : peers.trim().split("[,\\s]+", -1)) {
             if (!entry.isEmpty()) {
-                addresses.add(peer(entry, defaultPort));
+                addresses.add(parsePeer(entry, defaultPort));
             }
         }
         return new StaticPeers(addresses);
     }
 
-    private static PeerAddress peer(String entry, int defaultPort) {
+    private static PeerAddress parsePeer(String entry, int defaultPort) {
         try {
             return PeerAddress.parse(entry, defaultPort);
         } catch (IllegalArgumentException e) {

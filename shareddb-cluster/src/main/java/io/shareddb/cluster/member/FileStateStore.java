@@ -47,7 +47,8 @@ public final class FileStateStore implements StateStore {
             JsonNode document = JSON.readTree(Files.readString(file));
             JsonNode content = document.path("content");
             String text = JSON.writeValueAsString(content);
-            if (!content.isObject() || !sum(text).equals(document.path("sha256").asText())) {
+            if (!content.isObject()
+                    || !checksum(text).equals(document.path("sha256").asText())) {
                 throw new StateException(
                         file + ": damaged, its checksum does not match (restore the file, or empty the data"
                                 + " directory so that the node starts as a new one)");
@@ -70,7 +71,7 @@ public final class FileStateStore implements StateStore {
             JsonNode content = JSON.readTree(json);
             ObjectNode document = JSON.createObjectNode();
             document.set("content", content);
-            document.put("sha256", sum(JSON.writeValueAsString(content)));
+            document.put("sha256", checksum(JSON.writeValueAsString(content)));
             DurableFiles.write(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(document));
         } catch (IOException e) {
             throw new StateException(file + ": cannot be written", e);
@@ -86,7 +87,7 @@ public final class FileStateStore implements StateStore {
         return directory.resolve(name + ".json");
     }
 
-    private static String sum(String text) {
+    private static String checksum(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest);

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that has a cluster id but no {@code cluster.json} has lost data. It refuses to start, and never starts as
  * an empty node.
  *
- * <p>A node with an unusable log rejoins under a new id ({@link #beginAnew}), but only the same cluster. Until the
+ * <p>A node with an unusable log rejoins under a new id ({@link #rotateId}), but only the same cluster. Until the
  * cluster admits it, the node is <em>rejoining</em>: it is not a member, but the plan that it accepted still binds it.
  */
 public final class LocalNode {
     private static final String NODE = "node";
     private static final String CLUSTER = "cluster";
-    private static final String WAS_REMOVED =
+    private static final String DEFAULT_REMOVAL_REASON =
             "was removed from the cluster"; // Earlier versions stored no reason.
 
     /**
@@ -45,7 +45,7 @@ public final class LocalNode {
      * @param id the retired id
      * @param reason the human-readable reason for discarding the log
      */
-    public record Former(NodeId id, String reason) {}
+    public record FormerIdentity(NodeId id, String reason) {}
 
     private record NodeDocument(
             NodeId id,
@@ -54,16 +54,16 @@ public final class LocalNode {
             @Nullable String why,
             @Nullable Boolean logBegun,
             @Nullable String replacing,
-            @Nullable Former former) {
-        static NodeDocument fresh(NodeId id, @Nullable Former former) {
+            @Nullable FormerIdentity former) {
+        static NodeDocument fresh(NodeId id, @Nullable FormerIdentity former) {
             return new NodeDocument(id, null, null, null, null, null, former);
         }
 
-        NodeDocument member(String cluster) {
+        NodeDocument withCluster(String cluster) {
             return new NodeDocument(id, cluster, null, null, logBegun, replacing, former);
         }
 
-        NodeDocument gone(String reason) {
+        NodeDocument withRemoval(String reason) {
             return new NodeDocument(id, clusterId, true, reason, logBegun, replacing, former);
         }
 
@@ -71,11 +71,11 @@ public final class LocalNode {
             return new NodeDocument(id, clusterId, removed, why, true, replacing, former);
         }
 
-        NodeDocument toBeReplaced(String reason) {
+        NodeDocument withReplacementRequest(String reason) {
             return new NodeDocument(id, clusterId, removed, why, logBegun, reason, former);
         }
 
-        boolean returning() {
+        boolean rejoining() {
             return former != null && clusterId == null;
         }
     }
@@ -99,7 +99,7 @@ public final class LocalNode {
         this.id = document.id();
         this.document = document;
         this.membership = cluster == null ? null : cluster.membership();
-        this.formed = cluster != null && cluster.formed() && !document.returning();
+        this.formed = cluster != null && cluster.formed() && !document.rejoining();
     }
 
     /**
@@ -128,17 +128,18 @@ public final class LocalNode {
                         + " (restore the file, or empty the data directory so that it starts as a new node)");
             }
             NodeDocument fresh = NodeDocument.fresh(newId(name, random), null);
-            store.write(NODE, json(fresh));
+            store.write(NODE, toJson(fresh));
             return new LocalNode(store, name, random, fresh, null);
         }
         NodeDocument document = node.get();
-        String marker = document.clusterId();
-        boolean wasMember = marker != null || document.returning();
-        boolean same = cluster.isPresent()
-                && (marker == null || marker.equals(cluster.get().membership().clusterId()));
-        if (wasMember && !same) {
+        String recordedClusterId = document.clusterId();
+        boolean wasMember = recordedClusterId != null || document.rejoining();
+        boolean clusterMatches = cluster.isPresent()
+                && (recordedClusterId == null
+                        || recordedClusterId.equals(cluster.get().membership().clusterId()));
+        if (wasMember && !clusterMatches) {
             throw new StateException(store.describe(CLUSTER) + " is missing or belongs to another cluster, but node "
-                    + document.id() + " was a member of " + (marker == null ? "one" : marker)
+                    + document.id() + " was a member of " + (recordedClusterId == null ? "one" : recordedClusterId)
                     + " (restore the data directory, or empty it so that it starts as a new node)");
         }
         if (cluster.isPresent()
@@ -156,7 +157,7 @@ public final class LocalNode {
     }
 
     /** Returns the initial membership of this node's cluster, or empty if this node is not a member yet. */
-    public synchronized Optional<Membership> formed() {
+    public synchronized Optional<Membership> formedCluster() {
         return formed ? Optional.ofNullable(membership) : Optional.empty();
     }
 
@@ -164,7 +165,7 @@ public final class LocalNode {
      * Returns the plan that this node has accepted, whether or not the cluster has formed. The node never accepts
      * another plan.
      */
-    public synchronized Optional<Membership> agreed() {
+    public synchronized Optional<Membership> acceptedPlan() {
         return Optional.ofNullable(membership);
     }
 
@@ -173,47 +174,47 @@ public final class LocalNode {
      *
      * @return the accepted plan: {@code plan}, or an earlier one that still binds this node
      */
-    public synchronized Membership agree(Membership plan) {
-        Membership bound = membership;
-        if (bound != null) {
-            return bound;
+    public synchronized Membership acceptPlan(Membership plan) {
+        Membership accepted = membership;
+        if (accepted != null) {
+            return accepted;
         }
         if (plan.member(id).isEmpty()) {
             throw new IllegalArgumentException("plan: does not list " + id);
         }
-        store.write(CLUSTER, json(new ClusterDocument(false, plan, null)));
+        store.write(CLUSTER, toJson(new ClusterDocument(false, plan, null)));
         membership = plan;
         return plan;
     }
 
     /** Records that all members have accepted the plan, which makes this node a member. Idempotent. */
     public synchronized void markFormed(Membership plan) {
-        Membership bound = membership;
-        if (bound != null && !bound.clusterId().equals(plan.clusterId())) {
-            throw new IllegalArgumentException("plan: " + plan.clusterId() + ", but agreed to " + bound.clusterId());
+        Membership accepted = membership;
+        if (accepted != null && !accepted.clusterId().equals(plan.clusterId())) {
+            throw new IllegalArgumentException("plan: " + plan.clusterId() + ", but agreed to " + accepted.clusterId());
         }
         if (formed) {
             return;
         }
-        become(plan, null);
+        becomeMember(plan, null);
     }
 
     /** Records that an existing cluster has admitted this node, either as a new node or under a new id. Idempotent. */
     public synchronized void markJoined(Membership formation) {
-        Membership bound = membership;
-        boolean known = formed || document.returning();
-        if (bound != null && !(known && formation.continues(bound.clusterId()))) {
+        Membership accepted = membership;
+        boolean wasMember = formed || document.rejoining();
+        if (accepted != null && !(wasMember && formation.isOrReplaces(accepted.clusterId()))) {
             throw new IllegalArgumentException(
-                    "formation: " + formation.clusterId() + ", but agreed to " + bound.clusterId());
+                    "formation: " + formation.clusterId() + ", but agreed to " + accepted.clusterId());
         }
         if (!formed) {
-            become(formation, true);
+            becomeMember(formation, true);
         }
     }
 
-    private void become(Membership formation, @Nullable Boolean joined) {
-        store.write(CLUSTER, json(new ClusterDocument(true, formation, joined)));
-        save(document.member(formation.clusterId()));
+    private void becomeMember(Membership formation, @Nullable Boolean joined) {
+        store.write(CLUSTER, toJson(new ClusterDocument(true, formation, joined)));
+        save(document.withCluster(formation.clusterId()));
         membership = formation;
         formed = true;
     }
@@ -223,7 +224,7 @@ public final class LocalNode {
             throw new StateException(
                     id + " was retired: this node has the id " + document.id() + " after its next start");
         }
-        store.write(NODE, json(next));
+        store.write(NODE, toJson(next));
         document = next;
     }
 
@@ -234,38 +235,38 @@ public final class LocalNode {
      */
     public synchronized void markRemoved(String why) {
         if (membership != null && document.removed() == null) {
-            save(document.gone(why));
+            save(document.withRemoval(why));
         }
     }
 
     /** Returns why this node was removed, or empty if no removal is recorded. */
-    public synchronized Optional<String> removed() {
+    public synchronized Optional<String> removalReason() {
         return document.removed() == null
                 ? Optional.empty()
-                : Optional.of(Objects.requireNonNullElse(document.why(), WAS_REMOVED));
+                : Optional.of(Objects.requireNonNullElse(document.why(), DEFAULT_REMOVAL_REASON));
     }
 
     /** Records that this node has a Raft log, which must be present at every later start. Idempotent. */
-    public synchronized void markLogBegun() {
+    public synchronized void markLogCreated() {
         if (document.logBegun() == null) {
             save(document.withLog());
         }
     }
 
     /** Returns whether this node has ever had a Raft log under its current id. */
-    public synchronized boolean logBegun() {
+    public synchronized boolean hasCreatedLog() {
         return document.logBegun() != null;
     }
 
     /** Records that this node must be replaced because its log is unusable. Repeated calls keep the first reason. */
-    public synchronized void wantReplacement(String reason) {
+    public synchronized void requestReplacement(String reason) {
         if (document.replacing() == null && document.id().equals(id)) {
-            save(document.toBeReplaced(reason));
+            save(document.withReplacementRequest(reason));
         }
     }
 
     /** Returns why this node must be replaced, or empty if no replacement was requested. */
-    public synchronized Optional<String> replacing() {
+    public synchronized Optional<String> replacementReason() {
         return Optional.ofNullable(document.replacing());
     }
 
@@ -275,21 +276,21 @@ public final class LocalNode {
      *
      * @return the new id, which is already durable
      */
-    public synchronized NodeId beginAnew() {
+    public synchronized NodeId rotateId() {
         String reason = document.replacing();
         if (document.id().equals(id)) {
-            save(NodeDocument.fresh(newId(name, random), new Former(id, reason == null ? "" : reason)));
+            save(NodeDocument.fresh(newId(name, random), new FormerIdentity(id, reason == null ? "" : reason)));
         }
         return document.id();
     }
 
     /** Returns whether this node is waiting to rejoin the cluster to which it belonged under its former id. */
-    public synchronized boolean returning() {
-        return document.returning();
+    public synchronized boolean isRejoining() {
+        return document.rejoining();
     }
 
     /** Returns the identity that this node had before it discarded its log, if any. */
-    public synchronized Optional<Former> former() {
+    public synchronized Optional<FormerIdentity> formerIdentity() {
         return Optional.ofNullable(document.former());
     }
 
@@ -300,7 +301,7 @@ public final class LocalNode {
     public static Optional<Membership> lastMembership(StateStore store) {
         boolean removed = store.read(NODE)
                 .map(json -> parse(store, NODE, json, NodeDocument.class))
-                .filter(node -> node.removed() == null && !node.returning())
+                .filter(node -> node.removed() == null && !node.rejoining())
                 .isEmpty();
         return removed
                 ? Optional.empty()
@@ -317,7 +318,7 @@ public final class LocalNode {
      * @param former the id of the node's old cluster
      * @param successor the id of the new cluster
      */
-    public static void moveTo(StateStore store, String former, String successor) {
+    public static void moveToCluster(StateStore store, String former, String successor) {
         ClusterDocument cluster = store.read(CLUSTER)
                 .map(json -> parse(store, CLUSTER, json, ClusterDocument.class))
                 .orElseThrow(() -> new StateException(store.describe(CLUSTER) + " is missing"));
@@ -327,9 +328,9 @@ public final class LocalNode {
         if (cluster.membership().clusterId().equals(former)) {
             store.write(
                     CLUSTER,
-                    json(new ClusterDocument(true, cluster.membership().replacedBy(successor), cluster.joined())));
+                    toJson(new ClusterDocument(true, cluster.membership().replacedBy(successor), cluster.joined())));
         }
-        store.write(NODE, json(node.member(successor)));
+        store.write(NODE, toJson(node.withCluster(successor)));
     }
 
     /** Generates an id from {@code name}, reduced to the allowed characters and length, and 48 random bits. */
@@ -342,7 +343,7 @@ public final class LocalNode {
         return new NodeId(prefix + "-" + HexFormat.of().formatHex(bits));
     }
 
-    private static String json(Object document) {
+    private static String toJson(Object document) {
         try {
             return ClusterJson.mapper().writeValueAsString(document);
         } catch (JsonProcessingException e) {

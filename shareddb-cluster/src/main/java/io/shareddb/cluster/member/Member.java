@@ -37,12 +37,12 @@ public record Member(NodeId id, String name, String host, int mysqlPort, int api
     }
 
     /** Returns whether {@code label} is this node's name or its advertised host. */
-    public boolean isCalled(String label) {
+    public boolean hasNameOrHost(String label) {
         return name.equals(label) || host.equals(label);
     }
 
     /** Returns the address of this node's cluster API. */
-    public PeerAddress api() {
+    public PeerAddress apiAddress() {
         return new PeerAddress(host, apiPort);
     }
 

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  * own address, peers forward it, and this class persists it. Thread-safe; reads do not block.
  */
 public final class MemberDirectory {
-    private static final String MEMBERS = "members";
+    private static final String DOCUMENT_NAME = "members";
 
     private record Document(List<Member> members) {}
 
     private final String clusterId;
     private final NodeId own;
     private final StateStore store;
-    private volatile Map<NodeId, Member> known; // Immutable; replaced while holding this.
-    private volatile @Nullable Set<NodeId> current; // The members according to the Raft log; initially null.
+    private volatile Map<NodeId, Member> membersById; // Immutable; replaced while holding this.
+    private volatile @Nullable Set<NodeId> memberIds; // The members according to the Raft log; initially null.
 
     /**
      * Creates a directory from the persisted addresses or, if there are none, from the initial membership.
@@ -36,27 +36,27 @@ public final class MemberDirectory {
         this.clusterId = formation.clusterId();
         this.own = own.id();
         this.store = store;
-        Map<NodeId, Member> start = new TreeMap<>();
-        remembered(store).orElse(formation.members()).forEach(member -> start.put(member.id(), member));
-        start.put(own.id(), own);
-        this.known = Collections.unmodifiableMap(start);
+        Map<NodeId, Member> initial = new TreeMap<>();
+        load(store).orElse(formation.members()).forEach(member -> initial.put(member.id(), member));
+        initial.put(own.id(), own);
+        this.membersById = Collections.unmodifiableMap(initial);
     }
 
     /** Returns the persisted members and their addresses, or empty if none were ever persisted. */
-    public static Optional<List<Member>> remembered(StateStore store) {
-        return store.read(MEMBERS).map(json -> {
+    public static Optional<List<Member>> load(StateStore store) {
+        return store.read(DOCUMENT_NAME).map(json -> {
             try {
                 return ClusterJson.mapper().readValue(json, Document.class).members();
             } catch (JsonProcessingException e) {
-                throw new StateException(store.describe(MEMBERS) + ": unsupported format (delete the file)", e);
+                throw new StateException(store.describe(DOCUMENT_NAME) + ": unsupported format (delete the file)", e);
             }
         });
     }
 
     /** Persists the members and their addresses. A joining node uses this to store the list that it receives. */
-    public static void remember(StateStore store, Collection<Member> members) {
+    public static void save(StateStore store, Collection<Member> members) {
         try {
-            store.write(MEMBERS, ClusterJson.mapper().writeValueAsString(new Document(List.copyOf(members))));
+            store.write(DOCUMENT_NAME, ClusterJson.mapper().writeValueAsString(new Document(List.copyOf(members))));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("records of strings and numbers are always JSON", e);
         }
@@ -68,13 +68,13 @@ public final class MemberDirectory {
 
     /** Returns the member or joining node with the given id, if its address is known. */
     public Optional<Member> member(NodeId id) {
-        return Optional.ofNullable(known.get(id));
+        return Optional.ofNullable(membersById.get(id));
     }
 
     /** Returns a copy of all members whose address is known, ordered by id. */
     public List<Member> members() {
-        Set<NodeId> ids = current;
-        return known.values().stream()
+        Set<NodeId> ids = memberIds;
+        return membersById.values().stream()
                 .filter(member ->
                         ids == null || ids.contains(member.id()) || member.id().equals(own))
                 .toList();
@@ -90,55 +90,55 @@ public final class MemberDirectory {
      *
      * @return whether a known address has changed
      */
-    public boolean update(Member said) {
-        Member before = known.get(said.id());
+    public boolean update(Member reported) {
+        Member before = membersById.get(reported.id());
         if (before == null) {
-            heard(said);
+            addIfAbsent(reported);
             return false;
         }
-        return !before.equals(said) && put(said);
+        return !before.equals(reported) && put(reported);
     }
 
     /** Records a member's address as reported by another node, unless an address is already known. */
-    public void heard(Member member) {
-        Set<NodeId> ids = current;
-        if (!known.containsKey(member.id()) && ids != null && ids.contains(member.id())) {
+    public void addIfAbsent(Member member) {
+        Set<NodeId> ids = memberIds;
+        if (!membersById.containsKey(member.id()) && ids != null && ids.contains(member.id())) {
             put(member);
         }
     }
 
     /** Records the address of a node that is about to become a member. */
-    public void expect(Member member) {
+    public void addJoining(Member member) {
         put(member);
     }
 
     private synchronized boolean put(Member member) {
-        if (member.equals(known.get(member.id()))) {
+        if (member.equals(membersById.get(member.id()))) {
             return false;
         }
-        Map<NodeId, Member> next = new TreeMap<>(known);
+        Map<NodeId, Member> next = new TreeMap<>(membersById);
         next.put(member.id(), member);
         replace(next);
         return true;
     }
 
     /** Applies the current membership of the Raft log, and drops the addresses of removed nodes. */
-    public synchronized void follow(Members members) {
-        Set<NodeId> before = current;
-        Set<NodeId> now = Set.copyOf(members.all());
-        if (now.equals(before)) {
+    public synchronized void applyMembership(Members members) {
+        Set<NodeId> before = memberIds;
+        Set<NodeId> newIds = Set.copyOf(members.all());
+        if (newIds.equals(before)) {
             return;
         }
-        current = now;
-        Map<NodeId, Member> next = new TreeMap<>(known);
-        next.keySet().removeIf(id -> before != null && before.contains(id) && !now.contains(id) && !id.equals(own));
-        if (next.size() != known.size()) {
+        memberIds = newIds;
+        Map<NodeId, Member> next = new TreeMap<>(membersById);
+        next.keySet().removeIf(id -> before != null && before.contains(id) && !newIds.contains(id) && !id.equals(own));
+        if (next.size() != membersById.size()) {
             replace(next);
         }
     }
 
     private void replace(Map<NodeId, Member> next) {
-        known = Collections.unmodifiableMap(next);
-        remember(store, next.values());
+        membersById = Collections.unmodifiableMap(next);
+        save(store, next.values());
     }
 }

@@ -61,13 +61,13 @@ public record Membership(
     }
 
     /** Returns whether this cluster has the given id or succeeds the cluster with that id. */
-    public boolean continues(String cluster) {
+    public boolean isOrReplaces(String cluster) {
         return clusterId.equals(cluster) || replaces.contains(cluster);
     }
 
     /** Returns whether the transaction history starts with the database of the member with this name or host. */
     public boolean adopts(String label) {
-        return members.stream().anyMatch(member -> member.id().equals(adopted) && member.isCalled(label));
+        return members.stream().anyMatch(member -> member.id().equals(adopted) && member.hasNameOrHost(label));
     }
 
     public Optional<Member> member(NodeId id) {

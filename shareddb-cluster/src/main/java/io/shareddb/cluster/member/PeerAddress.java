@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param port the port, 1 to 65535
  */
 public record PeerAddress(String host, int port) {
-    private static final Pattern FORM = Pattern.compile("(?<bare>(?:[0-9a-fA-F.%]*:){2,}[0-9a-fA-F.%]*)"
+    private static final Pattern ADDRESS_PATTERN = Pattern.compile("(?<bare>(?:[0-9a-fA-F.%]*:){2,}[0-9a-fA-F.%]*)"
             + "|(?:\\[(?<v6>[0-9a-fA-F:.%]+)]|(?<host>[A-Za-z0-9._-]+))(?::(?<port>\\d{1,5}))?");
 
     public PeerAddress {
@@ -29,16 +29,16 @@ public record PeerAddress(String host, int port) {
      * @throws IllegalArgumentException if the text is invalid; the message describes the expected format
      */
     public static PeerAddress parse(String text, int defaultPort) {
-        Matcher form = FORM.matcher(text.trim());
-        if (!form.matches()) {
+        Matcher matcher = ADDRESS_PATTERN.matcher(text.trim());
+        if (!matcher.matches()) {
             throw new IllegalArgumentException("host:port, host or [ipv6]:port");
         }
-        int port = form.group("port") == null ? defaultPort : Integer.parseInt(form.group("port"));
+        int port = matcher.group("port") == null ? defaultPort : Integer.parseInt(matcher.group("port"));
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException("a port from 1 to 65535");
         }
         String host = Stream.of("bare", "v6", "host")
-                .map(form::group)
+                .map(matcher::group)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElseThrow();

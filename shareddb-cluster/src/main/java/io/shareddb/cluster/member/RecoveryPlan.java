@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public record RecoveryPlan(
         String former, String successor, NodeId chosen, List<NodeId> voters, long term, String at, boolean done) {
-    private static final String NAME = "recovery";
+    private static final String DOCUMENT_NAME = "recovery";
 
     public RecoveryPlan {
         voters = List.copyOf(voters);
@@ -30,11 +30,11 @@ public record RecoveryPlan(
 
     /** Reads the plan of the latest recovery in which this node took part. */
     public static Optional<RecoveryPlan> read(StateStore store) {
-        return store.read(NAME).map(json -> {
+        return store.read(DOCUMENT_NAME).map(json -> {
             try {
                 return ClusterJson.mapper().readValue(json, RecoveryPlan.class);
             } catch (JsonProcessingException e) {
-                throw new StateException(store.describe(NAME) + ": unsupported format (restore the file)", e);
+                throw new StateException(store.describe(DOCUMENT_NAME) + ": unsupported format (restore the file)", e);
             }
         });
     }
@@ -42,14 +42,14 @@ public record RecoveryPlan(
     /** Stores this plan. It is durable when this method returns. */
     public void write(StateStore store) {
         try {
-            store.write(NAME, ClusterJson.mapper().writeValueAsString(this));
+            store.write(DOCUMENT_NAME, ClusterJson.mapper().writeValueAsString(this));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a record of strings and numbers is always JSON", e);
         }
     }
 
     /** Returns a copy of this plan that is marked as done. */
-    public RecoveryPlan finished() {
+    public RecoveryPlan asFinished() {
         return new RecoveryPlan(former, successor, chosen, voters, term, at, true);
     }
 
@@ -61,7 +61,7 @@ public record RecoveryPlan(
     static void checkFinished(StateStore store) {
         Optional<RecoveryPlan> unfinished = read(store).filter(plan -> !plan.done());
         if (unfinished.isPresent()) {
-            throw new StateException(store.describe(NAME) + ": the recovery started at "
+            throw new StateException(store.describe(DOCUMENT_NAME) + ": the recovery started at "
                     + unfinished.get().at()
                     + " was not finished (run 'shareddb cluster recover' on this directory again)");
         }

@@ -14,7 +14,7 @@ import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.PreviousOwner;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.AppendException;
@@ -59,75 +59,75 @@ public final class MembershipManager {
     private static final Logger log = LoggerFactory.getLogger(MembershipManager.class);
 
     /** The number of entries by which a learner may lag when it is promoted. It receives them a moment later. */
-    private static final long NEARLY_CAUGHT_UP = 1_000;
+    private static final long MAX_PROMOTION_LAG_ENTRIES = 1_000;
 
     /**
      * The settings for membership changes.
      *
      * @param size the number of voters to keep when unreachable voters are removed
      * @param replaceAfter how long a voter may be unreachable before it is removed, or empty to never remove it
-     * @param sentLogBytes the most old log data, in bytes, to send to a node with an empty engine for replay. Beyond
+     * @param maxReplayBytes the most old log data, in bytes, to send to a node with an empty engine for replay. Beyond
      *     this limit a snapshot is cheaper, so the node's log starts at the current index and its engine is reseeded.
      */
-    public record Settings(int size, Optional<Duration> replaceAfter, long sentLogBytes) {}
+    public record Settings(int size, Optional<Duration> replaceAfter, long maxReplayBytes) {}
 
-    private final Member own;
+    private final Member self;
     private final Membership formation;
-    private final ReplicatedLog replicated;
-    private final Supplier<Optional<LogState>> state;
+    private final ReplicatedLog raftLog;
+    private final Supplier<Optional<LogState>> logState;
     private final MemberDirectory directory;
     private final Supplier<List<PeerStatus>> peers;
     private final PeerClient client;
     private final Settings settings;
     private final Supplier<Optional<EngineKind>> engine;
-    private final Consumer<String> removed;
-    private final AtomicBoolean changing = new AtomicBoolean();
-    private volatile @Nullable Members decided; // The newest committed membership reported by a peer.
+    private final Consumer<String> removalListener;
+    private final AtomicBoolean changeInProgress = new AtomicBoolean();
+    private volatile @Nullable Members reportedMembers; // The newest committed membership reported by a peer.
 
     /**
      * Creates a manager.
      *
-     * @param state supplies the state of the Raft log, or empty before the log has started
+     * @param logState supplies the state of the Raft log, or empty before the log has started
      * @param peers supplies the last known status of the other members
      * @param engine supplies the kind of this node's engine, or empty before the engine has started
-     * @param removed called with the reason when the cluster continues without this node; may be called more than once
+     * @param removalListener called with the reason when the cluster continues without this node; may be called more than once
      */
     public MembershipManager(
-            Member own,
+            Member self,
             Membership formation,
-            ReplicatedLog replicated,
-            Supplier<Optional<LogState>> state,
+            ReplicatedLog raftLog,
+            Supplier<Optional<LogState>> logState,
             MemberDirectory directory,
             Supplier<List<PeerStatus>> peers,
             PeerClient client,
             Settings settings,
             Supplier<Optional<EngineKind>> engine,
-            Consumer<String> removed) {
-        this.own = own;
+            Consumer<String> removalListener) {
+        this.self = self;
         this.formation = formation;
-        this.replicated = replicated;
-        this.state = state;
+        this.raftLog = raftLog;
+        this.logState = logState;
         this.directory = directory;
         this.peers = peers;
         this.client = client;
         this.settings = settings;
         this.engine = engine;
-        this.removed = removed;
+        this.removalListener = removalListener;
     }
 
     /** Returns the latest membership that this node knows to be committed. */
     public Optional<Members> members() {
-        return state.get().map(LogState::committedMembers);
+        return logState.get().map(LogState::committedMembers);
     }
 
-    private static OperationException refused(String why) {
-        return new OperationException(why);
+    private static OperationException refused(String reason) {
+        return new OperationException(reason);
     }
 
-    private Optional<LogState> leading() {
-        return state.get()
-                .filter(now ->
-                        now.ready() && now.leader().filter(own.id()::equals).isPresent());
+    private Optional<LogState> stateIfLeader() {
+        return logState.get()
+                .filter(current -> current.ready()
+                        && current.leader().filter(self.id()::equals).isPresent());
     }
 
     /**
@@ -136,44 +136,44 @@ public final class MembershipManager {
      */
     public CompletionStage<JoinResult> join(JoinRequest request) {
         Member joining = request.member();
-        Optional<LogState> now = leading();
+        Optional<LogState> current = stateIfLeader();
         if (!request.clusterName().equals(formation.clusterName())) {
             return CompletableFuture.failedFuture(refused("the cluster's name is '" + formation.clusterName()
                     + "', not '" + request.clusterName() + "' (see CLUSTER_NAME)"));
         }
-        if (now.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(own.describe() + " is not the leader"));
+        if (current.isEmpty()) {
+            return CompletableFuture.failedFuture(refused(self.describe() + " is not the leader"));
         }
-        if (now.get().committedMembers().has(joining.id())) {
+        if (current.get().committedMembers().contains(joining.id())) {
             directory.update(joining);
-            return result(request);
+            return buildJoinResult(request);
         }
-        return client.report(joining.api())
+        return client.fetchReport(joining.apiAddress())
                 .handle((report, failure) -> {
                     if (failure != null || !report.member().id().equals(joining.id())) {
                         String cause = failure == null
                                 ? "another node answers there"
-                                : Failures.cause(failure).getMessage();
-                        throw refused("the node does not answer at its advertised address " + joining.api() + ": "
-                                + cause + " (check ADVERTISE_HOST and ADVERTISE_CLUSTER_PORT)");
+                                : Failures.unwrap(failure).getMessage();
+                        throw refused("the node does not answer at its advertised address " + joining.apiAddress()
+                                + ": " + cause + " (check ADVERTISE_HOST and ADVERTISE_CLUSTER_PORT)");
                     }
                     checkEngine(report.found());
                     return report;
                 })
                 .thenCompose(report -> removePredecessor(joining, report.found()))
-                .thenCompose(done -> {
-                    directory.expect(joining);
+                .thenCompose(unused -> {
+                    directory.addJoining(joining);
                     log.info("{} joins as {}", joining.describe(), joining.kind());
-                    return change(Kind.ADD, joining.id());
+                    return applyChange(Kind.ADD, joining.id());
                 })
-                .thenCompose(members -> result(request));
+                .thenCompose(members -> buildJoinResult(request));
     }
 
-    private void checkEngine(@Nullable FoundEngine joining) {
+    private void checkEngine(@Nullable EngineProbeResult joining) {
         engine.get()
                 .flatMap(own -> Optional.ofNullable(joining)
-                        .map(FoundEngine::kind)
-                        .flatMap(kind -> EngineSeries.problem(own, kind)))
+                        .map(EngineProbeResult::kind)
+                        .flatMap(kind -> EngineSeries.findIncompatibility(own, kind)))
                 .ifPresent(problem -> {
                     throw refused(problem);
                 });
@@ -184,18 +184,17 @@ public final class MembershipManager {
      * compacted, at the latest snapshot. If its engine is empty and a replay is impossible or too costly, the log
      * starts at the current index.
      */
-    private CompletionStage<JoinResult> result(JoinRequest request) {
+    private CompletionStage<JoinResult> buildJoinResult(JoinRequest request) {
         List<Member> members = directory.members();
-        boolean whole = state.get().filter(now -> now.firstIndex() <= 1).isPresent();
-        if (request.empty() && (!whole || oldBytes() > settings.sentLogBytes())) {
-            return replicated
-                    .presentStart()
+        boolean complete =
+                logState.get().filter(current -> current.firstIndex() <= 1).isPresent();
+        if (request.empty() && (!complete || closedSegmentBytes() > settings.maxReplayBytes())) {
+            return raftLog.currentSnapshot()
                     .thenApply(start -> new JoinResult(formation, members, JoinResult.Start.of(start)));
         }
-        return whole
+        return complete
                 ? CompletableFuture.completedFuture(new JoinResult(formation, members, null))
-                : replicated
-                        .newestStart()
+                : raftLog.latestSnapshot()
                         .thenApply(start -> new JoinResult(
                                 formation,
                                 members,
@@ -204,33 +203,34 @@ public final class MembershipManager {
     }
 
     /** Returns the size of all log segments except the newest, which contains unused space. */
-    private long oldBytes() {
-        List<LogSegment> files = replicated.segments();
-        return files.stream()
-                .limit(Math.max(0, files.size() - 1))
+    private long closedSegmentBytes() {
+        List<LogSegment> segments = raftLog.segments();
+        return segments.stream()
+                .limit(Math.max(0, segments.size() - 1))
                 .mapToLong(LogSegment::bytes)
                 .sum();
     }
 
     /** Removes the member that lost its data directory: the previous owner of the engine, or of the address. */
-    private CompletionStage<Void> removePredecessor(Member joining, @Nullable FoundEngine found) {
-        Members members = leading().map(LogState::committedMembers).orElseThrow(() -> refused("leadership was lost"));
+    private CompletionStage<Void> removePredecessor(Member joining, @Nullable EngineProbeResult found) {
+        Members members =
+                stateIfLeader().map(LogState::committedMembers).orElseThrow(() -> refused("leadership was lost"));
         Optional<String> owner =
-                Optional.ofNullable(found).map(FoundEngine::previous).map(PreviousOwner::node);
-        if (owner.equals(Optional.of(own.id().value()))) {
+                Optional.ofNullable(found).map(EngineProbeResult::previous).map(PreviousOwner::node);
+        if (owner.equals(Optional.of(self.id().value()))) {
             return CompletableFuture.failedFuture(refused("its engine belongs to the leader (check ENGINE_HOST)"));
         }
         for (PeerStatus peer : peers.get()) {
             Member former = peer.member();
             boolean replaced = owner.equals(Optional.of(former.id().value()))
-                    || former.api().equals(joining.api());
-            if (replaced && !former.id().equals(joining.id()) && members.has(former.id())) {
+                    || former.apiAddress().equals(joining.apiAddress());
+            if (replaced && !former.id().equals(joining.id()) && members.contains(former.id())) {
                 if (peer.reachable()) {
                     return CompletableFuture.failedFuture(
                             refused(former.describe() + " was reachable a moment ago and is being checked again"));
                 }
                 log.info("{} replaces {}, which is removed", joining.describe(), former.id());
-                return change(Kind.REMOVE, former.id()).thenAccept(done -> {});
+                return applyChange(Kind.REMOVE, former.id()).thenAccept(unused -> {});
             }
         }
         return CompletableFuture.completedFuture(null);
@@ -250,30 +250,31 @@ public final class MembershipManager {
     /**
      * Removes a node from the Raft log's membership.
      *
-     * @param forGood whether the node's engine leaves the cluster too
+     * @param permanent whether the node's engine leaves the cluster too
      */
-    private CompletionStage<Members> remove(NodeId node, boolean force, boolean forGood) {
-        Optional<LogState> now = leading();
-        if (now.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(own.describe() + " is not the leader"));
+    private CompletionStage<Members> remove(NodeId node, boolean force, boolean permanent) {
+        Optional<LogState> current = stateIfLeader();
+        if (current.isEmpty()) {
+            return CompletableFuture.failedFuture(refused(self.describe() + " is not the leader"));
         }
-        Members members = now.get().committedMembers();
-        if (!members.has(node)) {
+        Members members = current.get().committedMembers();
+        if (!members.contains(node)) {
             return CompletableFuture.completedFuture(members);
         }
-        if (node.equals(own.id())) {
+        if (node.equals(self.id())) {
             return CompletableFuture.failedFuture(
                     refused(node + " is the leader: run 'shareddb cluster switchover' first"));
         }
-        if (members.votes(node) && !force && !enoughWithout(now.get(), node)) {
-            return CompletableFuture.failedFuture(refused("without " + node + " only " + living(now.get(), node)
-                    + " of " + (members.voters().size() - 1) + " voters are reachable (expected: more than half)"));
+        if (members.isVoter(node) && !force && !hasQuorumWithout(current.get(), node)) {
+            return CompletableFuture.failedFuture(
+                    refused("without " + node + " only " + countLiveVoters(current.get(), node) + " of "
+                            + (members.voters().size() - 1) + " voters are reachable (expected: more than half)"));
         }
-        Optional<String> tooFew = forGood && !force ? tooFewEngines(node) : Optional.empty();
-        if (tooFew.isPresent()) {
-            return CompletableFuture.failedFuture(refused(tooFew.get()));
+        Optional<String> shortage = permanent && !force ? findEngineShortage(node) : Optional.empty();
+        if (shortage.isPresent()) {
+            return CompletableFuture.failedFuture(refused(shortage.get()));
         }
-        return change(Kind.REMOVE, node);
+        return applyChange(Kind.REMOVE, node);
     }
 
     /**
@@ -284,34 +285,34 @@ public final class MembershipManager {
      * administrator has shrunk the cluster, no node is expected to return. It is then enough that at least two voters
      * remain and all of them are reachable.
      *
-     * @param why the human-readable reason
+     * @param reason the human-readable reason
      */
-    public CompletionStage<Members> replace(NodeId node, String why) {
-        Optional<LogState> now = leading();
-        Optional<Members> members = now.map(LogState::committedMembers);
-        if (members.isPresent() && members.get().votes(node)) {
-            int left = members.get().voters().size() - 1;
-            long living = living(now.get(), node);
-            if (left < settings.size() - 1 && (left < 2 || living < left)) {
-                return CompletableFuture.failedFuture(refused("without " + node + " only " + left
-                        + " voters are left, of which " + living + " are reachable (expected: at least "
+    public CompletionStage<Members> replace(NodeId node, String reason) {
+        Optional<LogState> current = stateIfLeader();
+        Optional<Members> members = current.map(LogState::committedMembers);
+        if (members.isPresent() && members.get().isVoter(node)) {
+            int remaining = members.get().voters().size() - 1;
+            long liveVoters = countLiveVoters(current.get(), node);
+            if (remaining < settings.size() - 1 && (remaining < 2 || liveVoters < remaining)) {
+                return CompletableFuture.failedFuture(refused("without " + node + " only " + remaining
+                        + " voters are left, of which " + liveVoters + " are reachable (expected: at least "
                         + (settings.size() - 1) + ", or two that are both reachable; add voters first)"));
             }
-            log.warn("{} will be replaced: {}", node, why);
+            log.warn("{} will be replaced: {}", node, reason);
         }
         return remove(node, false, false);
     }
 
     /**
-     * Counts the voters other than {@code without} that are reachable and can replicate. A voter that lacks entries
+     * Counts the voters other than {@code excluded} that are reachable and can replicate. A voter that lacks entries
      * which this node has compacted cannot acknowledge new ones.
      */
-    private long living(LogState now, NodeId without) {
+    private long countLiveVoters(LogState current, NodeId excluded) {
         List<PeerStatus> statuses = peers.get();
-        return now.committedMembers().voters().stream()
-                .filter(voter -> !voter.equals(without))
-                .filter(voter -> voter.equals(own.id())
-                        || (now.matchIndex().getOrDefault(voter, 0L) >= now.firstIndex() - 1
+        return current.committedMembers().voters().stream()
+                .filter(voter -> !voter.equals(excluded))
+                .filter(voter -> voter.equals(self.id())
+                        || (current.matchIndex().getOrDefault(voter, 0L) >= current.firstIndex() - 1
                                 && statuses.stream()
                                         .anyMatch(peer -> peer.reachable()
                                                 && peer.member().id().equals(voter))))
@@ -322,25 +323,27 @@ public final class MembershipManager {
      * Returns why too few up-to-date engines would remain without {@code node}. Returns empty if enough remain, or if
      * that node has no up-to-date engine.
      */
-    private Optional<String> tooFewEngines(NodeId node) {
+    private Optional<String> findEngineShortage(NodeId node) {
         List<PeerStatus> statuses = peers.get();
-        boolean counts =
-                statuses.stream().anyMatch(peer -> peer.member().id().equals(node) && hasEngine(peer) && isWhole(peer));
-        List<PeerStatus> left = statuses.stream()
+        boolean hasUpToDateEngine = statuses.stream()
+                .anyMatch(peer -> peer.member().id().equals(node) && hasEngine(peer) && isUpToDate(peer));
+        List<PeerStatus> remaining = statuses.stream()
                 .filter(peer -> hasEngine(peer) && !peer.member().id().equals(node))
-                .filter(peer ->
-                        members().filter(now -> now.has(peer.member().id())).isPresent())
+                .filter(peer -> members()
+                        .filter(current -> current.contains(peer.member().id()))
+                        .isPresent())
                 .toList();
-        List<String> lacking = left.stream()
-                .filter(peer -> !peer.reachable() || !isWhole(peer))
+        List<String> outdated = remaining.stream()
+                .filter(peer -> !peer.reachable() || !isUpToDate(peer))
                 .map(peer -> peer.member().name())
                 .toList();
-        int engines = left.size() + 1;
-        int whole = engines - lacking.size();
-        return counts && whole * 2 <= engines
-                ? Optional.of("without " + node + " only " + whole + " of " + engines + " engines "
-                        + (whole == 1 ? "is" : "are") + " known to be up to date (expected: more than half; wait for "
-                        + String.join(", ", lacking) + ", or use force)")
+        int engines = remaining.size() + 1;
+        int complete = engines - outdated.size();
+        return hasUpToDateEngine && complete * 2 <= engines
+                ? Optional.of("without " + node + " only " + complete + " of " + engines + " engines "
+                        + (complete == 1 ? "is" : "are")
+                        + " known to be up to date (expected: more than half; wait for "
+                        + String.join(", ", outdated) + ", or use force)")
                 : Optional.empty();
     }
 
@@ -348,33 +351,33 @@ public final class MembershipManager {
         return peer.member().kind() != NodeKind.WITNESS;
     }
 
-    private static boolean isWhole(PeerStatus peer) {
+    private static boolean isUpToDate(PeerStatus peer) {
         NodeStatus status = peer.lastKnown();
         return status != null && status.state() == NodeState.FOLLOWING;
     }
 
-    private boolean enoughWithout(LogState now, NodeId node) {
-        return living(now, node) * 2 > now.committedMembers().voters().size() - 1;
+    private boolean hasQuorumWithout(LogState current, NodeId node) {
+        return countLiveVoters(current, node) * 2
+                > current.committedMembers().voters().size() - 1;
     }
 
-    private CompletionStage<Members> change(Kind kind, NodeId node) {
-        Optional<LogState> now = leading();
-        if (now.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(own.describe() + " is not the leader"));
+    private CompletionStage<Members> applyChange(Kind kind, NodeId node) {
+        Optional<LogState> current = stateIfLeader();
+        if (current.isEmpty()) {
+            return CompletableFuture.failedFuture(refused(self.describe() + " is not the leader"));
         }
-        return replicated
-                .change(new MemberChange(
-                        kind, node, now.get().committedMembers().index()))
+        return raftLog.changeMembers(new MemberChange(
+                        kind, node, current.get().committedMembers().index()))
                 .handle((members, failure) -> {
                     if (failure != null) {
-                        Throwable cause = Failures.cause(failure);
+                        Throwable cause = Failures.unwrap(failure);
                         throw cause instanceof AppendException || cause instanceof IllegalArgumentException
                                 ? refused(String.valueOf(cause.getMessage()))
                                 : new CompletionException(cause);
                     }
                     log.info(
                             "{} decided: {} {}; voters {} of {}",
-                            own.id(),
+                            self.id(),
                             kind,
                             node,
                             members.voters(),
@@ -390,25 +393,27 @@ public final class MembershipManager {
 
     /** Works like {@link #tick()}, but promotes only the learners that {@code promotable} accepts. */
     public void tick(Predicate<NodeId> promotable) {
-        Optional<LogState> now = state.get();
-        now.map(LogState::members).map(this::newest).ifPresent(directory::follow);
-        Optional<LogState> leading = leading();
-        if (leading.isEmpty() || !leading.get().settled() || !changing.compareAndSet(false, true)) {
+        Optional<LogState> current = logState.get();
+        current.map(LogState::members).map(this::newestMembership).ifPresent(directory::applyMembership);
+        Optional<LogState> leading = stateIfLeader();
+        if (leading.isEmpty()
+                || !leading.get().isMembershipCommitted()
+                || !changeInProgress.compareAndSet(false, true)) {
             return;
         }
-        MemberChange due = due(leading.get(), promotable);
-        if (due == null) {
-            changing.set(false);
+        MemberChange pendingChange = nextChange(leading.get(), promotable);
+        if (pendingChange == null) {
+            changeInProgress.set(false);
             return;
         }
-        change(due.kind(), due.node()).whenComplete((members, failure) -> {
-            changing.set(false);
+        applyChange(pendingChange.kind(), pendingChange.node()).whenComplete((members, failure) -> {
+            changeInProgress.set(false);
             if (failure != null) {
                 log.info(
                         "{} {} will be retried: {}",
-                        due.kind(),
-                        due.node(),
-                        Failures.cause(failure).getMessage());
+                        pendingChange.kind(),
+                        pendingChange.node(),
+                        Failures.unwrap(failure).getMessage());
             }
         });
     }
@@ -417,19 +422,21 @@ public final class MembershipManager {
      * Returns the newer of the local membership and the one reported by peers. A node whose log lags must find members
      * that joined in the meantime, because they may be the only ones that can help it catch up.
      */
-    private Members newest(Members mine) {
-        Members theirs = decided;
-        return theirs != null && theirs.index() > mine.index() && theirs.has(own.id()) ? theirs : mine;
+    private Members newestMembership(Members localMembers) {
+        Members peerMembers = reportedMembers;
+        return peerMembers != null && peerMembers.index() > localMembers.index() && peerMembers.contains(self.id())
+                ? peerMembers
+                : localMembers;
     }
 
-    private @Nullable MemberChange due(LogState now, Predicate<NodeId> promotable) {
-        Members members = now.committedMembers();
+    private @Nullable MemberChange nextChange(LogState current, Predicate<NodeId> promotable) {
+        Members members = current.committedMembers();
         for (PeerStatus peer : peers.get()) {
             NodeId id = peer.member().id();
-            if (members.has(id) && !members.votes(id) && hasCaughtUp(peer, now) && promotable.test(id)) {
+            if (members.contains(id) && !members.isVoter(id) && hasCaughtUp(peer, current) && promotable.test(id)) {
                 return new MemberChange(Kind.PROMOTE, id, members.index());
             }
-            if (members.votes(id) && isLost(peer, now)) {
+            if (members.isVoter(id) && shouldEvict(peer, current)) {
                 log.warn(
                         "{} has been unreachable for {}s and is being removed",
                         peer.member().describe(),
@@ -440,58 +447,58 @@ public final class MembershipManager {
         return null;
     }
 
-    private static boolean hasCaughtUp(PeerStatus peer, LogState now) {
-        long match = now.matchIndex().getOrDefault(peer.member().id(), 0L);
+    private static boolean hasCaughtUp(PeerStatus peer, LogState current) {
+        long match = current.matchIndex().getOrDefault(peer.member().id(), 0L);
         return peer.member().kind().votes()
                 && peer.reachable()
                 && peer.lastKnown() != null
                 && peer.lastKnown().state() == NodeState.FOLLOWING
-                && now.commitIndex() - match <= NEARLY_CAUGHT_UP;
+                && current.commitIndex() - match <= MAX_PROMOTION_LAG_ENTRIES;
     }
 
-    private boolean isLost(PeerStatus peer, LogState now) {
+    private boolean shouldEvict(PeerStatus peer, LogState current) {
         return settings.replaceAfter().isPresent()
                 && !peer.reachable()
                 && peer.age().compareTo(settings.replaceAfter().get()) > 0
-                && now.committedMembers().voters().size() > settings.size()
-                && enoughWithout(now, peer.member().id())
-                && tooFewEngines(peer.member().id()).isEmpty();
+                && current.committedMembers().voters().size() > settings.size()
+                && hasQuorumWithout(current, peer.member().id())
+                && findEngineShortage(peer.member().id()).isEmpty();
     }
 
     /** Handles a report from another member of this cluster or of its successor. */
-    public void heard(PeerReport report) {
-        Membership agreed = report.agreed();
-        if (agreed != null && agreed.replaces().contains(formation.clusterId())) {
+    public void onPeerReport(PeerReport report) {
+        Membership peerCluster = report.agreed();
+        if (peerCluster != null && peerCluster.replaces().contains(formation.clusterId())) {
             log.error(
                     "{} reports that this cluster was recovered as {} without this node",
                     report.member().describe(),
-                    agreed.clusterId());
-            removed.accept("was left behind: " + report.member().describe()
+                    peerCluster.clusterId());
+            removalListener.accept("was left behind: " + report.member().describe()
                     + " reports that the cluster was recovered without this node after a quorum loss, so"
                     + " the data on this node may differ");
             return;
         }
-        Members theirs = report.log();
-        Members before = decided;
-        if (theirs != null && (before == null || theirs.index() > before.index())) {
-            decided = theirs;
+        Members peerMembers = report.log();
+        Members before = reportedMembers;
+        if (peerMembers != null && (before == null || peerMembers.index() > before.index())) {
+            reportedMembers = peerMembers;
         }
-        Members mine = members().orElse(null);
-        if (theirs != null
-                && mine != null
-                && theirs.index() > mine.index()
-                && mine.has(own.id())
-                && !theirs.has(own.id())) {
+        Members localMembers = members().orElse(null);
+        if (peerMembers != null
+                && localMembers != null
+                && peerMembers.index() > localMembers.index()
+                && localMembers.contains(self.id())
+                && !peerMembers.contains(self.id())) {
             log.warn(
                     "{} reports that this node was removed: members {}",
                     report.member().describe(),
-                    theirs.all());
-            removed.accept("was removed from the cluster");
+                    peerMembers.all());
+            removalListener.accept("was removed from the cluster");
         }
     }
 
     /** Records the address that a node has announced. */
-    public void announced(Member member) {
+    public void onAnnouncement(Member member) {
         if (directory.update(member)) {
             log.info("{} moved: {}", member.id(), member);
         }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
  */
 public interface AccountClient {
     /** Fetches the matching accounts from the engine of the node at {@code address}. */
-    CompletionStage<AccountAnswer> accounts(PeerAddress address, AccountQuery query);
+    CompletionStage<AccountResponse> fetchAccounts(PeerAddress address, AccountQuery query);
 
     /** Asks the leader to change a password. */
-    CompletionStage<PasswordResult> password(PeerAddress leader, PasswordRequest request);
+    CompletionStage<PasswordResult> setPassword(PeerAddress leader, PasswordRequest request);
 }

@@ -12,7 +12,7 @@ public enum DiskLevel {
     FAILED;
 
     /** Returns whether writes are allowed at this level. */
-    public boolean takesWrites() {
+    public boolean acceptsWrites() {
         return this == OK || this == WARN;
     }
 }

@@ -10,7 +10,7 @@ public final class Failures {
      * Returns the cause of a {@link CompletionException}, in which a stage wraps the failure of an earlier stage.
      * Returns any other failure unchanged.
      */
-    public static Throwable cause(Throwable failure) {
+    public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

@@ -12,7 +12,7 @@ import io.shareddb.cluster.member.Member;
  */
 public record JoinRequest(String clusterName, Member member, boolean empty, boolean forwarded) {
     /** Returns a copy of this request that is marked as forwarded. */
-    public JoinRequest passedOn() {
+    public JoinRequest asForwarded() {
         return new JoinRequest(clusterName, member, empty, true);
     }
 }

@@ -44,7 +44,7 @@ public record JoinResult(
          *
          * @throws IllegalArgumentException if the values are invalid
          */
-        public LogStart read() {
+        public LogStart toLogStart() {
             return new LogStart(
                     new Position(term, index),
                     members,

@@ -69,11 +69,11 @@ public record NodeStatus(
                 null);
     }
 
-    /** Returns a copy of this status with {@code more} appended to the reason. */
-    public NodeStatus because(String more) {
+    /** Returns a copy of this status with {@code addition} appended to the reason. */
+    public NodeStatus withAddedReason(String addition) {
         return new NodeStatus(
                 state,
-                reason.isEmpty() ? more : reason + "; " + more,
+                reason.isEmpty() ? addition : reason + "; " + addition,
                 epoch,
                 leader,
                 writable,
@@ -88,7 +88,7 @@ public record NodeStatus(
     }
 
     /** Returns a copy of this status with the given disk status. */
-    public NodeStatus with(DiskStatus known) {
+    public NodeStatus withDisk(DiskStatus diskStatus) {
         return new NodeStatus(
                 state,
                 reason,
@@ -101,7 +101,7 @@ public record NodeStatus(
                 lagSeconds,
                 operatorPid,
                 engine,
-                known,
+                diskStatus,
                 copyPercent);
     }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface PeerClient {
     /** Fetches the identity and status of the node at {@code address}. */
-    CompletionStage<PeerReport> report(PeerAddress address);
+    CompletionStage<PeerReport> fetchReport(PeerAddress address);
 
     /**
      * Proposes a bootstrap plan to a node. The node persists the plan before it responds.
@@ -22,5 +22,5 @@ public interface PeerClient {
     CompletionStage<Membership> propose(PeerAddress address, Membership plan);
 
     /** Notifies a node of this node's current address. */
-    CompletionStage<Member> announce(PeerAddress address, Member own);
+    CompletionStage<Member> announce(PeerAddress address, Member self);
 }

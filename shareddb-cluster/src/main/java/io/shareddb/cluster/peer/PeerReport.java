@@ -2,7 +2,7 @@ package io.shareddb.cluster.peer;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.log.Members;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ public record PeerReport(
         Member member,
         @Nullable Membership agreed,
         boolean formed,
-        @Nullable FoundEngine found,
+        @Nullable EngineProbeResult found,
         @Nullable String adopt,
         NodeStatus status,
         @Nullable Members log,

@@ -32,16 +32,16 @@ import org.slf4j.LoggerFactory;
 public final class PeerStatusPoller implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerStatusPoller.class);
 
-    private record Known(@Nullable NodeStatus status, long nanos, boolean reachable, String problem) {}
+    private record LastPoll(@Nullable NodeStatus status, long lastResponseNanos, boolean reachable, String problem) {}
 
-    private final NodeId own;
+    private final NodeId selfId;
     private final MemberDirectory directory;
     private final Discovery discovery;
     private final PeerClient client;
     private final LongSupplier nanoTime;
     private final Consumer<PeerReport> listener;
-    private final Map<NodeId, Known> known = new HashMap<>(); // guarded by this
-    private final Set<PeerAddress> asking = new HashSet<>(); // guarded by this; one request per address at a time
+    private final Map<NodeId, LastPoll> lastResults = new HashMap<>(); // guarded by this
+    private final Set<PeerAddress> inFlight = new HashSet<>(); // guarded by this; one request per address at a time
     private @Nullable ScheduledFuture<?> timer; // guarded by this
 
     /**
@@ -51,20 +51,22 @@ public final class PeerStatusPoller implements AutoCloseable {
      * @param listener receives the reports from members of this cluster or of its successor; must not block
      */
     public PeerStatusPoller(
-            NodeId own,
+            NodeId selfId,
             MemberDirectory directory,
             Discovery discovery,
             PeerClient client,
             LongSupplier nanoTime,
             Consumer<PeerReport> listener) {
-        this.own = own;
+        this.selfId = selfId;
         this.directory = directory;
         this.discovery = discovery;
         this.client = client;
         this.nanoTime = nanoTime;
         this.listener = listener;
         long now = nanoTime.getAsLong();
-        directory.others(own).forEach(member -> known.put(member.id(), new Known(null, now, false, "not polled yet")));
+        directory
+                .others(selfId)
+                .forEach(member -> lastResults.put(member.id(), new LastPoll(null, now, false, "not polled yet")));
     }
 
     /** Starts polling every {@code period} on {@code executor}. The caller keeps ownership of the executor. */
@@ -83,30 +85,30 @@ public final class PeerStatusPoller implements AutoCloseable {
     /** Polls every member once, without waiting for the responses. */
     public void poll() {
         Set<PeerAddress> addresses = new HashSet<>();
-        boolean missing = false;
-        for (Member member : directory.others(own)) {
+        boolean anyUnreachable = false;
+        for (Member member : directory.others(selfId)) {
             synchronized (this) {
-                known.putIfAbsent(member.id(), new Known(null, nanoTime.getAsLong(), false, "not polled yet"));
+                lastResults.putIfAbsent(member.id(), new LastPoll(null, nanoTime.getAsLong(), false, "not polled yet"));
             }
-            addresses.add(member.api());
-            missing |= !reachable(member.id());
+            addresses.add(member.apiAddress());
+            anyUnreachable |= !isReachable(member.id());
         }
-        if (missing) {
+        if (anyUnreachable) {
             addresses.addAll(discovery.addresses());
         }
-        directory.member(own).ifPresent(member -> addresses.remove(member.api()));
-        addresses.forEach(this::ask);
+        directory.member(selfId).ifPresent(member -> addresses.remove(member.apiAddress()));
+        addresses.forEach(this::requestReport);
     }
 
-    private void ask(PeerAddress address) {
+    private void requestReport(PeerAddress address) {
         synchronized (this) {
-            if (!asking.add(address)) {
+            if (!inFlight.add(address)) {
                 return;
             }
         }
-        client.report(address).whenComplete((report, failure) -> {
+        client.fetchReport(address).whenComplete((report, failure) -> {
             synchronized (this) {
-                asking.remove(address);
+                inFlight.remove(address);
             }
             if (report != null) {
                 onReport(address, report);
@@ -117,92 +119,92 @@ public final class PeerStatusPoller implements AutoCloseable {
     }
 
     private void onReport(PeerAddress address, PeerReport report) {
-        Membership agreed = report.agreed();
+        Membership peerCluster = report.agreed();
         NodeId id = report.member().id();
-        lost(address, id, "another node answers at that address: " + id);
-        if (agreed != null && agreed.replaces().contains(directory.clusterId())) {
+        markUnreachable(address, id, "another node answers at that address: " + id);
+        if (peerCluster != null && peerCluster.replaces().contains(directory.clusterId())) {
             listener.accept(report);
             return;
         }
-        if (agreed == null || !agreed.clusterId().equals(directory.clusterId()) || id.equals(own)) {
+        if (peerCluster == null || !peerCluster.clusterId().equals(directory.clusterId()) || id.equals(selfId)) {
             return;
         }
         if (directory.update(report.member())) {
             log.info("{} moved: {}", id, report.member());
         }
-        report.members().forEach(directory::heard);
-        announce(address, report);
+        report.members().forEach(directory::addIfAbsent);
+        announceIfOutdated(address, report);
         listener.accept(report);
         if (directory.member(id).isEmpty()) {
             return; // The node is not a member, or not yet.
         }
-        boolean back;
+        boolean recovered;
         synchronized (this) {
-            Known before = known.put(id, new Known(report.status(), nanoTime.getAsLong(), true, ""));
-            back = before != null && !before.reachable();
+            LastPoll before = lastResults.put(id, new LastPoll(report.status(), nanoTime.getAsLong(), true, ""));
+            recovered = before != null && !before.reachable();
         }
-        if (back) {
+        if (recovered) {
             log.info("{} is reachable", report.member().describe());
         }
     }
 
     /** Sends this node's address to a member whose report lists an outdated one. */
-    private void announce(PeerAddress address, PeerReport report) {
-        Optional<Member> mine = directory.member(own);
-        boolean elsewhere = report.members().stream()
-                .anyMatch(member ->
-                        member.id().equals(own) && !mine.filter(member::equals).isPresent());
-        if (elsewhere && mine.isPresent()) {
-            client.announce(address, mine.get()).whenComplete((done, failure) -> {
+    private void announceIfOutdated(PeerAddress address, PeerReport report) {
+        Optional<Member> self = directory.member(selfId);
+        boolean outdated = report.members().stream()
+                .anyMatch(member -> member.id().equals(selfId)
+                        && !self.filter(member::equals).isPresent());
+        if (outdated && self.isPresent()) {
+            client.announce(address, self.get()).whenComplete((unused, failure) -> {
                 if (failure == null) {
                     log.info(
                             "{} was notified of this node's address: {}",
                             report.member().describe(),
-                            mine.get());
+                            self.get());
                 }
             });
         }
     }
 
     private void onFailure(PeerAddress address, Throwable failure) {
-        lost(address, null, String.valueOf(Failures.cause(failure).getMessage()));
+        markUnreachable(address, null, String.valueOf(Failures.unwrap(failure).getMessage()));
     }
 
-    /** Marks all members at {@code address} as unreachable, except {@code answering}. */
-    private void lost(PeerAddress address, @Nullable NodeId answering, String problem) {
-        for (Member member : directory.others(own)) {
-            if (!member.api().equals(address) || member.id().equals(answering)) {
+    /** Marks all members at {@code address} as unreachable, except {@code responder}. */
+    private void markUnreachable(PeerAddress address, @Nullable NodeId responder, String problem) {
+        for (Member member : directory.others(selfId)) {
+            if (!member.apiAddress().equals(address) || member.id().equals(responder)) {
                 continue;
             }
-            boolean lost;
+            boolean wasReachable;
             synchronized (this) {
-                Known before = known.get(member.id());
-                known.put(
+                LastPoll before = lastResults.get(member.id());
+                lastResults.put(
                         member.id(),
                         before == null
-                                ? new Known(null, nanoTime.getAsLong(), false, problem)
-                                : new Known(before.status(), before.nanos(), false, problem));
-                lost = before != null && before.reachable();
+                                ? new LastPoll(null, nanoTime.getAsLong(), false, problem)
+                                : new LastPoll(before.status(), before.lastResponseNanos(), false, problem));
+                wasReachable = before != null && before.reachable();
             }
-            if (lost) {
+            if (wasReachable) {
                 log.warn("{} is unreachable: {}", member.describe(), problem);
             }
         }
     }
 
-    private synchronized boolean reachable(NodeId id) {
-        Known state = known.get(id);
+    private synchronized boolean isReachable(NodeId id) {
+        LastPoll state = lastResults.get(id);
         return state != null && state.reachable();
     }
 
     /** Returns the status of all other members, ordered by id. */
     public List<PeerStatus> statuses() {
         List<PeerStatus> statuses = new ArrayList<>();
-        for (Member member : directory.others(own)) {
+        for (Member member : directory.others(selfId)) {
             synchronized (this) {
-                Known state = known.get(member.id());
+                LastPoll state = lastResults.get(member.id());
                 if (state != null) {
-                    Duration age = Duration.ofNanos(nanoTime.getAsLong() - state.nanos());
+                    Duration age = Duration.ofNanos(nanoTime.getAsLong() - state.lastResponseNanos());
                     statuses.add(new PeerStatus(member, state.reachable(), state.status(), age, state.problem()));
                 }
             }

@@ -19,8 +19,8 @@ import java.util.Set;
  */
 public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resumes) {
     private static final Comparator<Survivor> MOST_ADVANCED = Comparator.comparingLong(
-                    (Survivor survivor) -> survivor.last().term())
-            .thenComparingLong(survivor -> survivor.last().index())
+                    (Survivor survivor) -> survivor.lastPosition().term())
+            .thenComparingLong(survivor -> survivor.lastPosition().index())
             .thenComparing(Survivor::id, Comparator.reverseOrder());
 
     public Recovery {
@@ -31,43 +31,44 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
      * Plans a recovery without changing anything.
      *
      * @param survivors at least one node, all from the same cluster
-     * @param alive the other voters that are reachable
+     * @param reachableVoters the other voters that are reachable
      * @param successor a random id for the new cluster
-     * @param at the current time in human-readable form
+     * @param startTime the current time in human-readable form
      * @throws RecoveryException if the recovery is unnecessary or unsafe
      */
-    public static Recovery of(List<Survivor> survivors, Set<NodeId> alive, String successor, String at) {
-        Optional<RecoveryPlan> begun = survivors.stream()
-                .flatMap(survivor -> survivor.unfinished().stream())
+    public static Recovery of(
+            List<Survivor> survivors, Set<NodeId> reachableVoters, String successor, String startTime) {
+        Optional<RecoveryPlan> unfinishedPlan = survivors.stream()
+                .flatMap(survivor -> survivor.unfinishedPlan().stream())
                 .findFirst();
-        if (begun.isPresent()) {
-            return resume(survivors, begun.get());
+        if (unfinishedPlan.isPresent()) {
+            return resume(survivors, unfinishedPlan.get());
         }
         Survivor first = survivors.get(0);
         Set<NodeId> ids = new HashSet<>();
         for (Survivor survivor : survivors) {
             if (!survivor.membership().clusterId().equals(first.membership().clusterId())) {
-                throw new RecoveryException(survivor.place() + " belongs to the cluster "
-                        + survivor.membership().clusterId() + ", but " + first.place() + " belongs to "
+                throw new RecoveryException(survivor.location() + " belongs to the cluster "
+                        + survivor.membership().clusterId() + ", but " + first.location() + " belongs to "
                         + first.membership().clusterId() + " (expected: nodes of one cluster)");
             }
             if (!ids.add(survivor.id())) {
-                throw new RecoveryException(survivor.place() + " is another copy of " + survivor.id()
+                throw new RecoveryException(survivor.location() + " is another copy of " + survivor.id()
                         + " (expected: only the newest copy of each node)");
             }
         }
         Survivor chosen = chosen(survivors);
-        chosen.incomplete().ifPresent(why -> {
-            throw new RecoveryException(chosen.place() + ": " + why + " (use another survivor, or a backup)");
+        chosen.incompleteReason().ifPresent(reason -> {
+            throw new RecoveryException(chosen.location() + ": " + reason + " (use another survivor, or a backup)");
         });
         Members members = chosen.members();
         List<NodeId> voters = survivors.stream()
                 .map(Survivor::id)
-                .filter(members::votes)
+                .filter(members::isVoter)
                 .sorted()
                 .toList();
         long present = members.voters().stream()
-                .filter(voter -> ids.contains(voter) || alive.contains(voter))
+                .filter(voter -> ids.contains(voter) || reachableVoters.contains(voter))
                 .count();
         if (present * 2 > members.voters().size()) {
             throw new RecoveryException(present + " of the " + members.voters().size() + " voters " + members.voters()
@@ -79,32 +80,33 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         }
         for (Survivor survivor : survivors) {
             if (!voters.contains(survivor.id())) {
-                throw new RecoveryException(survivor.place() + ": " + survivor.id()
+                throw new RecoveryException(survivor.location() + ": " + survivor.id()
                         + " was not a voter (leave it out; after the recovery, empty its directory and start it)");
             }
         }
         long term = survivors.stream().mapToLong(Survivor::term).max().orElseThrow() + 1;
         return new Recovery(
                 survivors,
-                new RecoveryPlan(chosen.membership().clusterId(), successor, chosen.id(), voters, term, at, false),
+                new RecoveryPlan(
+                        chosen.membership().clusterId(), successor, chosen.id(), voters, term, startTime, false),
                 false);
     }
 
-    private static Recovery resume(List<Survivor> survivors, RecoveryPlan begun) {
-        List<NodeId> given = survivors.stream().map(Survivor::id).sorted().toList();
-        if (!given.equals(begun.voters())) {
-            throw new RecoveryException(
-                    "the recovery started at " + begun.at() + " was not finished; it used the directories of "
-                            + begun.voters() + ", but these belong to " + given + " (expected: the same directories)");
+    private static Recovery resume(List<Survivor> survivors, RecoveryPlan unfinishedPlan) {
+        List<NodeId> survivorIds = survivors.stream().map(Survivor::id).sorted().toList();
+        if (!survivorIds.equals(unfinishedPlan.voters())) {
+            throw new RecoveryException("the recovery started at " + unfinishedPlan.at()
+                    + " was not finished; it used the directories of " + unfinishedPlan.voters()
+                    + ", but these belong to " + survivorIds + " (expected: the same directories)");
         }
-        return new Recovery(survivors, begun, true);
+        return new Recovery(survivors, unfinishedPlan, true);
     }
 
     /** Returns the survivor with the most advanced log, preferring voters. */
     private static Survivor chosen(List<Survivor> survivors) {
         Survivor best = survivors.stream().max(MOST_ADVANCED).orElseThrow();
         return survivors.stream()
-                .filter(survivor -> best.members().votes(survivor.id()))
+                .filter(survivor -> best.members().isVoter(survivor.id()))
                 .max(MOST_ADVANCED)
                 .orElse(best);
     }
@@ -118,7 +120,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
     }
 
     /** Returns the members that do not take part in the recovery. */
-    public List<NodeId> lost() {
+    public List<NodeId> lostMembers() {
         return chosen().members().all().stream()
                 .filter(member -> !plan.voters().contains(member))
                 .toList();
@@ -130,13 +132,13 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
      */
     public void apply() throws IOException {
         for (Survivor survivor : survivors) {
-            survivor.note(plan);
+            survivor.savePlan(plan);
         }
         for (Survivor survivor : survivors) {
-            survivor.take(plan);
+            survivor.applyPlan(plan);
         }
         for (Survivor survivor : survivors) {
-            survivor.note(plan.finished());
+            survivor.savePlan(plan.asFinished());
         }
     }
 }

@@ -7,14 +7,14 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.cluster.role.PendingRebuild;
+import io.shareddb.cluster.role.PendingReseed;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
-import io.shareddb.log.archive.StoppedHistory;
+import io.shareddb.log.archive.OfflineHistory;
 import io.shareddb.log.position.PositionCodec;
-import io.shareddb.log.raft.StoppedLog;
+import io.shareddb.log.raft.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -26,14 +26,14 @@ import java.util.Optional;
  * thread-safe.
  */
 public final class Survivor implements AutoCloseable {
-    private final String place;
+    private final String location;
     private final StateStore store;
     private final Membership membership;
-    private final StoppedLog log;
-    private final StoppedHistory history;
+    private final OfflineLog log;
+    private final OfflineHistory history;
 
-    private Survivor(String place, StateStore store, Membership membership, StoppedLog log, StoppedHistory history) {
-        this.place = place;
+    private Survivor(String location, StateStore store, Membership membership, OfflineLog log, OfflineHistory history) {
+        this.location = location;
         this.store = store;
         this.membership = membership;
         this.log = log;
@@ -62,9 +62,9 @@ public final class Survivor implements AutoCloseable {
                         place + " is not the directory of a cluster member: the node never joined a cluster, or was"
                                 + " removed from it"));
         try {
-            StoppedLog log = StoppedLog.open(logDirectory);
+            OfflineLog log = OfflineLog.open(logDirectory);
             try {
-                StoppedHistory history = new StoppedHistory(archiveDirectory, families, log.start());
+                OfflineHistory history = new OfflineHistory(archiveDirectory, families, log.latestSnapshot());
                 log.read(history);
                 return new Survivor(place, store, membership, log, history);
             } catch (IOException | RuntimeException e) {
@@ -81,8 +81,8 @@ public final class Survivor implements AutoCloseable {
     }
 
     /** Returns the human-readable location of the node's files. */
-    public String place() {
-        return place;
+    public String location() {
+        return location;
     }
 
     /** Returns the node's cluster, which may already be the successor if a recovery was interrupted. */
@@ -91,8 +91,8 @@ public final class Survivor implements AutoCloseable {
     }
 
     /** Returns the members with the addresses that the node last knew. */
-    public List<Member> known() {
-        return MemberDirectory.remembered(store).orElse(membership.members());
+    public List<Member> knownMembers() {
+        return MemberDirectory.load(store).orElse(membership.members());
     }
 
     /** Returns the latest membership in the node's log. */
@@ -102,16 +102,16 @@ public final class Survivor implements AutoCloseable {
 
     /** Returns the highest term that the node has seen. */
     public long term() {
-        return Math.max(log.term(), log.last().term());
+        return Math.max(log.term(), log.lastPosition().term());
     }
 
     /** Returns the position of the last entry in the node's log. */
-    public Position last() {
-        return log.last();
+    public Position lastPosition() {
+        return log.lastPosition();
     }
 
     /** Returns the sequence number of the last transaction in the log, whether committed or not. */
-    public long seq() {
+    public long lastSeq() {
         return history.seq();
     }
 
@@ -121,34 +121,35 @@ public final class Survivor implements AutoCloseable {
     }
 
     /** Returns why neither the node's engine nor its log has all the data, or empty if the data is complete. */
-    public Optional<String> incomplete() {
-        boolean witness =
-                known().stream().anyMatch(member -> member.id().equals(id()) && member.kind() == NodeKind.WITNESS);
-        Optional<String> engine = witness
+    public Optional<String> incompleteReason() {
+        boolean witness = knownMembers().stream()
+                .anyMatch(member -> member.id().equals(id()) && member.kind() == NodeKind.WITNESS);
+        Optional<String> engineProblem = witness
                 ? Optional.of("it is a witness, without an engine")
-                : PendingRebuild.of(store).map(reason -> "its engine must be reseeded (" + reason + ")");
-        boolean whole = log.firstIndex() <= 1 && membership.adopted() == null;
-        return engine.filter(what -> !whole)
+                : PendingReseed.readReason(store).map(reason -> "its engine must be reseeded (" + reason + ")");
+        boolean logComplete = log.firstIndex() <= 1 && membership.adopted() == null;
+        return engineProblem
+                .filter(problem -> !logComplete)
                 .map(what -> what + ", and its Raft log does not start at the first transaction");
     }
 
     /** Returns the plan of an interrupted recovery, if any. */
-    Optional<RecoveryPlan> unfinished() {
+    Optional<RecoveryPlan> unfinishedPlan() {
         return RecoveryPlan.read(store).filter(plan -> !plan.done());
     }
 
     /** Stores the plan. Once an unfinished plan is stored, the node refuses to start until the recovery is complete. */
-    void note(RecoveryPlan plan) {
+    void savePlan(RecoveryPlan plan) {
         plan.write(store);
     }
 
     /** Applies the plan to this node's files. Idempotent. */
-    void take(RecoveryPlan plan) throws IOException {
+    void applyPlan(RecoveryPlan plan) throws IOException {
         if (plan.chosen().equals(id())) {
-            log.decideMembers(plan.term(), plan.voters());
+            log.forceMembers(plan.term(), plan.voters());
         }
-        log.moveTo(plan.successor(), plan.term());
-        LocalNode.moveTo(store, plan.former(), plan.successor());
+        log.moveToCluster(plan.successor(), plan.term());
+        LocalNode.moveToCluster(store, plan.former(), plan.successor());
     }
 
     @Override

@@ -37,128 +37,130 @@ public final class LogReplacement {
     private static final Logger log = LoggerFactory.getLogger(LogReplacement.class);
 
     /** Asks the leader to remove a node. Never blocks, and completes within a timeout. */
-    public interface Removal {
+    public interface RemovalClient {
         /** Sends the request. The stage fails if the removal is refused or its outcome is unknown. */
         CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request);
     }
 
-    private final LocalNode local;
+    private final LocalNode localNode;
     private final Supplier<List<PeerStatus>> peers;
-    private final Removal removal;
+    private final RemovalClient removalClient;
     private final Runnable stepDown;
-    private final Consumer<LogReplacedException> replaced;
-    private final AtomicBoolean asking = new AtomicBoolean();
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final Consumer<LogReplacedException> onReplaced;
+    private final AtomicBoolean requestInFlight = new AtomicBoolean();
+    private final AtomicBoolean completed = new AtomicBoolean();
     private volatile Optional<String> wanted;
-    private volatile String waits = "looking for the leader";
+    private volatile String waitReason = "looking for the leader";
 
     /**
      * Creates an instance that resumes any replacement requested before the last restart.
      *
      * @param peers supplies the last known status of the other members
      * @param stepDown transfers leadership if this node is the leader; must not block
-     * @param replaced called once, on any thread, when the new id is durable; must not block
+     * @param onReplaced called once, on any thread, when the new id is durable; must not block
      */
     public LogReplacement(
-            LocalNode local,
+            LocalNode localNode,
             Supplier<List<PeerStatus>> peers,
-            Removal removal,
+            RemovalClient removalClient,
             Runnable stepDown,
-            Consumer<LogReplacedException> replaced) {
-        this.local = local;
+            Consumer<LogReplacedException> onReplaced) {
+        this.localNode = localNode;
         this.peers = peers;
-        this.removal = removal;
+        this.removalClient = removalClient;
         this.stepDown = stepDown;
-        this.replaced = replaced;
-        this.wanted = local.replacing();
+        this.onReplaced = onReplaced;
+        this.wanted = localNode.replacementReason();
     }
 
     /**
      * Requests the replacement of an unusable log, and writes the request to disk. Repeated calls keep the first
      * reason.
      */
-    public void want(String reason) {
+    public void request(String reason) {
         if (wanted.isPresent()) {
             return;
         }
-        log.warn("{} will rejoin the cluster under a new id: {}", local.id(), reason);
+        log.warn("{} will rejoin the cluster under a new id: {}", localNode.id(), reason);
         wanted = Optional.of(reason);
-        remember(reason);
+        persistRequest(reason);
     }
 
-    private boolean remember(String reason) {
+    private boolean persistRequest(String reason) {
         try {
-            local.wantReplacement(reason);
+            localNode.requestReplacement(reason);
             return true;
         } catch (StateException e) {
-            wait(String.valueOf(e.getMessage()));
+            setWaitReason(String.valueOf(e.getMessage()));
             return false;
         }
     }
 
     /** Returns whether a replacement is in progress. */
-    public boolean wanted() {
+    public boolean isRequested() {
         return wanted.isPresent();
     }
 
     /** Returns a human-readable status of the replacement, or empty if none is in progress. */
     public Optional<String> status() {
-        return wanted.map(reason -> "rejoining with a new id and an empty Raft log, because " + reason + ": " + waits);
+        return wanted.map(
+                reason -> "rejoining with a new id and an empty Raft log, because " + reason + ": " + waitReason);
     }
 
     /** Performs the next step. Must be called periodically from a single thread. */
     public void tick() {
         Optional<String> reason = wanted;
-        if (reason.isEmpty() || over.get() || !remember(reason.get())) {
+        if (reason.isEmpty() || completed.get() || !persistRequest(reason.get())) {
             return;
         }
         stepDown.run();
         Optional<PeerStatus> leader =
-                peers.get().stream().filter(LogReplacement::leads).findFirst();
+                peers.get().stream().filter(LogReplacement::isWritableLeader).findFirst();
         if (leader.isEmpty()) {
-            wait("waiting for a leader; none is reachable, and the other nodes need a quorum to elect one");
+            setWaitReason("waiting for a leader; none is reachable, and the other nodes need a quorum to elect one");
             return;
         }
-        if (!asking.compareAndSet(false, true)) {
+        if (!requestInFlight.compareAndSet(false, true)) {
             return;
         }
-        NodeId own = local.id();
-        removal.remove(leader.get().member().api(), new RemoveRequest(own.value(), false, reason.get()))
-                .whenComplete((done, failure) -> {
-                    asking.set(false);
+        NodeId selfId = localNode.id();
+        removalClient
+                .remove(leader.get().member().apiAddress(), new RemoveRequest(selfId.value(), false, reason.get()))
+                .whenComplete((unused, failure) -> {
+                    requestInFlight.set(false);
                     if (failure == null) {
-                        removed();
+                        onRemoved();
                     } else {
-                        wait(leader.get().member().name() + " has not removed the old id yet: "
-                                + Failures.cause(failure).getMessage());
+                        setWaitReason(leader.get().member().name() + " has not removed the old id yet: "
+                                + Failures.unwrap(failure).getMessage());
                     }
                 });
     }
 
-    private void wait(String why) {
-        if (!why.equals(waits)) {
-            log.info("{} {}", local.id(), why);
-            waits = why;
+    private void setWaitReason(String reason) {
+        if (!reason.equals(waitReason)) {
+            log.info("{} {}", localNode.id(), reason);
+            waitReason = reason;
         }
     }
 
-    private static boolean leads(PeerStatus peer) {
+    private static boolean isWritableLeader(PeerStatus peer) {
         NodeStatus status = peer.lastKnown();
         return peer.reachable() && status != null && status.state() == NodeState.LEADING && status.writable();
     }
 
     /** Handles the requested removal of this node's id by writing a new id to disk. Idempotent. */
-    public void removed() {
-        if (!wanted() || !over.compareAndSet(false, true)) {
+    public void onRemoved() {
+        if (!isRequested() || !completed.compareAndSet(false, true)) {
             return;
         }
         try {
-            NodeId next = local.beginAnew();
-            replaced.accept(new LogReplacedException(
-                    local.id() + " was removed and rejoins as " + next + ": " + wanted.orElse("")));
+            NodeId newId = localNode.rotateId();
+            onReplaced.accept(new LogReplacedException(
+                    localNode.id() + " was removed and rejoins as " + newId + ": " + wanted.orElse("")));
         } catch (StateException e) {
-            over.set(false); // The disk write failed, so retry later.
-            wait(String.valueOf(e.getMessage()));
+            completed.set(false); // The disk write failed, so retry later.
+            setWaitReason(String.valueOf(e.getMessage()));
         }
     }
 }

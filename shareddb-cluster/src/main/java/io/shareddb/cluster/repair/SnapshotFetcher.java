@@ -1,7 +1,7 @@
 package io.shareddb.cluster.repair;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -15,5 +15,5 @@ public interface SnapshotFetcher {
      *     must close it, and may do so early to abort
      * @throws IOException if the donor provides no snapshot; the message states why
      */
-    InputStream open(Member donor, CopyForm form) throws IOException;
+    InputStream open(Member donor, SnapshotFormat format) throws IOException;
 }

@@ -1,4 +1,4 @@
-/** Replaces an engine's data with a snapshot from another node. Start at {@link io.shareddb.cluster.repair.Reseed}. */
+/** Replaces an engine's data with a snapshot from another node. Start at {@link io.shareddb.cluster.repair.SnapshotInstaller}. */
 @NullMarked
 package io.shareddb.cluster.repair;
 

@@ -1,15 +1,15 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
-import io.shareddb.cluster.role.health.ApplierCrashes;
-import io.shareddb.cluster.role.health.EngineWatch;
+import io.shareddb.cluster.role.health.ApplierCrashDetector;
+import io.shareddb.cluster.role.health.EngineHealthMonitor;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.cluster.role.reconcile.Reconciler;
-import io.shareddb.cluster.role.reconcile.RolePlan;
-import io.shareddb.cluster.role.reconcile.Verdict;
+import io.shareddb.cluster.role.reconcile.Reconciliation;
 import io.shareddb.cluster.role.tuning.ParallelApplyTuner;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
@@ -33,12 +33,12 @@ import org.slf4j.LoggerFactory;
 final class FollowerState {
     private static final Logger log = LoggerFactory.getLogger(FollowerState.class);
 
-    private static final String REMEDY =
+    private static final String RESEED_ADVICE =
             ". The node reseeds itself; keep the leader running until this node follows again,"
                     + " and do not repeat that statement";
 
     /** The known relation between the engine's data and the history. */
-    private enum Content {
+    private enum DataState {
         /** The data has not been compared since the engine last started, led or stopped applying. */
         UNVERIFIED,
         /** The data is a prefix of the history. */
@@ -47,79 +47,79 @@ final class FollowerState {
         AHEAD
     }
 
-    private final RoleContext role;
-    private final RolePlan plan;
-    private final CommitHorizonCheck settlement;
-    private final LeadershipTransfer handOver;
-    private final Rebuild rebuild;
-    private final LeaderSync sync;
-    private final EngineWatch watch;
+    private final RoleContext context;
+    private final PersistentRoleState plan;
+    private final CommitHorizonCheck commitHorizon;
+    private final LeadershipTransfer transfer;
+    private final Reseeding reseeding;
+    private final DurabilityPolicy durability;
+    private final EngineHealthMonitor watch;
     private final Reconciler reconciler;
-    private final BackOff checks;
+    private final BackOff reconcileBackOff;
     private final ApplierStops applierStops = new ApplierStops();
-    private final ParallelApplyTuner pace = new ParallelApplyTuner();
-    private final ApplierCrashes crashes;
-    private Content content = Content.UNVERIFIED;
-    private int aheadInVain;
+    private final ParallelApplyTuner applyTuner = new ParallelApplyTuner();
+    private final ApplierCrashDetector crashes;
+    private DataState dataState = DataState.UNVERIFIED;
+    private int failedPromotions;
 
     FollowerState(
-            RoleContext role,
-            RolePlan plan,
-            CommitHorizonCheck settlement,
+            RoleContext context,
+            PersistentRoleState plan,
+            CommitHorizonCheck commitHorizon,
             Adoption adoption,
-            LeadershipTransfer handOver,
-            Rebuild rebuild,
-            LeaderSync sync) {
-        this.role = role;
+            LeadershipTransfer transfer,
+            Reseeding reseeding,
+            DurabilityPolicy durability) {
+        this.context = context;
         this.plan = plan;
-        this.settlement = settlement;
-        this.handOver = handOver;
-        this.rebuild = rebuild;
-        this.sync = sync;
-        this.watch = new EngineWatch(role.thread(), role.parts().archive());
-        RoleParts parts = role.parts();
+        this.commitHorizon = commitHorizon;
+        this.transfer = transfer;
+        this.reseeding = reseeding;
+        this.durability = durability;
+        this.watch = new EngineHealthMonitor(context.executor(), context.parts().archive());
+        RoleDependencies parts = context.parts();
         this.reconciler = new Reconciler(
-                parts.own(),
+                parts.selfId(),
                 parts.engine(),
                 parts.archive(),
-                role.settings().replayLimit(),
+                context.settings().replayLimit(),
                 plan,
-                settlement,
+                commitHorizon,
                 adoption);
-        this.checks = role.backOff();
-        this.crashes = new ApplierCrashes(role.thread());
+        this.reconcileBackOff = context.newBackOff();
+        this.crashes = new ApplierCrashDetector(context.executor());
     }
 
     /** Returns whether the engine's data has been reconciled with the history, and the result is still valid. */
-    boolean compared() {
-        return content != Content.UNVERIFIED;
+    boolean isReconciled() {
+        return dataState != DataState.UNVERIFIED;
     }
 
     /**
      * Returns whether the engine is ahead of the history. Such an engine cannot follow until it has led or been
      * reconciled again.
      */
-    boolean ahead() {
-        return content == Content.AHEAD;
+    boolean isAhead() {
+        return dataState == DataState.AHEAD;
     }
 
     /** Counts a failed promotion of an engine that is ahead of the log. */
-    void aheadInVain() {
-        aheadInVain += ahead() ? 1 : 0;
+    void failedPromotions() {
+        failedPromotions += isAhead() ? 1 : 0;
     }
 
     /** Records a completed promotion. Any transactions by which the engine was ahead are now in the history. */
-    void arrived() {
-        if (ahead()) {
-            plan.ahead(null);
-            content = Content.VERIFIED;
+    void onPromoted() {
+        if (isAhead()) {
+            plan.aheadGtid(null);
+            dataState = DataState.VERIFIED;
         }
-        aheadInVain = 0;
+        failedPromotions = 0;
     }
 
     /** Returns the number of consecutive failed attempts to follow. */
-    int failures() {
-        return checks.failures();
+    int failureCount() {
+        return reconcileBackOff.failures();
     }
 
     /** Returns the engine's progress at the last poll. Thread-safe. */
@@ -128,170 +128,176 @@ final class FollowerState {
     }
 
     /** Returns whether the engine has been unresponsive for so long that other nodes should take over its work. */
-    boolean silent() {
-        return watch.silent(role.settings().silence());
+    boolean isUnresponsive() {
+        return watch.isUnresponsive(context.settings().failoverTimeout());
     }
 
     /** Returns whether the applier has pending work, but has not finished a transaction for a long time. */
-    boolean stalled() {
-        return compared() && watch.stalled();
+    boolean isStalled() {
+        return isReconciled() && watch.isStalled();
     }
 
-    String stall() {
+    String stallMessage() {
         return "the applier has not finished transaction " + (watch.progress().seq() + 1) + " within "
-                + EngineWatch.STALL.toSeconds()
+                + EngineHealthMonitor.STALL_TIMEOUT.toSeconds()
                 + " s: the transaction is large, or a session on this engine holds a lock";
     }
 
     /** Returns the status message for an unresponsive engine. */
-    String silence() {
-        return "the engine has not answered for " + role.settings().silence().toMillis() + "ms";
+    String unresponsiveMessage() {
+        return "the engine has not answered for "
+                + context.settings().failoverTimeout().toMillis() + "ms";
     }
 
     /** Returns whether the engine has been unresponsive for so long that it should be restarted. */
-    boolean hangs() {
-        return watch.silent(role.settings().unresponsive());
+    boolean isHung() {
+        return watch.isUnresponsive(context.settings().killTimeout());
     }
 
     /** Returns why the applier stopped, or null while it is running. */
     @Nullable
-    String stopped() {
-        return watch.stopped();
+    String applierStopReason() {
+        return watch.stopReason();
     }
 
     /**
      * Polls the engine's state.
      *
      * @param following whether the applier is expected to be running
-     * @param answers called when the engine has responded
+     * @param onResponse called when the engine has responded
      */
-    void look(boolean following, Runnable answers) {
-        watch.look(role.runner().engine(), following && !ahead(), answers, role.wake());
+    void poll(boolean following, Runnable onResponse) {
+        watch.poll(context.runner().engine(), following && !isAhead(), onResponse, context.wake());
     }
 
     /** Switches between serial and parallel apply, based on lag. Called when the engine has reported its progress. */
-    void keepUp() {
-        if (ahead() || watch.stopped() != null) {
+    void tuneApplier() {
+        if (isAhead() || watch.stopReason() != null) {
             return;
         }
         long applied = watch.progress().seq();
-        long committed = role.parts().archive().committed().seq();
-        pace.look(role.thread().nanoTime(), committed, applied).ifPresent(parallel -> {
+        long committed = context.parts().archive().committed().seq();
+        applyTuner.sample(context.executor().nanoTime(), committed, applied).ifPresent(parallel -> {
             log.info(
                     "{} applies transactions {}: seq={} committed={}",
-                    role.parts().own(),
+                    context.parts().selfId(),
                     parallel ? "in parallel" : "serially",
                     applied,
                     committed);
             try {
-                role.runner().engine().applyInParallel(parallel);
+                context.runner().engine().applyInParallel(parallel);
             } catch (RuntimeException e) { // The next poll detects the stopped applier and restarts it.
                 log.warn(
-                        "{}: cannot change the applier's mode: {}", role.parts().own(), FailureText.of(e));
+                        "{}: cannot change the applier's mode: {}",
+                        context.parts().selfId(),
+                        FailureText.of(e));
             }
-            watch.restarted();
+            watch.onApplierRestarted();
         });
     }
 
     /** Discards everything known about the engine, because its process has stopped or been replaced. */
-    void forget() {
-        content = Content.UNVERIFIED;
-        watch.forget();
-        settlement.restart();
+    void reset() {
+        dataState = DataState.UNVERIFIED;
+        watch.reset();
+        commitHorizon.restart();
     }
 
     /** Requires a new reconciliation, because the engine may have local writes or may still be ahead of the history. */
-    void interrupted() {
-        content = Content.UNVERIFIED;
-        settlement.restart();
-        watch.follows();
+    void invalidate() {
+        dataState = DataState.UNVERIFIED;
+        commitHorizon.restart();
+        watch.onFollowStarted();
     }
 
     /** Reconciles an engine that neither follows nor leads, and returns whether another step is due immediately. */
-    boolean begin(RoleInputs.Snapshot now) {
-        if (!checks.due(role.wake())) {
+    boolean tryFollow(RoleInputs.Snapshot inputs) {
+        if (!reconcileBackOff.isDue(context.wake())) {
             return false;
         }
         try {
-            return compare(now);
+            return reconcile(inputs);
         } catch (RuntimeException e) {
-            checks.failed();
+            reconcileBackOff.recordFailure();
             String problem = "the engine cannot follow the leader: " + e.getMessage();
-            role.trouble().is(problem);
+            context.statusReason().set(problem);
             log.warn(
                     "{}: {} (failures={})",
-                    role.parts().own(),
+                    context.parts().selfId(),
                     problem,
-                    checks.failures(),
+                    reconcileBackOff.failures(),
                     EngineException.ifUnexpected(e));
-            rebuild.requestIfDiverged(e);
-            if (checks.failures() % role.settings().patience() == 0
-                    && role.runner().ready()) {
-                role.runner().kill(); // A restart may fix the problem.
+            reseeding.requestIfDiverged(e);
+            if (reconcileBackOff.failures() % context.settings().failureThreshold() == 0
+                    && context.runner().isReady()) {
+                context.runner().kill(); // A restart may fix the problem.
             }
             return true;
         }
     }
 
-    private boolean compare(RoleInputs.Snapshot now) {
-        Engine engine = role.runner().engine();
+    private boolean reconcile(RoleInputs.Snapshot inputs) {
+        Engine engine = context.runner().engine();
         EngineState state = engine.state();
-        Verdict verdict = reconciler.reconcile(state, role.runner().madeAnew(), now.leads());
-        if (verdict instanceof Verdict.Wait wait) {
-            role.trouble().is(wait.reason());
-            handOver.giveAway(now, wait.reason());
+        Reconciliation result = reconciler.reconcile(state, context.runner().startedEmpty(), inputs.isLeader());
+        if (result instanceof Reconciliation.Wait wait) {
+            context.statusReason().set(wait.reason());
+            transfer.stepDown(inputs, wait.reason());
             return false;
         }
-        if (verdict instanceof Verdict.Reseed reseed) {
-            rebuild.request(reseed.reason());
+        if (result instanceof Reconciliation.Reseed reseed) {
+            reseeding.request(reseed.reason());
             return true;
         }
-        if (verdict instanceof Verdict.Ahead beyond) {
-            return goAhead(beyond, state);
+        if (result instanceof Reconciliation.Ahead aheadResult) {
+            return handleAhead(aheadResult, state);
         }
-        Verdict.Follow follow = (Verdict.Follow) verdict;
-        if (endsOverNext(follow.from())) {
-            return rebuild.due();
+        Reconciliation.Follow follow = (Reconciliation.Follow) result;
+        if (crashesOnNextTransaction(follow.from())) {
+            return reseeding.isPending();
         }
-        state.originated().ifPresent(gtid -> plan.verify(gtid.text()));
-        sync.makeUp();
-        engine.follow(role.parts().relay().get(), follow.from());
-        content = Content.VERIFIED;
-        pace.restart();
-        role.trouble().isOver();
-        watch.follows(state);
-        role.runner().worked();
-        checks.succeeded();
-        log.info("{} follows from {}", role.parts().own(), follow.from().text());
+        state.originated().ifPresent(gtid -> plan.markVerified(gtid.text()));
+        durability.syncPending();
+        engine.follow(context.parts().relay().get(), follow.from());
+        dataState = DataState.VERIFIED;
+        applyTuner.reset();
+        context.statusReason().clear();
+        watch.onFollowStarted(state);
+        context.runner().markFollowing();
+        reconcileBackOff.reset();
+        log.info("{} follows from {}", context.parts().selfId(), follow.from().text());
         return true;
     }
 
     /** Returns whether the engine must not follow now, because it crashes on the transaction after {@code from}. */
-    private boolean endsOverNext(EnginePosition from) {
-        TransactionArchive archive = role.parts().archive();
+    private boolean crashesOnNextTransaction(EnginePosition from) {
+        TransactionArchive archive = context.parts().archive();
         long seq = archive.resolve(from).nextSeq();
         if (seq > archive.committed().seq()) {
-            crashes.forget(); // There was nothing to apply.
+            crashes.reset(); // There was nothing to apply.
             return false;
         }
-        if (crashes.isAnother(seq, role.runner().endings())) {
-            String reason = "the engine exited " + (crashes.times() == 1 ? "once" : crashes.times() + " times")
+        if (crashes.detectRepeatedCrash(seq, context.runner().exitCount())) {
+            String reason = "the engine exited "
+                    + (crashes.consecutiveCrashes() == 1 ? "once" : crashes.consecutiveCrashes() + " times")
                     + " before it had applied " + describe(archive, seq);
-            log.warn("{}: {}", role.parts().own(), reason);
-            role.trouble().is(reason);
-            if (crashes.isHopeless()) {
-                crashes.forget();
-                rebuild.requestForCrash(seq - 1, reason);
+            log.warn("{}: {}", context.parts().selfId(), reason);
+            context.statusReason().set(reason);
+            if (crashes.needsReseed()) {
+                crashes.reset();
+                reseeding.requestForCrash(seq - 1, reason);
                 return true;
             }
         }
-        return !crashes.due(role.wake());
+        return !crashes.isRetryDue(context.wake());
     }
 
     private String describe(TransactionArchive archive, long seq) {
         try (TransactionCursor cursor = archive.read(seq)) {
             TransactionRecord next = cursor.next(Duration.ZERO);
-            return next == null ? "seq=" + seq : role.parts().engine().family().describe(next);
+            return next == null
+                    ? "seq=" + seq
+                    : context.parts().engine().family().describe(next);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "seq=" + seq;
@@ -300,85 +306,85 @@ final class FollowerState {
         }
     }
 
-    private boolean goAhead(Verdict.Ahead beyond, EngineState state) {
+    private boolean handleAhead(Reconciliation.Ahead aheadResult, EngineState state) {
         // The engine's extra transactions do not continue the log, or cannot be read.
-        if (aheadInVain >= role.settings().patience()) {
-            rebuild.request(beyond.what() + " and cannot be appended to it");
+        if (failedPromotions >= context.settings().failureThreshold()) {
+            reseeding.request(aheadResult.description() + " and cannot be appended to it");
             return true;
         }
-        state.originated().ifPresent(last -> plan.ahead(last.text()));
-        content = Content.AHEAD;
-        checks.succeeded();
-        role.trouble().is(beyond.what() + ": this node was the last leader and is appending it");
+        state.originated().ifPresent(last -> plan.aheadGtid(last.text()));
+        dataState = DataState.AHEAD;
+        reconcileBackOff.reset();
+        context.statusReason().set(aheadResult.description() + ": this node was the last leader and is appending it");
         log.warn(
                 "{}: {}; appending it, because this node was the last leader",
-                role.parts().own(),
-                beyond.what());
+                context.parts().selfId(),
+                aheadResult.description());
         return true;
     }
 
     /** Returns whether the applier has stopped. */
-    boolean brokeOff() {
-        return watch.stopped() != null;
+    boolean applierStopped() {
+        return watch.stopReason() != null;
     }
 
     /**
      * Recovers from a stopped applier. Repeated stops escalate from a retry to an engine restart and then to a reseed.
      */
-    void again() {
-        String why = watch.stopped();
-        if (watch.errant()) { // The errant commit would hold its locks forever. A restart rolls it back.
-            log.warn("{}: {}; restarting the engine", role.parts().own(), why);
-            content = Content.UNVERIFIED;
-            watch.follows();
-            role.runner().kill();
+    void recoverApplier() {
+        String stopReason = watch.stopReason();
+        if (watch.hasErrantTransaction()) { // The errant commit would hold its locks forever. A restart rolls it back.
+            log.warn("{}: {}; restarting the engine", context.parts().selfId(), stopReason);
+            dataState = DataState.UNVERIFIED;
+            watch.onFollowStarted();
+            context.runner().kill();
             return;
         }
         long seq = watch.progress().seq();
-        int times = applierStops.count(seq);
-        String reason = "the applier stopped at " + describe(role.parts().archive(), seq + 1) + ": " + why;
-        log.warn("{}: {} (times={})", role.parts().own(), reason, times);
-        if (applierStops.isHopeless()) {
-            rebuild.requestForApplier(seq, reason + REMEDY);
+        int stopCount = applierStops.recordStop(seq);
+        String reason = "the applier stopped at " + describe(context.parts().archive(), seq + 1) + ": " + stopReason;
+        log.warn("{}: {} (times={})", context.parts().selfId(), reason, stopCount);
+        if (applierStops.needsReseed()) {
+            reseeding.requestForApplier(seq, reason + RESEED_ADVICE);
         }
-        content = Content.UNVERIFIED;
-        watch.follows();
+        dataState = DataState.UNVERIFIED;
+        watch.onFollowStarted();
         if (!applierStops.isFirst()) { // Something in the engine, such as a stuck commit, may block the applier.
-            role.runner().kill();
+            context.runner().kill();
             return;
         }
         try {
-            role.runner().engine().stopFollowing();
+            context.runner().engine().stopFollowing();
         } catch (RuntimeException e) {
             log.warn(
                     "{}: cannot stop the applier; killing the engine: {}",
-                    role.parts().own(),
+                    context.parts().selfId(),
                     FailureText.of(e));
-            role.runner().kill();
+            context.runner().kill();
         }
     }
 
     /** Counts consecutive applier stops without progress in between. */
     private static final class ApplierStops {
-        private static final int PATIENCE = 2;
+        private static final int MAX_RETRIES = 2;
 
-        private int times;
+        private int stopCount;
         private long lastSeq = -1;
 
         /** Records a stop after {@code seq}, and returns the number of consecutive stops. */
-        int count(long seq) {
-            times = seq > lastSeq || times > PATIENCE ? 1 : times + 1;
+        int recordStop(long seq) {
+            stopCount = seq > lastSeq || stopCount > MAX_RETRIES ? 1 : stopCount + 1;
             lastSeq = seq;
-            return times;
+            return stopCount;
         }
 
         boolean isFirst() {
-            return times == 1;
+            return stopCount == 1;
         }
 
         /** Returns whether only a reseed can help. */
-        boolean isHopeless() {
-            return times > PATIENCE;
+        boolean needsReseed() {
+            return stopCount > MAX_RETRIES;
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.role.loop.RoleInputs;
-import io.shareddb.cluster.role.tuning.CommitGrouping;
+import io.shareddb.cluster.role.tuning.GroupCommitTuner;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.log.LogState;
@@ -18,9 +18,9 @@ final class LeaderState {
     private static final Logger log = LoggerFactory.getLogger(LeaderState.class);
 
     /** How long this node offers leadership to other nodes after a failure, before it retries its own promotion. */
-    private static final Duration GIVE_AWAY = Duration.ofSeconds(3);
+    private static final Duration STEP_DOWN_PERIOD = Duration.ofSeconds(3);
 
-    private static final Duration SOON = Duration.ofMillis(50);
+    private static final Duration RECHECK_DELAY = Duration.ofMillis(50);
     private static final int MAX_DOUBLINGS = 3;
 
     /**
@@ -31,13 +31,13 @@ final class LeaderState {
      */
     private record Failure(long term, long retryAtNanos, int engineGeneration) {}
 
-    private final RoleContext role;
-    private final LeadershipTransfer handOver;
-    private final FollowerState following;
-    private final Rebuild rebuild;
-    private final LeaderSync sync;
-    private final CommitGrouping grouping;
-    private @Nullable Promotion takeover;
+    private final RoleContext context;
+    private final LeadershipTransfer transfer;
+    private final FollowerState follower;
+    private final Reseeding reseeding;
+    private final DurabilityPolicy durability;
+    private final GroupCommitTuner grouping;
+    private @Nullable Promotion promotion;
     private long openingSinceNanos;
     private long capturedIndex;
     private long leadingSinceNanos;
@@ -45,31 +45,35 @@ final class LeaderState {
     private int openTimeouts; // Counted since this node last became writable.
 
     LeaderState(
-            RoleContext role, LeadershipTransfer handOver, FollowerState following, Rebuild rebuild, LeaderSync sync) {
-        this.role = role;
-        this.handOver = handOver;
-        this.following = following;
-        this.rebuild = rebuild;
-        this.sync = sync;
-        this.grouping = new CommitGrouping(role.thread());
+            RoleContext context,
+            LeadershipTransfer transfer,
+            FollowerState follower,
+            Reseeding reseeding,
+            DurabilityPolicy durability) {
+        this.context = context;
+        this.transfer = transfer;
+        this.follower = follower;
+        this.reseeding = reseeding;
+        this.durability = durability;
+        this.grouping = new GroupCommitTuner(context.executor());
     }
 
     /** Returns the current promotion, whether complete or not, or null if none was started. */
     @Nullable
-    Promotion takeover() {
-        return takeover;
+    Promotion promotion() {
+        return promotion;
     }
 
     /** Returns whether the engine has stopped following in order to lead. */
     boolean stoppedFollowing() {
-        Promotion current = takeover;
+        Promotion current = promotion;
         return current != null && current.stoppedFollowing();
     }
 
     /** Returns whether clients may write to the engine. */
-    boolean isOpen() {
-        Promotion current = takeover;
-        return current != null && current.opened() && role.runner().ready();
+    boolean isWritable() {
+        Promotion current = promotion;
+        return current != null && current.openedForWrites() && context.runner().isReady();
     }
 
     /**
@@ -77,42 +81,45 @@ final class LeaderState {
      *
      * @return whether another step is due immediately
      */
-    boolean begin(RoleInputs.Snapshot now) {
-        Optional<String> yields = handOver.yields(now).or(() -> Optional.ofNullable(reasonToYield()));
-        if (yields.isPresent()) {
-            handOver.giveAway(now, yields.get());
+    boolean tryPromote(RoleInputs.Snapshot inputs) {
+        Optional<String> yieldReason = transfer.yieldReason(inputs).or(() -> Optional.ofNullable(reasonToYield()));
+        if (yieldReason.isPresent()) {
+            transfer.stepDown(inputs, yieldReason.get());
             return false;
         }
         Failure failure = lastFailure;
-        if (failure != null && failure.term() == now.leadingTerm()) {
+        if (failure != null && failure.term() == inputs.leadingTerm()) {
             // A restarted engine may succeed.
-            boolean anotherProcess = failure.engineGeneration() != role.runner().generation();
-            long left =
-                    anotherProcess ? 0 : failure.retryAtNanos() - role.thread().nanoTime();
-            if (left > 0 && !handOver.candidates().isEmpty()) {
-                handOver.giveAway(now, role.trouble().text());
-                role.thread().schedule(Duration.ofNanos(left), role.wake());
+            boolean engineRestarted =
+                    failure.engineGeneration() != context.runner().generation();
+            long remainingNanos = engineRestarted
+                    ? 0
+                    : failure.retryAtNanos() - context.executor().nanoTime();
+            if (remainingNanos > 0 && !transfer.candidates().isEmpty()) {
+                transfer.stepDown(inputs, context.statusReason().text());
+                context.executor().schedule(Duration.ofNanos(remainingNanos), context.wake());
                 return false;
             }
-            LogState state = role.parts().log().state();
+            LogState state = context.parts().log().state();
             if (state.commitIndex() < state.lastIndex()) { // Entries from the last attempt are not committed yet.
-                role.thread().schedule(SOON, role.wake());
+                context.executor().schedule(RECHECK_DELAY, context.wake());
                 return false;
             }
         }
-        if (handOver.transferring()) {
+        if (transfer.isTransferring()) {
             return false;
         }
-        takeover = new Promotion(
-                now.leadingTerm(),
-                role.parts(),
-                role.runner().engine(),
-                following.ahead(),
-                role.thread().nanoTime(),
-                role.wake());
-        openingSinceNanos = role.thread().nanoTime();
-        Duration limit = following.ahead() ? openLimit() : role.settings().takeover();
-        role.thread().schedule(limit, role.wake());
+        promotion = new Promotion(
+                inputs.leadingTerm(),
+                context.parts(),
+                context.runner().engine(),
+                follower.isAhead(),
+                context.executor().nanoTime(),
+                context.wake());
+        openingSinceNanos = context.executor().nanoTime();
+        Duration timeout =
+                follower.isAhead() ? openTimeout() : context.settings().catchUpTimeout();
+        context.executor().schedule(timeout, context.wake());
         return true;
     }
 
@@ -121,176 +128,181 @@ final class LeaderState {
      *
      * @return whether another step is due immediately
      */
-    boolean advance(RoleInputs.Snapshot now) {
-        Promotion current = takeover;
+    boolean advance(RoleInputs.Snapshot inputs) {
+        Promotion current = promotion;
         if (current == null) {
             return false;
         }
-        handOverIfDue(now, current);
-        if (current.done()) {
+        transferIfDue(inputs, current);
+        if (current.isDone()) {
             return false;
         }
-        Promotion.Step step = current.next();
+        Promotion.Step step = current.nextStep();
         if (step == Promotion.Step.STOP_FOLLOWING) { // The remaining steps do not depend on the engine's lag.
-            openingSinceNanos = role.thread().nanoTime();
-            role.thread().schedule(openLimit(), role.wake());
+            openingSinceNanos = context.executor().nanoTime();
+            context.executor().schedule(openTimeout(), context.wake());
         }
         try {
-            boolean more = current.advance();
-            if (current.done()) {
-                arrived(current);
+            boolean hasMoreSteps = current.advance();
+            if (current.isDone()) {
+                onPromoted(current);
             }
-            return more;
+            return hasMoreSteps;
         } catch (RuntimeException e) {
             log.warn(
                     "{} cannot lead: {} (term={} step={})",
-                    role.parts().own(),
+                    context.parts().selfId(),
                     FailureText.of(e),
                     current.term(),
                     step,
                     EngineException.ifUnexpected(e));
-            end(now, "cannot lead, " + step + " failed: " + e.getMessage());
-            rebuild.requestIfDiverged(e);
+            demote(inputs, "cannot lead, " + step + " failed: " + e.getMessage());
+            reseeding.requestIfDiverged(e);
             return true;
         }
     }
 
-    private void handOverIfDue(RoleInputs.Snapshot now, Promotion current) {
-        if (now.draining() && current.done() && !handOver.active() && handOver.due()) {
-            handOver.begin(Optional.empty(), LeadershipTransfer.Mode.INSIST, new CompletableFuture<>());
+    private void transferIfDue(RoleInputs.Snapshot inputs, Promotion current) {
+        if (inputs.draining() && current.isDone() && !transfer.isActive() && transfer.canTransfer()) {
+            transfer.startSwitchover(Optional.empty(), LeadershipTransfer.Mode.FORCE, new CompletableFuture<>());
         }
-        if (handOver.active()) {
-            handOver.advance(isOpen());
+        if (transfer.isActive()) {
+            transfer.advance(isWritable());
         }
     }
 
-    private void arrived(Promotion current) {
-        role.trouble().isOver();
-        following.arrived();
-        handOver.leads();
+    private void onPromoted(Promotion current) {
+        context.statusReason().clear();
+        follower.onPromoted();
+        transfer.onPromoted();
         lastFailure = null;
         openTimeouts = 0;
-        grouping.restart();
-        sync.restart();
-        leadingSinceNanos = role.thread().nanoTime();
+        grouping.reset();
+        durability.reset();
+        leadingSinceNanos = context.executor().nanoTime();
         log.info(
                 "{} is the leader: epoch={} seq={} after={}ms",
-                role.parts().own(),
+                context.parts().selfId(),
                 current.term(),
-                role.parts().archive().committed().seq(),
-                role.millisSince(current.startedNanos()));
+                context.parts().archive().committed().seq(),
+                context.millisSince(current.startedNanos()));
     }
 
     /** Returns why the promotion or leadership must end, or null if it can continue or was never started. */
     @Nullable
-    String reasonToEnd(RoleInputs.Snapshot now) {
-        Promotion current = takeover;
+    String demotionReason(RoleInputs.Snapshot inputs) {
+        Promotion current = promotion;
         if (current == null) {
             return null;
         }
-        Throwable fatal = now.fatal();
+        Throwable fatal = inputs.fatalError();
         if (fatal != null) {
             return "the Raft log failed: " + fatal.getMessage();
         }
-        if (now.leadingTerm() != current.term()) {
+        if (inputs.leadingTerm() != current.term()) {
             return "leadership of term " + current.term() + " was lost";
         }
-        if (!following.compared()) {
-            return role.runner().trouble().isEmpty()
+        if (!follower.isReconciled()) {
+            return context.runner().failureReason().isEmpty()
                     ? "the engine exited"
-                    : role.runner().trouble();
+                    : context.runner().failureReason();
         }
-        Throwable captureLost = current.captureLost();
+        Throwable captureLost = current.captureFailure();
         if (captureLost != null) {
             return "the binlog capture ended: " + captureLost.getMessage();
         }
-        if (following.silent() && !handOver.candidates().isEmpty()) {
-            return following.silence();
+        if (follower.isUnresponsive() && !transfer.candidates().isEmpty()) {
+            return follower.unresponsiveMessage();
         }
-        return current.done() ? null : reasonNotToGoOn(current);
+        return current.isDone() ? null : promotionAbortReason(current);
     }
 
     /** Returns why a node with a working applier should lead instead, or null. */
     private @Nullable String reasonToYield() {
-        return following.stalled()
-                        && handOver.candidates().stream()
-                                .anyMatch(other -> LeaderChoice.isReady(
-                                        other, role.parts().peers().get()))
-                ? following.stall()
+        return follower.isStalled()
+                        && transfer.candidates().stream()
+                                .anyMatch(other -> SuccessorSelector.isReady(
+                                        other, context.parts().peers().get()))
+                ? follower.stallMessage()
                 : null;
     }
 
-    private @Nullable String reasonNotToGoOn(Promotion current) {
-        if (following.stopped() != null && !current.stoppedFollowing()) {
-            return "the applier stopped: " + following.stopped();
+    private @Nullable String promotionAbortReason(Promotion current) {
+        if (follower.applierStopReason() != null && !current.stoppedFollowing()) {
+            return "the applier stopped: " + follower.applierStopReason();
         }
         if (!current.stoppedFollowing() && reasonToYield() != null) {
             return reasonToYield();
         }
-        long index = role.parts().archive().committed().logIndex();
-        if (current.next() == Promotion.Step.AWAIT_CAPTURED
+        long index = context.parts().archive().committed().logIndex();
+        if (current.nextStep() == Promotion.Step.AWAIT_CAPTURED
                 && index != capturedIndex) { // A large backlog is making progress, so restart the timeout.
             capturedIndex = index;
-            openingSinceNanos = role.thread().nanoTime();
-            role.thread().schedule(openLimit(), role.wake());
+            openingSinceNanos = context.executor().nanoTime();
+            context.executor().schedule(openTimeout(), context.wake());
         }
-        return isLate(current) ? "not writable after " + limit(current).toMillis() + "ms, at " + current.next() : null;
+        return hasTimedOut(current)
+                ? "not writable after " + timeout(current).toMillis() + "ms, at " + current.nextStep()
+                : null;
     }
 
-    private boolean isLate(Promotion current) {
-        long since = current.stoppedFollowing() ? openingSinceNanos : current.startedNanos();
-        return role.thread().nanoTime() - since >= limit(current).toNanos();
+    private boolean hasTimedOut(Promotion current) {
+        long sinceNanos = current.stoppedFollowing() ? openingSinceNanos : current.startedNanos();
+        return context.executor().nanoTime() - sinceNanos >= timeout(current).toNanos();
     }
 
-    private Duration limit(Promotion current) {
-        return current.stoppedFollowing() ? openLimit() : role.settings().takeover();
+    private Duration timeout(Promotion current) {
+        return current.stoppedFollowing() ? openTimeout() : context.settings().catchUpTimeout();
     }
 
     /**
      * Returns the timeout for becoming writable. It doubles after each expiry, so that a slow machine can still lead.
      */
-    private Duration openLimit() {
-        return role.settings().open().multipliedBy(1L << Math.min(openTimeouts, MAX_DOUBLINGS));
+    private Duration openTimeout() {
+        return context.settings().openTimeout().multipliedBy(1L << Math.min(openTimeouts, MAX_DOUBLINGS));
     }
 
     /**
      * Demotes this node. Fences writes first, then prepares the engine to follow again. Kills the engine if commits are
      * stuck in it.
      */
-    void end(RoleInputs.Snapshot now, String reason) {
-        Promotion former = takeover;
+    void demote(RoleInputs.Snapshot inputs, String reason) {
+        Promotion former = promotion;
         if (former == null) {
             return;
         }
-        if (!former.done() && former.stoppedFollowing() && isLate(former)) {
+        if (!former.isDone() && former.stoppedFollowing() && hasTimedOut(former)) {
             openTimeouts++;
         }
-        takeover = null;
-        role.trouble().is(reason);
-        handOver.over(now, reason);
-        role.publish().run();
-        log.info("{} is no longer the leader: term={} {}", role.parts().own(), former.term(), reason);
-        rebuild.requestIfDiverged(former.captureLost());
-        if (now.leadingTerm() == former.term()) {
-            following.aheadInVain();
-            long retryAtNanos = role.thread().nanoTime() + GIVE_AWAY.toNanos();
-            lastFailure = new Failure(former.term(), retryAtNanos, role.runner().generation());
-            boolean engineEnded = !role.runner().ready() || former.captureLost() != null || following.silent();
-            Duration led = Duration.ofNanos(former.done() ? role.thread().nanoTime() - leadingSinceNanos : 0);
-            handOver.failed(led, engineEnded);
-            if (engineEnded) {
-                handOver.giveAwayWithoutEngine(now, reason);
+        promotion = null;
+        context.statusReason().set(reason);
+        transfer.onLeadershipLost(inputs, reason);
+        context.publish().run();
+        log.info("{} is no longer the leader: term={} {}", context.parts().selfId(), former.term(), reason);
+        reseeding.requestIfDiverged(former.captureFailure());
+        if (inputs.leadingTerm() == former.term()) {
+            follower.failedPromotions();
+            long retryAtNanos = context.executor().nanoTime() + STEP_DOWN_PERIOD.toNanos();
+            lastFailure =
+                    new Failure(former.term(), retryAtNanos, context.runner().generation());
+            boolean engineLost =
+                    !context.runner().isReady() || former.captureFailure() != null || follower.isUnresponsive();
+            Duration leadershipDuration =
+                    Duration.ofNanos(former.isDone() ? context.executor().nanoTime() - leadingSinceNanos : 0);
+            transfer.onLeaderFailure(leadershipDuration, engineLost);
+            if (engineLost) {
+                transfer.stepDownWithoutEngine(inputs, reason);
             } else {
-                handOver.giveAway(now, reason);
+                transfer.stepDown(inputs, reason);
             }
         }
         former.closeCapture();
-        if (!following.compared() || !former.stoppedFollowing()) {
+        if (!follower.isReconciled() || !former.stoppedFollowing()) {
             return; // The engine has exited, or it never stopped following.
         }
-        following.interrupted();
-        if (following.silent() || !makeReadOnly(former)) {
-            role.runner().kill();
+        follower.invalidate();
+        if (follower.isUnresponsive() || !makeReadOnly(former)) {
+            context.runner().kill();
         }
     }
 
@@ -300,11 +312,12 @@ final class LeaderState {
      */
     private boolean makeReadOnly(Promotion former) {
         try {
-            Engine engine = role.runner().engine();
-            if (former.opened() && !engine.closeForWrites(role.settings().close())) {
+            Engine engine = context.runner().engine();
+            if (former.openedForWrites()
+                    && !engine.closeForWrites(context.settings().fenceTimeout())) {
                 log.info(
                         "{}: commits are stuck in the engine; killing the engine to discard them",
-                        role.parts().own());
+                        context.parts().selfId());
                 return false;
             }
             engine.prepare();
@@ -312,16 +325,16 @@ final class LeaderState {
         } catch (EngineException e) {
             log.warn(
                     "{}: the engine did not become read-only; killing it: {}",
-                    role.parts().own(),
+                    context.parts().selfId(),
                     FailureText.of(e));
             return false;
         }
     }
 
     /** Stops acknowledging commits, because the node is shutting down. */
-    void drop() {
-        Promotion current = takeover;
-        takeover = null;
+    void shutDown() {
+        Promotion current = promotion;
+        promotion = null;
         if (current != null) {
             current.closeCapture();
         }
@@ -330,12 +343,12 @@ final class LeaderState {
     /**
      * Tunes group commit and durability for the current writers. Called periodically, after the engine has responded.
      */
-    void look() {
-        Promotion current = takeover;
-        if (current != null && current.done() && role.runner().ready()) {
-            Engine engine = role.runner().engine();
-            grouping.look(role.parts().clients().writers(), engine);
-            sync.look(engine, Duration.ofNanos(role.thread().nanoTime() - leadingSinceNanos));
+    void poll() {
+        Promotion current = promotion;
+        if (current != null && current.isDone() && context.runner().isReady()) {
+            Engine engine = context.runner().engine();
+            grouping.sample(context.parts().clients().pollWriterCount(), engine);
+            durability.poll(engine, Duration.ofNanos(context.executor().nanoTime() - leadingSinceNanos));
         }
     }
 }

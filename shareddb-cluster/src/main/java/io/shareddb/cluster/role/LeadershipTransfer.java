@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers leadership to another node. Role thread only, except for the stages that it returns.
  *
- * <p>{@link #giveAway} transfers immediately, for a node that cannot lead. {@link #begin} performs a switchover, during
+ * <p>{@link #stepDown} transfers immediately, for a node that cannot lead. {@link #startSwitchover} performs a switchover, during
  * which clients notice only a pause:
  *
  * <pre>
@@ -35,42 +35,42 @@ import org.slf4j.LoggerFactory;
  */
 final class LeadershipTransfer {
     private static final Logger log = LoggerFactory.getLogger(LeadershipTransfer.class);
-    private static final Duration LOOK = Duration.ofMillis(3);
-    private static final Duration ATTEMPT = Duration.ofMillis(150);
-    private static final Duration GRACE_OF_TRANSACTIONS = Duration.ofMillis(75);
-    private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final int ATTEMPTS = 5;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
+    private static final Duration QUIESCE_TIMEOUT = Duration.ofMillis(150);
+    private static final Duration TRANSACTION_GRACE_PERIOD = Duration.ofMillis(75);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    private static final int MAX_ATTEMPTS = 5;
 
     /**
      * After leading this long, a node resets the restart back-off: it has outlasted whatever made its predecessor fail.
      */
-    private static final Duration STEADY = Duration.ofSeconds(10);
+    private static final Duration STABLE_LEADERSHIP = Duration.ofSeconds(10);
 
     /**
      * The initial time that a leader waits for its engine to restart after a short leadership. It grows with each
      * failure.
      */
-    private static final Duration RESTART = Duration.ofSeconds(2);
+    private static final Duration INITIAL_RESTART_WAIT = Duration.ofSeconds(2);
 
-    private static final Duration MAX_RESTART = Duration.ofSeconds(16);
+    private static final Duration MAX_RESTART_WAIT = Duration.ofSeconds(16);
 
     /** After its engine has been down this long, a leader also transfers to a node whose engine is not ready. */
-    private static final Duration LAST_RESORT = Duration.ofSeconds(15);
+    private static final Duration LAST_RESORT_DELAY = Duration.ofSeconds(15);
 
-    private static final Duration LOOK_FOR_READY = Duration.ofMillis(200);
+    private static final Duration CANDIDATE_POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
      * The number of attempts that wait for open transactions. Later attempts let them roll back, and clients can retry
      * them.
      */
-    private static final int PATIENT_ATTEMPTS = 3;
+    private static final int ATTEMPTS_AWAITING_TRANSACTIONS = 3;
 
     /** The behavior of a switchover that cannot complete smoothly. */
     enum Mode {
         /** Keeps leadership if client activity never pauses. */
         IF_QUIET,
         /** Aborts client work after the last attempt. Keeps leadership only if no other node takes it. */
-        INSIST,
+        FORCE,
         /** Gives up leadership in any case. */
         LEAVE
     }
@@ -83,30 +83,30 @@ final class LeadershipTransfer {
         GONE
     }
 
-    private final RoleParts parts;
+    private final RoleDependencies parts;
     private final RoleSettings settings;
-    private final RoleExecutor thread;
-    private final EngineRunner runner;
+    private final RoleExecutor executor;
+    private final EngineSupervisor runner;
     private final Adoption adoption;
     private final Runnable wake;
     private final Runnable publish;
-    private final BackOff transfers;
-    private final BackOff restarts;
-    private long lackingTerm; // The term in which this node leads without an engine.
-    private long lackingSinceNanos;
-    private boolean lookScheduled;
+    private final BackOff transferBackOff;
+    private final BackOff restartBackOff;
+    private long engineDownTerm; // The term in which this node leads without an engine.
+    private long engineDownSinceNanos;
+    private boolean pollScheduled;
     private boolean transferring;
-    private int transferTries;
+    private int transferAttempts;
 
     private Phase phase = Phase.NONE;
     private Mode mode = Mode.IF_QUIET;
     private boolean clean = true;
     private int attempt;
     private long phaseSinceNanos;
-    private Clients.@Nullable Work work;
-    private boolean asking;
+    private Clients.@Nullable Work clientActivity;
+    private boolean activityPollInFlight;
     private final ArrayDeque<NodeId> successors = new ArrayDeque<>();
-    private CompletableFuture<NodeId> done = new CompletableFuture<>();
+    private CompletableFuture<NodeId> result = new CompletableFuture<>();
 
     /**
      * Creates an idle instance.
@@ -114,157 +114,160 @@ final class LeadershipTransfer {
      * @param publish publishes the current role
      */
     LeadershipTransfer(
-            RoleParts parts,
+            RoleDependencies parts,
             RoleSettings settings,
-            RoleExecutor thread,
-            EngineRunner runner,
+            RoleExecutor executor,
+            EngineSupervisor runner,
             Adoption adoption,
             Runnable wake,
             Runnable publish) {
         this.parts = parts;
         this.settings = settings;
-        this.thread = thread;
+        this.executor = executor;
         this.runner = runner;
         this.adoption = adoption;
         this.wake = wake;
         this.publish = publish;
-        this.transfers = new BackOff(thread, settings.firstBackOff(), settings.maxBackOff());
-        this.restarts = new BackOff(thread, RESTART, MAX_RESTART);
+        this.transferBackOff = new BackOff(executor, settings.firstBackOff(), settings.maxBackOff());
+        this.restartBackOff = new BackOff(executor, INITIAL_RESTART_WAIT, MAX_RESTART_WAIT);
     }
 
     /** Returns whether a transfer request to another node is in flight. */
-    boolean transferring() {
+    boolean isTransferring() {
         return transferring;
     }
 
-    boolean active() {
+    boolean isActive() {
         return phase != Phase.NONE;
     }
 
     /** Returns whether client requests are being held for the switchover. */
-    boolean holds() {
+    boolean isHoldingClients() {
         return phase == Phase.QUIESCING || phase == Phase.CLOSED;
     }
 
     /** Returns whether this node has stopped accepting writes. */
-    boolean closed() {
+    boolean isClosedForWrites() {
         return phase == Phase.CLOSED || phase == Phase.GONE;
     }
 
     /** Returns whether the switchover has finished. */
-    boolean gone() {
+    boolean isFinished() {
         return phase == Phase.GONE;
     }
 
     /** Returns whether all client work finished before the engine became read-only. */
-    boolean clean() {
+    boolean closedCleanly() {
         return clean;
     }
 
     /** Returns whether another node could lead and the back-off since the last failed transfer has elapsed. */
-    boolean due() {
-        return !candidates().isEmpty() && transfers.due(wake);
+    boolean canTransfer() {
+        return !candidates().isEmpty() && transferBackOff.isDue(wake);
     }
 
     /** Returns the voters that can take over, best first. */
     List<NodeId> candidates() {
-        return adoption.mayLead(LeaderChoice.candidates(
-                parts.own(), parts.log().state(), parts.peers().get()));
+        return adoption.eligibleLeaders(SuccessorSelector.candidates(
+                parts.selfId(), parts.log().state(), parts.peers().get()));
     }
 
     /** Returns why this node should leave leadership to another candidate, or empty if it may lead. */
-    Optional<String> yields(RoleInputs.Snapshot now) {
-        if (now.draining() && !candidates().isEmpty()) {
+    Optional<String> yieldReason(RoleInputs.Snapshot inputs) {
+        if (inputs.draining() && !candidates().isEmpty()) {
             return Optional.of("the node is drained");
         }
-        return LeaderChoice.tooNew(
-                runner.info(), parts.own(), parts.log().state(), parts.peers().get());
+        return SuccessorSelector.findVersionProblem(
+                runner.info(),
+                parts.selfId(),
+                parts.log().state(),
+                parts.peers().get());
     }
 
     /**
      * Records that this node cannot continue as the leader, so that a transfer follows.
      *
-     * @param led how long this node accepted writes
-     * @param engineEnded whether the engine must be restarted, which takes seconds
+     * @param leadershipDuration how long this node accepted writes
+     * @param engineLost whether the engine must be restarted, which takes seconds
      */
-    void failed(Duration led, boolean engineEnded) {
-        if (led.compareTo(STEADY) >= 0) {
-            restarts.succeeded();
-        } else if (engineEnded) {
-            restarts.failed(); // The next leader's engine would probably fail too.
+    void onLeaderFailure(Duration leadershipDuration, boolean engineLost) {
+        if (leadershipDuration.compareTo(STABLE_LEADERSHIP) >= 0) {
+            restartBackOff.reset();
+        } else if (engineLost) {
+            restartBackOff.recordFailure(); // The next leader's engine would probably fail too.
         }
-        transfers.succeeded();
+        transferBackOff.reset();
     }
 
     /** Records that this node has become writable. */
-    void leads() {
-        lackingTerm = 0;
+    void onPromoted() {
+        engineDownTerm = 0;
     }
 
     /**
      * Steps down because this node's engine is not running, preferring a node whose engine is ready. While there is no
      * such node, restarting the local engine is faster than an election.
      */
-    void giveAwayWithoutEngine(RoleInputs.Snapshot now, String reason) {
-        if (!now.leads() || transferring || active() || !restarts.due(wake)) {
+    void stepDownWithoutEngine(RoleInputs.Snapshot inputs, String reason) {
+        if (!inputs.isLeader() || transferring || isActive() || !restartBackOff.isDue(wake)) {
             return;
         }
-        if (lackingTerm != now.leadingTerm()) {
-            lackingTerm = now.leadingTerm();
-            lackingSinceNanos = thread.nanoTime();
+        if (engineDownTerm != inputs.leadingTerm()) {
+            engineDownTerm = inputs.leadingTerm();
+            engineDownSinceNanos = executor.nanoTime();
         }
-        boolean anybody = thread.nanoTime() - lackingSinceNanos >= LAST_RESORT.toNanos();
+        boolean acceptAnyCandidate = executor.nanoTime() - engineDownSinceNanos >= LAST_RESORT_DELAY.toNanos();
         List<NodeId> candidates = candidates().stream()
-                .filter(candidate ->
-                        anybody || LeaderChoice.isReady(candidate, parts.peers().get()))
+                .filter(candidate -> acceptAnyCandidate
+                        || SuccessorSelector.isReady(candidate, parts.peers().get()))
                 .toList();
         if (!candidates.isEmpty()) {
-            giveAway(now, reason, candidates);
-        } else if (!lookScheduled) {
-            lookScheduled = true;
-            thread.schedule(LOOK_FOR_READY, () -> {
-                lookScheduled = false;
+            stepDown(inputs, reason, candidates);
+        } else if (!pollScheduled) {
+            pollScheduled = true;
+            executor.schedule(CANDIDATE_POLL_INTERVAL, () -> {
+                pollScheduled = false;
                 wake.run();
             });
         }
     }
 
     /** Transfers leadership immediately. Failed transfers are retried for as long as this node leads. */
-    void giveAway(RoleInputs.Snapshot now, String reason) {
-        giveAway(now, reason, candidates());
+    void stepDown(RoleInputs.Snapshot inputs, String reason) {
+        stepDown(inputs, reason, candidates());
     }
 
-    private void giveAway(RoleInputs.Snapshot now, String reason, List<NodeId> candidates) {
-        if (!now.leads() || transferring || active() || !transfers.due(wake)) {
+    private void stepDown(RoleInputs.Snapshot inputs, String reason, List<NodeId> candidates) {
+        if (!inputs.isLeader() || transferring || isActive() || !transferBackOff.isDue(wake)) {
             return;
         }
         if (candidates.isEmpty()) {
-            transfers.failed();
-            transfers.due(wake);
+            transferBackOff.recordFailure();
+            transferBackOff.isDue(wake);
             return;
         }
-        NodeId to = candidates.get(transferTries++ % candidates.size());
-        log.info("{} transfers leadership to {}: term={} {}", parts.own(), to, now.leadingTerm(), reason);
+        NodeId to = candidates.get(transferAttempts++ % candidates.size());
+        log.info("{} transfers leadership to {}: term={} {}", parts.selfId(), to, inputs.leadingTerm(), reason);
         transfer(to, failure -> {
             if (failure == null) {
-                transferTries = 0;
-                transfers.succeeded();
+                transferAttempts = 0;
+                transferBackOff.reset();
             } else {
-                transfers.failed();
+                transferBackOff.recordFailure();
             }
         });
     }
 
-    private void transfer(NodeId to, Consumer<@Nullable Throwable> told) {
+    private void transfer(NodeId to, Consumer<@Nullable Throwable> completion) {
         transferring = true;
         parts.log()
-                .transferLeadership(to, settings.transfer())
-                .whenComplete((unused, failure) -> thread.execute(() -> {
+                .transferLeadership(to, settings.transferTimeout())
+                .whenComplete((unused, failure) -> executor.execute(() -> {
                     transferring = false;
                     if (failure != null) {
                         log.info("{} did not take leadership: {}", to, FailureText.of(failure));
                     }
-                    told.accept(failure);
+                    completion.accept(failure);
                     wake.run();
                 }));
     }
@@ -272,163 +275,167 @@ final class LeadershipTransfer {
     /**
      * Starts a switchover, or joins the one in progress.
      *
-     * @param wanted the new leader, or empty for the best candidate
-     * @param told completed with the new leader, which may differ from {@code wanted} if an election interferes, or
+     * @param target the new leader, or empty for the best candidate
+     * @param completion completed with the new leader, which may differ from {@code target} if an election interferes, or
      *     failed with an {@link OperationException}
      */
-    void begin(Optional<NodeId> wanted, Mode how, CompletableFuture<NodeId> told) {
+    void startSwitchover(Optional<NodeId> target, Mode requestedMode, CompletableFuture<NodeId> completion) {
         List<NodeId> candidates = candidates();
-        if (!active() && wanted.isPresent() && !candidates.contains(wanted.get())) {
-            told.completeExceptionally(
-                    new OperationException(wanted.get() + " cannot lead now (expected: one of " + candidates + ")"));
+        if (!isActive() && target.isPresent() && !candidates.contains(target.get())) {
+            completion.completeExceptionally(
+                    new OperationException(target.get() + " cannot lead now (expected: one of " + candidates + ")"));
             return;
         }
-        if (!active()
-                && wanted.isPresent()
-                && LeaderChoice.lacksRoom(wanted.get(), parts.peers().get())) {
-            told.completeExceptionally(new OperationException(wanted.get() + " cannot lead: its disk is not writable"));
+        if (!isActive()
+                && target.isPresent()
+                && SuccessorSelector.hasUnwritableDisk(
+                        target.get(), parts.peers().get())) {
+            completion.completeExceptionally(
+                    new OperationException(target.get() + " cannot lead: its disk is not writable"));
             return;
         }
-        if (!active() && candidates.isEmpty() && how != Mode.LEAVE) {
-            told.completeExceptionally(new OperationException("no other node can lead now"));
+        if (!isActive() && candidates.isEmpty() && requestedMode != Mode.LEAVE) {
+            completion.completeExceptionally(new OperationException("no other node can lead now"));
             return;
         }
-        if (active()) {
-            mode = how.compareTo(mode) > 0 ? how : mode;
+        if (isActive()) {
+            mode = requestedMode.compareTo(mode) > 0 ? requestedMode : mode;
         } else {
             successors.clear();
-            successors.addAll(wanted.map(List::of).orElse(candidates));
-            done = new CompletableFuture<>();
-            mode = how;
+            successors.addAll(target.map(List::of).orElse(candidates));
+            result = new CompletableFuture<>();
+            mode = requestedMode;
             clean = true;
             attempt = 0;
             quiesce();
         }
-        var unused = done.whenComplete((leader, failure) -> {
+        var unused = result.whenComplete((leader, failure) -> {
             if (failure == null) {
-                told.complete(leader);
+                completion.complete(leader);
             } else {
-                told.completeExceptionally(failure);
+                completion.completeExceptionally(failure);
             }
         });
     }
 
     private void enter(Phase next) {
         phase = next;
-        phaseSinceNanos = thread.nanoTime();
+        phaseSinceNanos = executor.nanoTime();
         publish.run();
     }
 
     private void quiesce() {
         attempt++;
-        work = null;
+        clientActivity = null;
         enter(Phase.QUIESCING);
         wake.run();
     }
 
-    private boolean hasLasted(Duration limit) {
-        return thread.nanoTime() - phaseSinceNanos >= limit.toNanos();
+    private boolean phaseExceeds(Duration limit) {
+        return executor.nanoTime() - phaseSinceNanos >= limit.toNanos();
     }
 
     /**
      * Advances the switchover.
      *
-     * @param open whether clients may write to the engine
+     * @param writable whether clients may write to the engine
      */
-    void advance(boolean open) {
-        if (phase == Phase.PAUSED && hasLasted(PAUSE)) {
+    void advance(boolean writable) {
+        if (phase == Phase.PAUSED && phaseExceeds(RETRY_DELAY)) {
             quiesce();
         } else if (phase == Phase.QUIESCING) {
-            Clients.Work seen = work;
-            work = null;
-            if (!open || (seen != null && isQuiet(seen))) {
-                close(open);
-            } else if (!hasLasted(ATTEMPT)) {
-                ask();
-            } else if (attempt < ATTEMPTS) {
+            Clients.Work activity = clientActivity;
+            clientActivity = null;
+            if (!writable || (activity != null && isQuiet(activity))) {
+                closeWrites(writable);
+            } else if (!phaseExceeds(QUIESCE_TIMEOUT)) {
+                pollClientActivity();
+            } else if (attempt < MAX_ATTEMPTS) {
                 enter(Phase.PAUSED);
-                thread.schedule(PAUSE, wake);
+                executor.schedule(RETRY_DELAY, wake);
             } else if (mode != Mode.IF_QUIET) {
-                close(true);
+                closeWrites(true);
             } else {
-                fail("client activity did not pause (" + (seen == null ? "unknown" : seen)
+                fail("client activity did not pause (" + (activity == null ? "unknown" : activity)
                         + "): this node remains the leader");
             }
         }
     }
 
-    private boolean isQuiet(Clients.Work seen) {
-        boolean leavesTransactions = attempt > PATIENT_ATTEMPTS && hasLasted(GRACE_OF_TRANSACTIONS);
-        return seen.executing() == 0 && (seen.inTransaction() == 0 || leavesTransactions);
+    private boolean isQuiet(Clients.Work activity) {
+        boolean ignoreOpenTransactions =
+                attempt > ATTEMPTS_AWAITING_TRANSACTIONS && phaseExceeds(TRANSACTION_GRACE_PERIOD);
+        return activity.executing() == 0 && (activity.inTransaction() == 0 || ignoreOpenTransactions);
     }
 
-    private void ask() {
-        if (asking) {
+    private void pollClientActivity() {
+        if (activityPollInFlight) {
             return;
         }
-        asking = true;
+        activityPollInFlight = true;
         parts.clients()
                 .work()
-                .whenComplete((seen, failure) -> thread.execute(() -> {
-                    asking = false;
-                    work = seen;
-                    if (seen != null && isQuiet(seen)) {
+                .whenComplete((activity, failure) -> executor.execute(() -> {
+                    activityPollInFlight = false;
+                    clientActivity = activity;
+                    if (activity != null && isQuiet(activity)) {
                         wake.run();
                     } else {
-                        thread.schedule(LOOK, wake);
+                        executor.schedule(POLL_INTERVAL, wake);
                     }
                 }));
     }
 
-    private void close(boolean open) {
-        long quiesced = (thread.nanoTime() - phaseSinceNanos) / 1_000_000;
+    private void closeWrites(boolean writable) {
+        long quiescedMillis = (executor.nanoTime() - phaseSinceNanos) / 1_000_000;
         enter(Phase.CLOSED);
-        if (open && runner.ready()) {
+        if (writable && runner.isReady()) {
             try { // The capture still acknowledges, so pending commits can finish.
-                clean = runner.engine().closeForWrites(mode == Mode.LEAVE ? settings.drain() : settings.close());
+                clean = runner.engine()
+                        .closeForWrites(mode == Mode.LEAVE ? settings.drainTimeout() : settings.fenceTimeout());
             } catch (EngineException e) {
                 clean = false;
             }
         }
         log.info(
                 "{} stopped accepting writes: attempts={} quiesced={}ms closed={}ms clean={}",
-                parts.own(),
+                parts.selfId(),
                 attempt,
-                quiesced,
-                (thread.nanoTime() - phaseSinceNanos) / 1_000_000,
+                quiescedMillis,
+                (executor.nanoTime() - phaseSinceNanos) / 1_000_000,
                 clean);
-        handToNext("no other node can lead now");
+        transferToNextSuccessor("no other node can lead now");
     }
 
-    private void handToNext(String problem) {
+    private void transferToNextSuccessor(String problem) {
         NodeId to = successors.poll();
         if (to == null) {
             fail(problem);
             return;
         }
-        CompletableFuture<NodeId> asked = done;
+        CompletableFuture<NodeId> pendingResult = result;
         transfer(to, failure -> {
-            boolean lost = phase != Phase.CLOSED; // The loss of leadership was reported first.
+            boolean leadershipLost = phase != Phase.CLOSED; // The loss of leadership was reported first.
             if (failure == null) {
-                log.info("{} transferred leadership to {}", parts.own(), to);
-                if (!lost) {
+                log.info("{} transferred leadership to {}", parts.selfId(), to);
+                if (!leadershipLost) {
                     enter(Phase.GONE);
                 }
-                asked.complete(to);
-            } else if (lost) {
-                Optional<NodeId> leader = parts.log().state().leader().filter(other -> !other.equals(parts.own()));
-                leader.ifPresent(asked::complete);
-                asked.completeExceptionally(
+                pendingResult.complete(to);
+            } else if (leadershipLost) {
+                Optional<NodeId> leader = parts.log().state().leader().filter(other -> !other.equals(parts.selfId()));
+                leader.ifPresent(pendingResult::complete);
+                pendingResult.completeExceptionally(
                         new OperationException("leadership moved, but not to " + to + ": " + failure.getMessage()));
             } else {
-                handToNext(to + " did not take leadership: " + failure.getMessage());
+                transferToNextSuccessor(to + " did not take leadership: " + failure.getMessage());
             }
         });
     }
 
     /** Fails the switchover, because leadership could not be transferred. */
-    private void fail(String why) {
-        log.warn("{} keeps leadership: {}", parts.own(), why);
+    private void fail(String reason) {
+        log.warn("{} keeps leadership: {}", parts.selfId(), reason);
         boolean wasClosed = phase == Phase.CLOSED;
         if (mode == Mode.LEAVE) {
             enter(Phase.GONE);
@@ -437,9 +444,9 @@ final class LeadershipTransfer {
                 reopen();
             }
             enter(Phase.NONE);
-            transfers.failed();
+            transferBackOff.recordFailure();
         }
-        done.completeExceptionally(new OperationException(why));
+        result.completeExceptionally(new OperationException(reason));
         wake.run();
     }
 
@@ -447,25 +454,25 @@ final class LeadershipTransfer {
         try {
             runner.engine().openForWrites();
         } catch (RuntimeException e) {
-            log.warn("{}: cannot make the engine writable again; killing it: {}", parts.own(), FailureText.of(e));
+            log.warn("{}: cannot make the engine writable again; killing it: {}", parts.selfId(), FailureText.of(e));
             runner.kill();
         }
     }
 
     /** Handles the end of this node's leadership, whether planned or not. */
-    void over(RoleInputs.Snapshot now, String reason) {
-        if (!active()) {
+    void onLeadershipLost(RoleInputs.Snapshot inputs, String reason) {
+        if (!isActive()) {
             return;
         }
         phase = Phase.NONE;
         if (transferring) {
             return; // The transfer's callback completes the result.
         }
-        Optional<NodeId> leader = now.leader().filter(node -> !node.equals(parts.own()));
+        Optional<NodeId> leader = inputs.leader().filter(node -> !node.equals(parts.selfId()));
         if (leader.isPresent()) {
-            done.complete(leader.get());
+            result.complete(leader.get());
         } else {
-            done.completeExceptionally(new OperationException(reason));
+            result.completeExceptionally(new OperationException(reason));
         }
     }
 }

@@ -7,8 +7,8 @@ import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
-import io.shareddb.cluster.role.reconcile.RolePlan;
-import io.shareddb.cluster.role.tuning.VariableSharing;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.cluster.role.tuning.VariableReplicator;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.role.RoleView;
@@ -39,48 +39,49 @@ import org.slf4j.LoggerFactory;
 public final class NodeRole implements Role {
     private static final Logger log = LoggerFactory.getLogger(NodeRole.class);
 
-    private final RoleParts parts;
+    private final RoleDependencies parts;
     private final RoleSettings settings;
-    private final RoleExecutor thread;
+    private final RoleExecutor executor;
     private final RoleInputs inputs;
     private final RolePublisher publisher;
-    private final EngineRunner runner;
-    private final StatusReason trouble = new StatusReason();
-    private final LeaderSync sync;
-    private final VariableSharing variables;
+    private final EngineSupervisor runner;
+    private final StatusReason statusReason = new StatusReason();
+    private final DurabilityPolicy durability;
+    private final VariableReplicator variables;
     private final LeadershipTransfer handOver;
-    private final Rebuild rebuild;
-    private final FollowerState following;
-    private final LeaderState leading;
-    private final RoleStateMachine machine;
-    private final RoleDescription description;
-    private final AtomicBoolean queued = new AtomicBoolean();
+    private final Reseeding reseeding;
+    private final FollowerState follower;
+    private final LeaderState leader;
+    private final RoleStateMachine stateMachine;
+    private final RoleViewBuilder viewBuilder;
+    private final AtomicBoolean stepQueued = new AtomicBoolean();
 
     /**
      * Creates a role, which is inactive until {@link #start} is called.
      *
-     * @param thread the executor, which this role owns from now on
+     * @param executor the executor, which this role owns from now on
      */
-    public NodeRole(RoleParts parts, RoleSettings settings, RoleExecutor thread) {
+    public NodeRole(RoleDependencies parts, RoleSettings settings, RoleExecutor executor) {
         this.parts = parts;
         this.settings = settings;
-        this.thread = thread;
+        this.executor = executor;
         this.inputs = new RoleInputs(this::wake);
-        this.publisher = new RolePublisher(parts.own().value());
-        this.runner = new EngineRunner(parts.engine(), parts.clients(), thread, settings, this::wake);
-        RoleContext role = new RoleContext(parts, settings, thread, inputs, runner, trouble, this::wake, this::publish);
-        RolePlan plan = new RolePlan(parts.store());
-        Adoption adoption = new Adoption(parts.own(), parts.adopted(), parts.archive());
-        CommitHorizonCheck settlement =
-                new CommitHorizonCheck(parts.own(), parts.log(), parts.archive(), parts.peers(), thread, this::wake);
-        this.sync = new LeaderSync(parts, plan, thread);
-        this.variables = new VariableSharing(thread);
-        this.handOver = new LeadershipTransfer(parts, settings, thread, runner, adoption, this::wake, this::publish);
-        this.rebuild = new Rebuild(role, plan, settlement);
-        this.following = new FollowerState(role, plan, settlement, adoption, handOver, rebuild, sync);
-        this.leading = new LeaderState(role, handOver, following, rebuild, sync);
-        this.machine = new RoleStateMachine(role, handOver, following, leading, rebuild, sync);
-        this.description = new RoleDescription(role, handOver, following, leading, rebuild, sync);
+        this.publisher = new RolePublisher(parts.selfId().value());
+        this.runner = new EngineSupervisor(parts.engine(), parts.clients(), executor, settings, this::wake);
+        RoleContext context =
+                new RoleContext(parts, settings, executor, inputs, runner, statusReason, this::wake, this::publish);
+        PersistentRoleState plan = new PersistentRoleState(parts.store());
+        Adoption adoption = new Adoption(parts.selfId(), parts.adopted(), parts.archive());
+        CommitHorizonCheck commitHorizon = new CommitHorizonCheck(
+                parts.selfId(), parts.log(), parts.archive(), parts.peers(), executor, this::wake);
+        this.durability = new DurabilityPolicy(parts, plan, executor);
+        this.variables = new VariableReplicator(executor);
+        this.handOver = new LeadershipTransfer(parts, settings, executor, runner, adoption, this::wake, this::publish);
+        this.reseeding = new Reseeding(context, plan, commitHorizon);
+        this.follower = new FollowerState(context, plan, commitHorizon, adoption, handOver, reseeding, durability);
+        this.leader = new LeaderState(context, handOver, follower, reseeding, durability);
+        this.stateMachine = new RoleStateMachine(context, handOver, follower, leader, reseeding, durability);
+        this.viewBuilder = new RoleViewBuilder(context, handOver, follower, leader, reseeding, durability);
     }
 
     /**
@@ -89,10 +90,10 @@ public final class NodeRole implements Role {
      */
     @Override
     public void start() {
-        thread.execute(() -> {
-            machine.start();
+        executor.execute(() -> {
+            stateMachine.start();
             poll();
-            turn();
+            runStep();
         });
     }
 
@@ -103,7 +104,7 @@ public final class NodeRole implements Role {
 
     @Override
     public void addListener(Consumer<RoleView> listener) {
-        publisher.add(listener);
+        publisher.addListener(listener);
     }
 
     /** Returns the engine's description, or empty before its first start. */
@@ -115,62 +116,64 @@ public final class NodeRole implements Role {
     Progress progress() {
         return publisher.view().writable()
                 ? new Progress(parts.archive().committed().seq(), 0)
-                : following.progress();
+                : follower.progress();
     }
 
     @Override
-    public LeadershipListener leadership() {
+    public LeadershipListener leadershipListener() {
         return inputs;
     }
 
     @Override
-    public CompletionStage<NodeId> handOver(Optional<NodeId> to, boolean insist) {
+    public CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force) {
         CompletableFuture<NodeId> result = new CompletableFuture<>();
-        LeadershipTransfer.Mode mode = insist ? LeadershipTransfer.Mode.INSIST : LeadershipTransfer.Mode.IF_QUIET;
-        thread.execute(() -> {
-            if (machine.isStopped()
-                    || inputs.now().stopping()
+        LeadershipTransfer.Mode mode = force ? LeadershipTransfer.Mode.FORCE : LeadershipTransfer.Mode.IF_QUIET;
+        executor.execute(() -> {
+            if (stateMachine.isStopped()
+                    || inputs.snapshot().stopping()
                     || !publisher.view().writable()) {
-                result.completeExceptionally(new OperationException(parts.own() + " is not the leader"));
+                result.completeExceptionally(new OperationException(parts.selfId() + " is not the leader"));
             } else {
-                handOver.begin(to, mode, result);
+                handOver.startSwitchover(to, mode, result);
             }
         });
         return result;
     }
 
     @Override
-    public void drain(boolean on) {
-        inputs.draining(on);
+    public void drain(boolean enabled) {
+        inputs.setDraining(enabled);
     }
 
     @Override
     public CompletionStage<Void> reseed(String reason) {
-        CompletableFuture<Void> due = new CompletableFuture<>();
-        thread.execute(() -> {
-            String refusal = refusalOfReseed();
+        CompletableFuture<Void> scheduled = new CompletableFuture<>();
+        executor.execute(() -> {
+            String refusal = reseedRefusalReason();
             if (refusal != null) {
-                due.completeExceptionally(new OperationException(parts.own() + refusal));
+                scheduled.completeExceptionally(new OperationException(parts.selfId() + refusal));
                 return;
             }
-            if (!rebuild.due()) {
-                rebuild.request(reason);
+            if (!reseeding.isPending()) {
+                reseeding.request(reason);
             }
             publish();
-            due.complete(null);
+            scheduled.complete(null);
             wake();
         });
-        return due;
+        return scheduled;
     }
 
-    private @Nullable String refusalOfReseed() {
-        if (machine.isStopped() || inputs.now().stopping()) {
+    private @Nullable String reseedRefusalReason() {
+        if (stateMachine.isStopped() || inputs.snapshot().stopping()) {
             return " is stopping";
         }
-        if (inputs.now().leads()) {
+        if (inputs.snapshot().isLeader()) {
             return " is the leader: run 'shareddb cluster switchover' first";
         }
-        return parts.reseed().possible() ? null : " cannot be reseeded now: no other node can provide a copy";
+        return parts.snapshotInstaller().hasDonor()
+                ? null
+                : " cannot be reseeded now: no other node can provide a copy";
     }
 
     /**
@@ -178,32 +181,32 @@ public final class NodeRole implements Role {
      */
     @Override
     public CompletionStage<Void> stop() {
-        inputs.stop();
-        return machine.whenStopped();
+        inputs.requestStop();
+        return stateMachine.whenStopped();
     }
 
     @Override
     public void close() {
-        Duration limit = settings.drain()
-                .plus(settings.transfer())
-                .plus(settings.transfer())
-                .plus(settings.stop())
-                .plus(settings.stop());
+        Duration timeout = settings.drainTimeout()
+                .plus(settings.transferTimeout())
+                .plus(settings.transferTimeout())
+                .plus(settings.stopTimeout())
+                .plus(settings.stopTimeout());
         try {
-            stop().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            stop().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("{} did not stop gracefully within {}ms; killing its engine", parts.own(), limit.toMillis());
+            log.warn("{} did not stop gracefully within {}ms; killing its engine", parts.selfId(), timeout.toMillis());
             parts.engine().kill();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             parts.engine().kill();
         }
-        thread.close();
+        executor.close();
     }
 
     private void wake() {
-        if (queued.compareAndSet(false, true)) {
-            thread.execute(this::turn);
+        if (stepQueued.compareAndSet(false, true)) {
+            executor.execute(this::runStep);
         }
     }
 
@@ -211,52 +214,52 @@ public final class NodeRole implements Role {
      * Runs one step. The next step is queued behind tasks submitted in the meantime, such as the notification of an
      * engine exit.
      */
-    private void turn() {
-        queued.set(false);
-        if (!machine.isStarted()) {
+    private void runStep() {
+        stepQueued.set(false);
+        if (!stateMachine.isStarted()) {
             return;
         }
         try {
-            boolean more = machine.step(inputs.now());
+            boolean hasMoreSteps = stateMachine.step(inputs.snapshot());
             publish();
-            if (more) {
+            if (hasMoreSteps) {
                 wake();
             }
         } catch (RuntimeException e) {
-            log.error("{}: a role transition failed", parts.own(), e);
-            trouble.is(String.valueOf(e.getMessage()));
+            log.error("{}: a role transition failed", parts.selfId(), e);
+            statusReason.set(String.valueOf(e.getMessage()));
             publish();
-            thread.schedule(settings.maxBackOff(), this::wake);
+            executor.schedule(settings.maxBackOff(), this::wake);
         }
     }
 
     private void poll() {
-        if (machine.isStopped()) {
+        if (stateMachine.isStopped()) {
             return;
         }
-        if (runner.ready() && !rebuild.due()) {
-            following.look(following.compared() && !leading.stoppedFollowing(), this::engineAnswered);
-            if (following.silent()
-                    || following.stalled()
-                    || !description.upToDate()
-                    || !following.compared()) { // The awaited condition may be true by now.
+        if (runner.isReady() && !reseeding.isPending()) {
+            follower.poll(follower.isReconciled() && !leader.stoppedFollowing(), this::onEngineResponse);
+            if (follower.isUnresponsive()
+                    || follower.isStalled()
+                    || !viewBuilder.isUpToDate()
+                    || !follower.isReconciled()) { // The awaited condition may be true by now.
                 wake();
             }
         }
-        if (inputs.now().lacksUpTo() > 0) {
+        if (inputs.snapshot().lastMissingIndex() > 0) {
             wake(); // A node that has the missing log entries may have returned.
         }
-        thread.schedule(settings.poll(), this::poll);
+        executor.schedule(settings.pollInterval(), this::poll);
     }
 
-    private void engineAnswered() {
-        if (runner.ready() && !rebuild.due()) {
-            variables.look(runner.engine());
+    private void onEngineResponse() {
+        if (runner.isReady() && !reseeding.isPending()) {
+            variables.poll(runner.engine());
         }
-        if (leading.takeover() != null) {
-            leading.look();
-        } else if (following.compared() && runner.ready() && !rebuild.due()) {
-            following.keepUp();
+        if (leader.promotion() != null) {
+            leader.poll();
+        } else if (follower.isReconciled() && runner.isReady() && !reseeding.isPending()) {
+            follower.tuneApplier();
         }
     }
 
@@ -264,19 +267,19 @@ public final class NodeRole implements Role {
     public CompletionStage<Void> prepareRemoval() {
         return CompletableFuture.runAsync(
                 () -> {
-                    if (runner.ready() && leading.isOpen()) {
-                        sync.resume(runner.engine());
+                    if (runner.isReady() && leader.isWritable()) {
+                        durability.resumeSyncing(runner.engine());
                     }
                 },
-                thread::execute);
+                executor::execute);
     }
 
     @Override
     public CompletionStage<Void> recordVariables() {
         CompletableFuture<Void> recorded = new CompletableFuture<>();
-        thread.execute(() -> {
-            if (runner.ready()) {
-                variables.record(runner.engine()).whenComplete((done, failure) -> {
+        executor.execute(() -> {
+            if (runner.isReady()) {
+                variables.record(runner.engine()).whenComplete((unused, failure) -> {
                     if (failure == null) {
                         recorded.complete(null);
                     } else {
@@ -291,16 +294,16 @@ public final class NodeRole implements Role {
     }
 
     @Override
-    public CompletionStage<Void> adoptVariables(EnginePosition position, Duration limit) {
+    public CompletionStage<Void> adoptVariables(EnginePosition position, Duration timeout) {
         return CompletableFuture.completedFuture(position)
                 .thenComposeAsync(
-                        wanted -> runner.ready() && !rebuild.due()
-                                ? variables.adopt(runner.engine(), wanted, limit)
+                        target -> runner.isReady() && !reseeding.isPending()
+                                ? variables.apply(runner.engine(), target, timeout)
                                 : CompletableFuture.completedFuture(null),
-                        thread::execute);
+                        executor::execute);
     }
 
     private void publish() {
-        publisher.publish(description.view(inputs.now(), machine.isStopped()));
+        publisher.publish(viewBuilder.build(inputs.snapshot(), stateMachine.isStopped()));
     }
 }

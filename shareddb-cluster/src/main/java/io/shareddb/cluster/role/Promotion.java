@@ -3,7 +3,7 @@ package io.shareddb.cluster.role;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
-import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.CommitPoint;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,20 +39,20 @@ final class Promotion {
     }
 
     /** The longest time that one step may block the role thread. */
-    private static final Duration SLICE = Duration.ofMillis(100);
+    private static final Duration MAX_STEP_DURATION = Duration.ofMillis(100);
 
     private final long term;
-    private final Committed target;
-    private final RoleParts parts;
+    private final CommitPoint target;
+    private final RoleDependencies parts;
     private final Engine engine;
     private final Runnable wake;
     private final long startedNanos;
     private final boolean ahead;
-    private Step next;
+    private Step nextStep;
     private EngineMode engineMode;
     private @Nullable CaptureSession capture;
-    private @Nullable CompletableFuture<Void> epoch;
-    private volatile @Nullable Throwable captureLost;
+    private @Nullable CompletableFuture<Void> epochOpened;
+    private volatile @Nullable Throwable captureFailure;
 
     /**
      * Creates a promotion without performing a step.
@@ -60,13 +60,13 @@ final class Promotion {
      * @param term the term in which this node leads; it has all entries of earlier terms
      * @param ahead whether the engine is ahead of the history, and therefore not following
      */
-    Promotion(long term, RoleParts parts, Engine engine, boolean ahead, long startedNanos, Runnable wake) {
+    Promotion(long term, RoleDependencies parts, Engine engine, boolean ahead, long startedNanos, Runnable wake) {
         this.term = term;
         this.parts = parts;
         this.engine = engine;
         this.ahead = ahead;
         this.engineMode = ahead ? EngineMode.DETACHED : EngineMode.FOLLOWING;
-        this.next = ahead ? Step.PREPARE : Step.AWAIT_APPLIED;
+        this.nextStep = ahead ? Step.PREPARE : Step.AWAIT_APPLIED;
         this.startedNanos = startedNanos;
         this.wake = wake;
         this.target = parts.archive().committed();
@@ -80,12 +80,12 @@ final class Promotion {
         return startedNanos;
     }
 
-    Step next() {
-        return next;
+    Step nextStep() {
+        return nextStep;
     }
 
-    boolean done() {
-        return next == Step.DONE;
+    boolean isDone() {
+        return nextStep == Step.DONE;
     }
 
     /** Returns whether the engine may have stopped following. */
@@ -94,14 +94,14 @@ final class Promotion {
     }
 
     /** Returns whether clients may have written to the engine. */
-    boolean opened() {
+    boolean openedForWrites() {
         return engineMode == EngineMode.WRITABLE;
     }
 
     /** Returns why the capture failed, or null if it has not failed. */
     @Nullable
-    Throwable captureLost() {
-        return captureLost;
+    Throwable captureFailure() {
+        return captureFailure;
     }
 
     /**
@@ -111,28 +111,28 @@ final class Promotion {
      * @throws EngineException if the step failed; other runtime exceptions are possible too
      */
     boolean advance() {
-        switch (next) {
+        switch (nextStep) {
             case AWAIT_APPLIED -> {
-                if (target.seq() == 0 || engine.awaitApplied(target.position(), SLICE)) {
-                    next = Step.STOP_FOLLOWING;
+                if (target.seq() == 0 || engine.awaitApplied(target.position(), MAX_STEP_DURATION)) {
+                    nextStep = Step.STOP_FOLLOWING;
                 }
             }
             case STOP_FOLLOWING -> {
                 engineMode = EngineMode.DETACHED;
                 engine.stopFollowing();
-                next = Step.PREPARE;
+                nextStep = Step.PREPARE;
             }
             case PREPARE -> {
                 engine.prepareToLead(term);
-                next = Step.CONNECT_CAPTURE;
+                nextStep = Step.CONNECT_CAPTURE;
             }
             case CONNECT_CAPTURE -> {
-                Consumer<Throwable> lost = cause -> {
-                    captureLost = cause;
+                Consumer<Throwable> onFailure = cause -> {
+                    captureFailure = cause;
                     wake.run();
                 };
-                capture = parts.captures().connect(term, lost);
-                next = Step.OPEN_EPOCH;
+                capture = parts.captureFactory().connect(term, onFailure);
+                nextStep = Step.OPEN_EPOCH;
             }
             case OPEN_EPOCH -> {
                 CaptureSession session = capture;
@@ -140,12 +140,12 @@ final class Promotion {
                     throw new IllegalStateException("no binlog capture is running to open epoch " + term);
                 }
                 CompletableFuture<Void> opening = session.openEpoch().toCompletableFuture();
-                epoch = opening; // Keep this future: unlike the dependent stage, it is done when the role wakes.
-                var unused = opening.whenComplete((done, failure) -> wake.run());
-                next = Step.AWAIT_EPOCH;
+                epochOpened = opening; // Keep this future: unlike the dependent stage, it is done when the role wakes.
+                var unused = opening.whenComplete((result, failure) -> wake.run());
+                nextStep = Step.AWAIT_EPOCH;
             }
             case AWAIT_EPOCH -> {
-                CompletableFuture<Void> opening = epoch;
+                CompletableFuture<Void> opening = epochOpened;
                 if (opening == null || !opening.isDone()) {
                     return false;
                 }
@@ -154,21 +154,21 @@ final class Promotion {
                 } catch (CompletionException e) {
                     throw new EngineException("epoch " + term + " could not be opened in the Raft log", e);
                 }
-                next = ahead ? Step.AWAIT_CAPTURED : Step.OPEN_FOR_WRITES;
+                nextStep = ahead ? Step.AWAIT_CAPTURED : Step.OPEN_FOR_WRITES;
             }
             case AWAIT_CAPTURED -> {
-                Committed now = parts.archive().committed();
-                if (!isIn(engine.state(), now)) {
-                    var unused = parts.archive().whenSeq(now.seq() + 1).thenRun(wake);
+                CommitPoint committed = parts.archive().committed();
+                if (!isFullyCommitted(engine.state(), committed)) {
+                    var unused = parts.archive().whenSeq(committed.seq() + 1).thenRun(wake);
                     return false;
                 }
-                next = Step.OPEN_FOR_WRITES;
+                nextStep = Step.OPEN_FOR_WRITES;
             }
             case OPEN_FOR_WRITES -> {
                 parts.clients().beforeWrites(parts.engine());
                 engineMode = EngineMode.WRITABLE;
                 engine.openForWrites();
-                next = Step.DONE;
+                nextStep = Step.DONE;
             }
             case DONE -> {
                 return false;
@@ -177,9 +177,9 @@ final class Promotion {
         return true;
     }
 
-    private boolean isIn(EngineState state, Committed now) {
+    private boolean isFullyCommitted(EngineState state, CommitPoint committed) {
         return state.originated().map(parts.archive()::isCommitted).orElseGet(() -> state.applied()
-                .equals(now.position()));
+                .equals(committed.position()));
     }
 
     /** Stops acknowledging the engine's commits. Idempotent. */

@@ -20,7 +20,7 @@ public interface Role extends AutoCloseable {
     void start();
 
     /** Returns the listener for the Raft log's leadership events. May be called before {@link #start}. */
-    LeadershipListener leadership();
+    LeadershipListener leadershipListener();
 
     /** Returns the current state of the role. */
     RoleView view();
@@ -36,11 +36,11 @@ public interface Role extends AutoCloseable {
      * only on this node's engine.
      *
      * @param to the new leader, or empty for the best candidate
-     * @param insist whether to abort client work if client activity never pauses
+     * @param force whether to abort client work if client activity never pauses
      * @return a stage that completes with the new leader, which may not accept writes yet, or fails with
      *     {@link OperationException}
      */
-    CompletionStage<NodeId> handOver(Optional<NodeId> to, boolean insist);
+    CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force);
 
     /**
      * Replicates the global variables that clients have set on this leader's engine.
@@ -53,11 +53,11 @@ public interface Role extends AutoCloseable {
 
     /**
      * Applies the cluster's global variables to this follower's engine, as soon as it has applied {@code position} or
-     * {@code limit} has elapsed.
+     * {@code timeout} has elapsed.
      *
      * @return a stage that completes when the variables are set, or immediately if no engine is available
      */
-    default CompletionStage<Void> adoptVariables(EnginePosition position, Duration limit) {
+    default CompletionStage<Void> adoptVariables(EnginePosition position, Duration timeout) {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -73,7 +73,7 @@ public interface Role extends AutoCloseable {
      * Starts or cancels a drain. A drained node leaves leadership to any other node that can lead. The drain also ends
      * when the process exits.
      */
-    void drain(boolean on);
+    void drain(boolean enabled);
 
     /**
      * Replaces the data of this node's engine with a snapshot from another node, or by replaying the entire history.

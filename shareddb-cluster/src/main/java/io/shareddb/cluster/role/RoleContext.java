@@ -8,24 +8,24 @@ import io.shareddb.cluster.role.loop.StatusReason;
 /**
  * The state and services that the components of one role share.
  *
- * @param trouble the human-readable status reason from the last step
+ * @param statusReason the human-readable status reason from the last step
  * @param wake schedules the role's next step; may be called from any thread
  * @param publish publishes the current role; role thread only
  */
 record RoleContext(
-        RoleParts parts,
+        RoleDependencies parts,
         RoleSettings settings,
-        RoleExecutor thread,
+        RoleExecutor executor,
         RoleInputs inputs,
-        EngineRunner runner,
-        StatusReason trouble,
+        EngineSupervisor runner,
+        StatusReason statusReason,
         Runnable wake,
         Runnable publish) {
-    BackOff backOff() {
-        return new BackOff(thread, settings.firstBackOff(), settings.maxBackOff());
+    BackOff newBackOff() {
+        return new BackOff(executor, settings.firstBackOff(), settings.maxBackOff());
     }
 
-    long millisSince(long nanos) {
-        return (thread.nanoTime() - nanos) / 1_000_000;
+    long millisSince(long startNanos) {
+        return (executor.nanoTime() - startNanos) / 1_000_000;
     }
 }

@@ -16,20 +16,20 @@ import org.slf4j.LoggerFactory;
 final class RolePublisher {
     private static final Logger log = LoggerFactory.getLogger(RolePublisher.class);
 
-    private final String name;
+    private final String nodeName;
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
     private volatile RoleView view =
             new RoleView(NodeState.STARTING, "waiting to be started", 0, Optional.empty(), false, false, false);
 
-    RolePublisher(String name) {
-        this.name = name;
+    RolePublisher(String nodeName) {
+        this.nodeName = nodeName;
     }
 
     RoleView view() {
         return view;
     }
 
-    void add(Consumer<RoleView> listener) {
+    void addListener(Consumer<RoleView> listener) {
         listeners.add(listener);
         listener.accept(view);
     }
@@ -50,13 +50,13 @@ final class RolePublisher {
                 && before.writable() == next.writable()
                 && before.readable() == next.readable();
         if (reasonOnly) {
-            log.debug("{} {}: {}", name, next.state(), next.reason());
+            log.debug("{} {}: {}", nodeName, next.state(), next.reason());
         } else if (next.state() == NodeState.FAILED) {
-            log.error("{} FAILED: {}", name, next.reason());
+            log.error("{} FAILED: {}", nodeName, next.reason());
         } else {
             log.info(
                     "{} {}: epoch={} leader={} writable={} readable={} {}",
-                    name,
+                    nodeName,
                     next.state(),
                     next.epoch(),
                     next.leader().map(Object::toString).orElse("none"),
@@ -68,7 +68,7 @@ final class RolePublisher {
             try {
                 listener.accept(next);
             } catch (RuntimeException e) {
-                log.error("{}: a role listener failed on {}", name, next, e);
+                log.error("{}: a role listener failed on {}", nodeName, next, e);
             }
         }
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class RoleStateMachine {
     private static final Logger log = LoggerFactory.getLogger(RoleStateMachine.class);
     /** The Raft log starts after this time even without an engine, because the cluster may need this node's vote. */
-    private static final Duration LOG_WAITS_FOR_ENGINE = Duration.ofSeconds(15);
+    private static final Duration MAX_LOG_START_DELAY = Duration.ofSeconds(15);
 
     /** A state and its cause. The cause is empty for states whose step needs none. */
     private record Decision(RoleState state, String cause) {
@@ -29,13 +29,13 @@ final class RoleStateMachine {
     }
 
     private final RoleContext role;
-    private final EngineRunner runner;
+    private final EngineSupervisor runner;
     private final LeadershipTransfer transfer;
     private final FollowerState follower;
     private final LeaderState leader;
-    private final Rebuild rebuild;
-    private final LeaderSync sync;
-    private final PlannedStop plannedStop;
+    private final Reseeding reseeding;
+    private final DurabilityPolicy durability;
+    private final GracefulShutdown plannedStop;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private Lifecycle lifecycle = Lifecycle.NEW;
@@ -47,26 +47,26 @@ final class RoleStateMachine {
             LeadershipTransfer transfer,
             FollowerState follower,
             LeaderState leader,
-            Rebuild rebuild,
-            LeaderSync sync) {
+            Reseeding reseeding,
+            DurabilityPolicy durability) {
         this.role = role;
         this.runner = role.runner();
         this.transfer = transfer;
         this.follower = follower;
         this.leader = leader;
-        this.rebuild = rebuild;
-        this.sync = sync;
-        this.plannedStop = new PlannedStop(role, transfer, leader, sync);
+        this.reseeding = reseeding;
+        this.durability = durability;
+        this.plannedStop = new GracefulShutdown(role, transfer, leader, durability);
     }
 
     /** Allows steps from now on. Call this method once. */
     void start() {
         lifecycle = Lifecycle.AWAITING_ENGINE;
-        startedNanos = role.thread().nanoTime();
-        if (sync.lost()) {
-            rebuild.request("the machine lost power while this node was the leader");
+        startedNanos = role.executor().nanoTime();
+        if (durability.lostUnsyncedData()) {
+            reseeding.request("the machine lost power while this node was the leader");
         }
-        role.thread().schedule(LOG_WAITS_FOR_ENGINE, role.wake());
+        role.executor().schedule(MAX_LOG_START_DELAY, role.wake());
     }
 
     boolean isStarted() {
@@ -87,16 +87,16 @@ final class RoleStateMachine {
      *
      * @return whether the next step can follow at once
      */
-    boolean step(RoleInputs.Snapshot now) {
-        Decision decision = decide(now);
+    boolean step(RoleInputs.Snapshot inputs) {
+        Decision decision = decide(inputs);
         return switch (decision.state()) {
             case STOPPED, LOG_FAILED, FOLLOWING -> false;
             case STOPPING -> {
-                advanceStop(now);
+                advanceStop(inputs);
                 yield false;
             }
             case STEPPING_DOWN -> {
-                leader.end(now, decision.cause());
+                leader.demote(inputs, decision.cause());
                 yield true;
             }
             case STARTING_LOG -> {
@@ -104,60 +104,61 @@ final class RoleStateMachine {
                 yield true;
             }
             case ENGINE_BUSY -> {
-                transfer.giveAwayWithoutEngine(now, "the engine is not ready");
+                transfer.stepDownWithoutEngine(inputs, "the engine is not ready");
                 yield false;
             }
             case RESEEDING_STOPPED_ENGINE -> {
-                transfer.giveAwayWithoutEngine(now, "the engine is not running");
-                beginReseed(now);
+                transfer.stepDownWithoutEngine(inputs, "the engine is not running");
+                beginReseed(inputs);
                 yield false;
             }
             case ENGINE_DOWN -> {
-                transfer.giveAwayWithoutEngine(now, "the engine is not running");
-                yield recoverEngine(now);
+                transfer.stepDownWithoutEngine(inputs, "the engine is not running");
+                yield recoverEngine(inputs);
             }
             case ENGINE_HUNG -> {
                 killHungEngine();
                 yield true;
             }
             case RESEEDING -> {
-                reseedRunningEngine(now);
+                reseedRunningEngine(inputs);
                 yield false;
             }
             case SNAPSHOT_INCOMPLETE -> {
-                rebuild.request(decision.cause());
-                reseedRunningEngine(now);
+                reseeding.request(decision.cause());
+                reseedRunningEngine(inputs);
                 yield false;
             }
-            case DATA_DISTRUSTED -> logStarted() && rebuild.resolveDistrust(decision.cause(), now.leads());
-            case RECONCILING -> logStarted() && follower.begin(now);
-            case PROMOTING, TRANSFERRING, LEADING -> leader.advance(now);
+            case DATA_DISTRUSTED ->
+                isLogStarted() && reseeding.resolveUntrustedData(decision.cause(), inputs.isLeader());
+            case RECONCILING -> isLogStarted() && follower.tryFollow(inputs);
+            case PROMOTING, TRANSFERRING, LEADING -> leader.advance(inputs);
             case DEPOSED_WHILE_AHEAD -> {
-                follower.interrupted();
+                follower.invalidate();
                 yield true;
             }
             case APPLIER_STOPPED -> {
-                follower.again();
+                follower.recoverApplier();
                 yield true;
             }
-            case ELECTED -> leader.begin(now);
+            case ELECTED -> leader.tryPromote(inputs);
         };
     }
 
     /** Checks the conditions of the states in the order of their declaration. */
-    private Decision decide(RoleInputs.Snapshot now) {
+    private Decision decide(RoleInputs.Snapshot inputs) {
         if (isStopped()) {
             return new Decision(RoleState.STOPPED);
         }
-        if (now.stopping()) {
+        if (inputs.stopping()) {
             return new Decision(RoleState.STOPPING);
         }
-        forgetReplacedEngine();
-        String reasonToStepDown = leader.reasonToEnd(now);
+        resetIfEngineRestarted();
+        String reasonToStepDown = leader.demotionReason(inputs);
         if (reasonToStepDown != null) {
             return new Decision(RoleState.STEPPING_DOWN, reasonToStepDown);
         }
-        if (now.fatal() != null) {
+        if (inputs.fatalError() != null) {
             return new Decision(RoleState.LOG_FAILED);
         }
         if (isLogStartDue()) {
@@ -166,21 +167,21 @@ final class RoleStateMachine {
         return switch (runner.condition()) {
             case BUSY -> new Decision(RoleState.ENGINE_BUSY);
             case DOWN -> new Decision(stateOfStoppedEngine());
-            case READY -> decideForRunningEngine(now);
+            case READY -> decideForRunningEngine(inputs);
         };
     }
 
     /** Discards the follower state after an engine restart, because a new engine process neither follows nor leads. */
-    private void forgetReplacedEngine() {
+    private void resetIfEngineRestarted() {
         if (engineGeneration != runner.generation()) {
             engineGeneration = runner.generation();
-            follower.forget();
+            follower.reset();
         }
     }
 
     private boolean isLogStartDue() {
-        boolean overdue = role.thread().nanoTime() - startedNanos >= LOG_WAITS_FOR_ENGINE.toNanos();
-        return lifecycle == Lifecycle.AWAITING_ENGINE && (runner.tried() || overdue);
+        boolean overdue = role.executor().nanoTime() - startedNanos >= MAX_LOG_START_DELAY.toNanos();
+        return lifecycle == Lifecycle.AWAITING_ENGINE && (runner.startAttempted() || overdue);
     }
 
     /**
@@ -188,52 +189,52 @@ final class RoleStateMachine {
      * runs.
      */
     private RoleState stateOfStoppedEngine() {
-        return role.parts().engine().managed() && rebuild.due()
+        return role.parts().engine().isManaged() && reseeding.isPending()
                 ? RoleState.RESEEDING_STOPPED_ENGINE
                 : RoleState.ENGINE_DOWN;
     }
 
-    private Decision decideForRunningEngine(RoleInputs.Snapshot now) {
-        if (follower.hangs()) {
+    private Decision decideForRunningEngine(RoleInputs.Snapshot inputs) {
+        if (follower.isHung()) {
             return new Decision(RoleState.ENGINE_HUNG);
         }
-        if (rebuild.due()) {
+        if (reseeding.isPending()) {
             return new Decision(RoleState.RESEEDING);
         }
-        String incomplete = runner.incomplete();
+        String incomplete = runner.incompleteReason();
         if (incomplete != null) {
             return new Decision(RoleState.SNAPSHOT_INCOMPLETE, incomplete);
         }
-        Optional<String> distrusted = role.parts().engine().distrusted();
+        Optional<String> distrusted = role.parts().engine().distrustReason();
         if (distrusted.isPresent()) {
             return new Decision(RoleState.DATA_DISTRUSTED, distrusted.get());
         }
-        return new Decision(follower.compared() ? stateOfVerifiedEngine(now) : RoleState.RECONCILING);
+        return new Decision(follower.isReconciled() ? stateOfVerifiedEngine(inputs) : RoleState.RECONCILING);
     }
 
-    private RoleState stateOfVerifiedEngine(RoleInputs.Snapshot now) {
-        Promotion promotion = leader.takeover();
+    private RoleState stateOfVerifiedEngine(RoleInputs.Snapshot inputs) {
+        Promotion promotion = leader.promotion();
         if (promotion != null) {
-            if (!promotion.done()) {
+            if (!promotion.isDone()) {
                 return RoleState.PROMOTING;
             }
-            return transfer.active() ? RoleState.TRANSFERRING : RoleState.LEADING;
+            return transfer.isActive() ? RoleState.TRANSFERRING : RoleState.LEADING;
         }
-        if (follower.ahead() && !now.leads()) {
+        if (follower.isAhead() && !inputs.isLeader()) {
             return RoleState.DEPOSED_WHILE_AHEAD;
         }
-        if (follower.brokeOff()) {
+        if (follower.applierStopped()) {
             return RoleState.APPLIER_STOPPED;
         }
-        return now.leads() ? RoleState.ELECTED : RoleState.FOLLOWING;
+        return inputs.isLeader() ? RoleState.ELECTED : RoleState.FOLLOWING;
     }
 
-    private boolean logStarted() {
+    private boolean isLogStarted() {
         return lifecycle == Lifecycle.RUNNING;
     }
 
-    private void advanceStop(RoleInputs.Snapshot now) {
-        if (plannedStop.advance(now, logStarted())) {
+    private void advanceStop(RoleInputs.Snapshot inputs) {
+        if (plannedStop.advance(inputs, isLogStarted())) {
             lifecycle = Lifecycle.STOPPED;
             role.publish().run();
             stopped.complete(null);
@@ -245,14 +246,14 @@ final class RoleStateMachine {
         try {
             role.parts().startLog().run();
         } catch (RuntimeException e) {
-            log.error("{}: the Raft log failed to start", role.parts().own(), e);
+            log.error("{}: the Raft log failed to start", role.parts().selfId(), e);
             role.inputs().onFatal(e);
         }
     }
 
     /** Starts the engine, or requests a reseed if its data is broken. Returns whether a reseed was requested. */
-    private boolean recoverEngine(RoleInputs.Snapshot now) {
-        if (role.parts().engine().managed() && logStarted() && rebuild.requestIfBroken(now.leads())) {
+    private boolean recoverEngine(RoleInputs.Snapshot inputs) {
+        if (role.parts().engine().isManaged() && isLogStarted() && reseeding.requestIfCorrupt(inputs.isLeader())) {
             return true;
         }
         runner.start();
@@ -262,19 +263,19 @@ final class RoleStateMachine {
     private void killHungEngine() {
         log.warn(
                 "{}: the engine has not answered for {}ms; killing it",
-                role.parts().own(),
-                role.settings().unresponsive().toMillis());
+                role.parts().selfId(),
+                role.settings().killTimeout().toMillis());
         runner.kill();
     }
 
-    private void reseedRunningEngine(RoleInputs.Snapshot now) {
-        transfer.giveAway(now, "the engine must be reseeded");
-        beginReseed(now);
+    private void reseedRunningEngine(RoleInputs.Snapshot inputs) {
+        transfer.stepDown(inputs, "the engine must be reseeded");
+        beginReseed(inputs);
     }
 
-    private void beginReseed(RoleInputs.Snapshot now) {
-        if (logStarted()) {
-            rebuild.begin(now.leads());
+    private void beginReseed(RoleInputs.Snapshot inputs) {
+        if (isLogStarted()) {
+            reseeding.startIfReady(inputs.isLeader());
         }
     }
 }

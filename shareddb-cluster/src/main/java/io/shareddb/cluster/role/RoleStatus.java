@@ -3,7 +3,7 @@ package io.shareddb.cluster.role;
 import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatusSource;
-import io.shareddb.cluster.repair.Reseed;
+import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
@@ -16,16 +16,16 @@ public final class RoleStatus implements NodeStatusSource {
     private final NodeRole role;
     private final TransactionArchive archive;
     private final EngineProcess engine;
-    private final Reseed reseed;
-    private final StaleReadPolicy withoutLeader;
+    private final SnapshotInstaller reseed;
+    private final StaleReadPolicy staleReadPolicy;
 
     /** Creates a status source that reports the state of {@code role}. */
-    public RoleStatus(NodeRole role, RoleParts parts, StaleReadPolicy withoutLeader) {
+    public RoleStatus(NodeRole role, RoleDependencies parts, StaleReadPolicy staleReadPolicy) {
         this.role = role;
-        this.withoutLeader = withoutLeader;
+        this.staleReadPolicy = staleReadPolicy;
         this.archive = parts.archive();
         this.engine = parts.engine();
-        this.reseed = parts.reseed();
+        this.reseed = parts.snapshotInstaller();
     }
 
     @Override
@@ -40,7 +40,7 @@ public final class RoleStatus implements NodeStatusSource {
                 view.epoch(),
                 view.leader().orElse(null),
                 view.writable(),
-                view.readable() && withoutLeader.refusesReads().isEmpty(),
+                view.readable() && staleReadPolicy.refusesReads().isEmpty(),
                 archive.committed().seq(),
                 progress.seq(),
                 progress.lagSeconds(),
@@ -51,8 +51,10 @@ public final class RoleStatus implements NodeStatusSource {
     }
 
     private String reason(RoleView view) {
-        boolean says = view.state() == NodeState.FOLLOWING || view.state() == NodeState.STARTING;
-        String missing = says ? withoutLeader.describe() : "";
-        return view.reason().isEmpty() || missing.isEmpty() ? view.reason() + missing : view.reason() + "; " + missing;
+        boolean reportsMissingLeader = view.state() == NodeState.FOLLOWING || view.state() == NodeState.STARTING;
+        String missingLeaderReason = reportsMissingLeader ? staleReadPolicy.describe() : "";
+        return view.reason().isEmpty() || missingLeaderReason.isEmpty()
+                ? view.reason() + missingLeaderReason
+                : view.reason() + "; " + missingLeaderReason;
     }
 }

@@ -14,29 +14,29 @@ import java.util.function.Supplier;
  */
 public final class StaleReadPolicy {
     /** A shorter absence of a leader is a normal election and is not reported. */
-    private static final Duration WORTH_A_WORD = Duration.ofSeconds(3);
+    private static final Duration REPORT_THRESHOLD = Duration.ofSeconds(3);
 
-    private final NodeId own;
-    private final LeaderAbsence absence;
-    private final Optional<Duration> readsEnd;
+    private final NodeId localId;
+    private final LeaderlessTimer absence;
+    private final Optional<Duration> staleReadLimit;
     private final Supplier<Optional<Members>> members;
     private final Supplier<List<PeerStatus>> peers;
 
     /**
-     * Creates the policy for node {@code own}.
+     * Creates the policy for node {@code localId}.
      *
-     * @param readsEnd how long the node serves reads without a leader, or empty for no limit
+     * @param staleReadLimit how long the node serves reads without a leader, or empty for no limit
      * @param members supplies the members of the Raft log, or empty while they are unknown
      */
     public StaleReadPolicy(
-            NodeId own,
-            LeaderAbsence absence,
-            Optional<Duration> readsEnd,
+            NodeId localId,
+            LeaderlessTimer absence,
+            Optional<Duration> staleReadLimit,
             Supplier<Optional<Members>> members,
             Supplier<List<PeerStatus>> peers) {
-        this.own = own;
+        this.localId = localId;
         this.absence = absence;
-        this.readsEnd = readsEnd;
+        this.staleReadLimit = staleReadLimit;
         this.members = members;
         this.peers = peers;
     }
@@ -46,7 +46,8 @@ public final class StaleReadPolicy {
      * accept stale data are never refused.
      */
     public Optional<Duration> refusesReads() {
-        return absence.duration().filter(lasts -> readsEnd.filter(end -> lasts.compareTo(end) >= 0)
+        return absence.duration().filter(elapsed -> staleReadLimit
+                .filter(limit -> elapsed.compareTo(limit) >= 0)
                 .isPresent());
     }
 
@@ -54,26 +55,27 @@ public final class StaleReadPolicy {
      * Returns a human-readable description of the leader's absence, or an empty string if there is nothing to report.
      */
     public String describe() {
-        Optional<Duration> lasts = absence.duration().filter(time -> time.compareTo(WORTH_A_WORD) >= 0);
-        if (lasts.isEmpty()) {
+        Optional<Duration> elapsed = absence.duration().filter(time -> time.compareTo(REPORT_THRESHOLD) >= 0);
+        if (elapsed.isEmpty()) {
             return "";
         }
         String reads = refusesReads().isPresent()
                 ? "writes are refused, and so are reads unless their consistency is eventual" + " (STALE_READS=refuse)"
                 : "writes are refused, and reads may return stale data";
-        return "no leader for " + lasts.get().toSeconds() + " s"
-                + members.get().map(this::voters).orElse("") + ": " + reads;
+        return "no leader for " + elapsed.get().toSeconds() + " s"
+                + members.get().map(this::describeVoters).orElse("") + ": " + reads;
     }
 
-    private String voters(Members known) {
+    private String describeVoters(Members currentMembers) {
         List<PeerStatus> statuses = peers.get();
-        long inSight = known.voters().stream()
-                .filter(voter -> voter.equals(own)
+        long reachableVoters = currentMembers.voters().stream()
+                .filter(voter -> voter.equals(localId)
                         || statuses.stream()
                                 .anyMatch(peer ->
                                         peer.reachable() && peer.member().id().equals(voter)))
                 .count();
-        int all = known.voters().size();
-        return ", " + inSight + " of " + all + " voters reachable (a quorum is " + (all / 2 + 1) + ")";
+        int voterCount = currentMembers.voters().size();
+        return ", " + reachableVoters + " of " + voterCount + " voters reachable (a quorum is " + (voterCount / 2 + 1)
+                + ")";
     }
 }

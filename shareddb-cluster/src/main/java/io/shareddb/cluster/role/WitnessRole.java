@@ -43,19 +43,19 @@ public final class WitnessRole implements Role, NodeStatusSource {
     private static final Logger log = LoggerFactory.getLogger(WitnessRole.class);
 
     /** The number of leadership transfer attempts after which a planned stop proceeds anyway. */
-    private static final int TRIES_TO_LEAVE = 3;
+    private static final int MAX_TRANSFERS_BEFORE_STOP = 3;
 
     /**
      * The collaborators of a witness.
      *
-     * @param own the id of this node
+     * @param localId the id of this node
      * @param log the Raft log, not yet started
      * @param startLog starts the log with the archive as its listener; blocks
      * @param archive the committed transaction history
      * @param peers supplies the last known status of the other members
      */
     public record Parts(
-            NodeId own,
+            NodeId localId,
             ReplicatedLog log,
             Runnable startLog,
             TransactionArchive archive,
@@ -64,32 +64,32 @@ public final class WitnessRole implements Role, NodeStatusSource {
     private final Parts parts;
     private final RoleSettings settings;
     private final RoleExecutor thread;
-    private final StaleReadPolicy withoutLeader;
+    private final StaleReadPolicy staleReadPolicy;
     private final RoleInputs inputs;
     private final RolePublisher publisher;
-    private final BackOff transfers;
-    private final AtomicBoolean queued = new AtomicBoolean();
+    private final BackOff transferBackOff;
+    private final AtomicBoolean passQueued = new AtomicBoolean();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     // Role thread only.
     private Lifecycle lifecycle = Lifecycle.NEW;
     private boolean transferring;
-    private boolean looksAgain;
-    private int tries;
+    private boolean recheckScheduled;
+    private int transferAttempts;
 
     /**
      * Creates the role, which stays inactive until {@link #start} is called.
      *
      * @param thread the executor, which this role owns from now on
      */
-    public WitnessRole(Parts parts, RoleSettings settings, RoleExecutor thread, StaleReadPolicy withoutLeader) {
+    public WitnessRole(Parts parts, RoleSettings settings, RoleExecutor thread, StaleReadPolicy staleReadPolicy) {
         this.parts = parts;
         this.settings = settings;
         this.thread = thread;
-        this.withoutLeader = withoutLeader;
+        this.staleReadPolicy = staleReadPolicy;
         this.inputs = new RoleInputs(this::wake);
-        this.publisher = new RolePublisher(parts.own().value());
-        this.transfers = new BackOff(thread, settings.firstBackOff(), settings.maxBackOff());
+        this.publisher = new RolePublisher(parts.localId().value());
+        this.transferBackOff = new BackOff(thread, settings.firstBackOff(), settings.maxBackOff());
     }
 
     @Override
@@ -98,11 +98,11 @@ public final class WitnessRole implements Role, NodeStatusSource {
             try {
                 parts.startLog().run();
             } catch (RuntimeException e) {
-                log.error("{}: the Raft log failed to start", parts.own(), e);
+                log.error("{}: the Raft log failed to start", parts.localId(), e);
                 inputs.onFatal(e);
             }
             lifecycle = Lifecycle.RUNNING;
-            turn();
+            runPass();
         });
     }
 
@@ -113,50 +113,54 @@ public final class WitnessRole implements Role, NodeStatusSource {
 
     @Override
     public void addListener(Consumer<RoleView> listener) {
-        publisher.add(listener);
+        publisher.addListener(listener);
     }
 
     @Override
     public NodeStatus status() {
         RoleView view = view();
-        String missing = view.state() == NodeState.FOLLOWING ? withoutLeader.describe() : "";
+        String missingLeaderReason = view.state() == NodeState.FOLLOWING ? staleReadPolicy.describe() : "";
         return NodeStatus.withoutEngine(
                 view.state(),
-                view.reason().isEmpty() || missing.isEmpty() ? view.reason() + missing : view.reason() + "; " + missing,
+                view.reason().isEmpty() || missingLeaderReason.isEmpty()
+                        ? view.reason() + missingLeaderReason
+                        : view.reason() + "; " + missingLeaderReason,
                 view.epoch(),
                 view.leader().orElse(null),
                 parts.archive().committed().seq()); // A witness has no engine, so it never lags.
     }
 
     @Override
-    public LeadershipListener leadership() {
+    public LeadershipListener leadershipListener() {
         return inputs;
     }
 
     @Override
-    public CompletionStage<NodeId> handOver(Optional<NodeId> to, boolean insist) {
+    public CompletionStage<NodeId> transferLeadership(Optional<NodeId> target, boolean force) {
         return CompletableFuture.failedFuture(new OperationException(
-                parts.own() + " is a witness: it transfers leadership automatically if it is elected"));
+                parts.localId() + " is a witness: it transfers leadership automatically if it is elected"));
     }
 
     @Override
-    public void drain(boolean on) {
-        inputs.draining(on);
+    public void drain(boolean draining) {
+        inputs.setDraining(draining);
     }
 
     @Override
     public CompletionStage<Void> stop() {
-        inputs.stop();
+        inputs.requestStop();
         return stopped.copy();
     }
 
     @Override
     public void close() {
-        Duration limit = settings.transfer().multipliedBy(TRIES_TO_LEAVE).plus(settings.transfer());
+        Duration limit = settings.transferTimeout()
+                .multipliedBy(MAX_TRANSFERS_BEFORE_STOP)
+                .plus(settings.transferTimeout());
         try {
             stop().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("{} did not stop gracefully within {}ms", parts.own(), limit.toMillis());
+            log.warn("{} did not stop gracefully within {}ms", parts.localId(), limit.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -164,106 +168,110 @@ public final class WitnessRole implements Role, NodeStatusSource {
     }
 
     private void wake() {
-        if (queued.compareAndSet(false, true)) {
-            thread.execute(this::turn);
+        if (passQueued.compareAndSet(false, true)) {
+            thread.execute(this::runPass);
         }
     }
 
-    private void turn() {
-        queued.set(false);
+    private void runPass() {
+        passQueued.set(false);
         if (lifecycle != Lifecycle.RUNNING) {
             return;
         }
-        RoleInputs.Snapshot now = inputs.now();
-        if (now.leads() && now.fatal() == null) {
-            giveAway(now);
+        RoleInputs.Snapshot snapshot = inputs.snapshot();
+        if (snapshot.isLeader() && snapshot.fatalError() == null) {
+            stepDown(snapshot);
         } else {
-            tries = 0;
-            transfers.succeeded();
+            transferAttempts = 0;
+            transferBackOff.reset();
         }
-        boolean leaves = now.leads()
-                && now.fatal() == null
-                && tries < TRIES_TO_LEAVE
+        boolean mustTransferFirst = snapshot.isLeader()
+                && snapshot.fatalError() == null
+                && transferAttempts < MAX_TRANSFERS_BEFORE_STOP
                 && !candidates().isEmpty();
-        if (now.stopping() && !leaves) {
+        if (snapshot.stopping() && !mustTransferFirst) {
             lifecycle = Lifecycle.STOPPED;
             stopped.complete(null);
         }
-        publisher.publish(derive(now));
-        if (cutOff(now) && lifecycle == Lifecycle.RUNNING && !looksAgain) {
-            looksAgain = true;
-            thread.schedule(settings.poll(), this::lookAgain);
+        publisher.publish(deriveView(snapshot));
+        if (isCutOff(snapshot) && lifecycle == Lifecycle.RUNNING && !recheckScheduled) {
+            recheckScheduled = true;
+            thread.schedule(settings.pollInterval(), this::recheck);
         }
     }
 
     /** Checks the state again, because a node with the missing log entries may have returned. */
-    private void lookAgain() {
-        looksAgain = false;
-        turn();
+    private void recheck() {
+        recheckScheduled = false;
+        runPass();
     }
 
-    private boolean cutOff(RoleInputs.Snapshot now) {
-        return now.cutOff(parts.log());
+    private boolean isCutOff(RoleInputs.Snapshot snapshot) {
+        return snapshot.isCutOff(parts.log());
     }
 
     private List<NodeId> candidates() {
-        return LeaderChoice.candidates(
-                parts.own(), parts.log().state(), parts.peers().get());
+        return SuccessorSelector.candidates(
+                parts.localId(), parts.log().state(), parts.peers().get());
     }
 
     /**
      * Transfers leadership. Successive calls try the candidates in order of preference until one becomes the leader.
      */
-    private void giveAway(RoleInputs.Snapshot now) {
-        if (transferring || !transfers.due(this::wake)) {
+    private void stepDown(RoleInputs.Snapshot snapshot) {
+        if (transferring || !transferBackOff.isDue(this::wake)) {
             return;
         }
         List<NodeId> candidates = candidates();
         if (candidates.isEmpty()) {
-            transfers.failed();
-            transfers.due(this::wake);
+            transferBackOff.recordFailure();
+            transferBackOff.isDue(this::wake);
             return;
         }
-        NodeId to = candidates.get(tries++ % candidates.size());
-        log.info("{} transfers leadership to {}: term={}, because it is a witness", parts.own(), to, now.leadingTerm());
+        NodeId target = candidates.get(transferAttempts++ % candidates.size());
+        log.info(
+                "{} transfers leadership to {}: term={}, because it is a witness",
+                parts.localId(),
+                target,
+                snapshot.leadingTerm());
         transferring = true;
         parts.log()
-                .transferLeadership(to, settings.transfer())
-                .whenComplete((unused, failure) -> thread.execute(() -> transferred(to, failure)));
+                .transferLeadership(target, settings.transferTimeout())
+                .whenComplete((unused, failure) -> thread.execute(() -> onTransferFinished(target, failure)));
     }
 
-    private void transferred(NodeId to, @Nullable Throwable failure) {
+    private void onTransferFinished(NodeId target, @Nullable Throwable failure) {
         transferring = false;
         // Back off even after a success, so that the loss of leadership is reported before the next attempt.
-        transfers.failed();
+        transferBackOff.recordFailure();
         if (failure != null) {
-            log.info("{} did not take leadership: {}", to, FailureText.of(failure));
+            log.info("{} did not take leadership: {}", target, FailureText.of(failure));
         }
         wake();
     }
 
-    private RoleView derive(RoleInputs.Snapshot now) {
-        Throwable fatal = now.fatal();
-        NodeState state = state(now);
+    private RoleView deriveView(RoleInputs.Snapshot snapshot) {
+        Throwable fatal = snapshot.fatalError();
+        NodeState state = state(snapshot);
         String reason = fatal != null
                 ? (fatal instanceof RemovedException ? "" : "the Raft log failed: ") + fatal.getMessage()
                 : state == NodeState.STARTING
-                        ? RoleInputs.CUT_OFF
-                        : now.leads() ? "elected without an engine; transferring leadership" : "";
-        long epoch = now.leader().isPresent() ? now.term() : 0;
-        return new RoleView(state, reason, epoch, now.leader(), false, false, false);
+                        ? RoleInputs.CUT_OFF_REASON
+                        : snapshot.isLeader() ? "elected without an engine; transferring leadership" : "";
+        long epoch = snapshot.leader().isPresent() ? snapshot.term() : 0;
+        return new RoleView(state, reason, epoch, snapshot.leader(), false, false, false);
     }
 
-    private NodeState state(RoleInputs.Snapshot now) {
+    private NodeState state(RoleInputs.Snapshot snapshot) {
         if (lifecycle == Lifecycle.STOPPED) {
             return NodeState.STOPPED;
         }
-        if (now.fatal() != null) {
+        if (snapshot.fatalError() != null) {
             return NodeState.FAILED;
         }
-        if (now.stopping()) {
+        if (snapshot.stopping()) {
             return NodeState.DRAINING;
         }
-        return cutOff(now) ? NodeState.STARTING : NodeState.FOLLOWING;
+        return isCutOff(snapshot) ? NodeState.STARTING : NodeState.FOLLOWING;
     }
 }

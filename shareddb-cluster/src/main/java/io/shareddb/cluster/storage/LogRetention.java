@@ -8,11 +8,11 @@ final class LogRetention {
     /**
      * The active segment and its predecessor are always kept, so that a follower can catch up after a brief absence.
      */
-    private static final int NEWEST = 2;
+    private static final int MIN_RETAINED_SEGMENTS = 2;
 
     private LogRetention() {}
 
-    static long bytes(List<LogSegment> segments) {
+    static long totalBytes(List<LogSegment> segments) {
         return segments.stream().mapToLong(LogSegment::bytes).sum();
     }
 
@@ -20,21 +20,22 @@ final class LogRetention {
      * Returns the index of the last entry that may be dropped, or 0 if all entries are retained.
      *
      * @param segments the log segments, oldest first
-     * @param old the index of the last entry that exceeds the maximum age, or 0 for none
-     * @param pressed whether disk space is so low that no history is kept beyond the required minimum
+     * @param lastExpiredIndex the index of the last entry that exceeds the maximum age, or 0 for none
+     * @param lowOnSpace whether disk space is so low that no history is kept beyond the required minimum
      */
-    static long lastToDrop(List<LogSegment> segments, StorageLimits limits, long old, boolean pressed) {
-        long left = bytes(segments);
-        long allowed = pressed ? 0 : limits.logBytes();
-        long drop = 0;
-        for (int i = 0; i + NEWEST < segments.size(); i++) {
-            long last = segments.get(i + 1).firstIndex() - 1;
-            if (left <= allowed && last > old) {
+    static long lastIndexToDrop(
+            List<LogSegment> segments, StorageLimits limits, long lastExpiredIndex, boolean lowOnSpace) {
+        long remainingBytes = totalBytes(segments);
+        long allowedBytes = lowOnSpace ? 0 : limits.logBytes();
+        long dropIndex = 0;
+        for (int i = 0; i + MIN_RETAINED_SEGMENTS < segments.size(); i++) {
+            long lastIndex = segments.get(i + 1).firstIndex() - 1;
+            if (remainingBytes <= allowedBytes && lastIndex > lastExpiredIndex) {
                 break;
             }
-            left -= segments.get(i).bytes();
-            drop = last;
+            remainingBytes -= segments.get(i).bytes();
+            dropIndex = lastIndex;
         }
-        return drop;
+        return dropIndex;
     }
 }

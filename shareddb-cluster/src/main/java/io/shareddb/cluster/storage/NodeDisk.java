@@ -25,5 +25,5 @@ public interface NodeDisk {
      *
      * @throws IOException if the state cannot be determined
      */
-    State look() throws IOException;
+    State poll() throws IOException;
 }

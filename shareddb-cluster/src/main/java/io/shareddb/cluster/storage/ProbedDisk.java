@@ -22,22 +22,22 @@ import org.jspecify.annotations.Nullable;
  * or a read-only file system early. The probe runs on its own thread, because a write may block indefinitely.
  */
 public final class ProbedDisk implements NodeDisk, AutoCloseable {
-    private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     /** Longer than a healthy device needs to flush a few gigabytes of other pending writes first. */
-    private static final Duration ANSWERS = Duration.ofSeconds(20);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
     /** Only a new file needs an inode and a block. Creating one also costs a journal commit, so few probes do it. */
-    private static final int NEW_FILE_EVERY = 10;
+    private static final int PROBES_PER_NEW_FILE = 10;
 
     private final Path directory;
     private final Path file;
-    private final Runnable check;
+    private final Runnable beforeProbe;
     private final ScheduledExecutorService prober;
     private volatile @Nullable FileStore store; // Cached, because the lookup is far slower than a query.
-    private volatile long sinceNanos; // The start time of the current probe.
+    private volatile long probeStartNanos; // The start time of the current probe.
     private volatile boolean writing;
-    private long probes; // Probe thread only.
+    private long probeCount; // Probe thread only.
     private volatile boolean full; // Also covers quotas and inodes, which the free space does not show.
     private volatile @Nullable String failure;
 
@@ -46,31 +46,31 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
      *
      * @param directory an existing directory
      * @param file a file in {@code directory} that is reserved for the probe
-     * @param thread the name of the probe thread
-     * @param check runs on the probe thread before each write and may block on the disk
+     * @param threadName the name of the probe thread
+     * @param beforeProbe runs on the probe thread before each write and may block on the disk
      */
-    public ProbedDisk(Path directory, Path file, String thread, Runnable check) {
-        this.check = check;
+    public ProbedDisk(Path directory, Path file, String threadName, Runnable beforeProbe) {
+        this.beforeProbe = beforeProbe;
         this.directory = directory;
         this.file = file;
         this.prober = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread made = new Thread(task, thread);
-            made.setDaemon(true);
-            return made;
+            Thread thread = new Thread(task, threadName);
+            thread.setDaemon(true);
+            return thread;
         });
-        var unused = prober.scheduleWithFixedDelay(this::probe, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = prober.scheduleWithFixedDelay(this::probe, 0, PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void probe() {
-        sinceNanos = System.nanoTime();
+        probeStartNanos = System.nanoTime();
         writing = true;
-        check.run();
+        beforeProbe.run();
         try {
             write(file);
-            if (full || probes++ % NEW_FILE_EVERY == 0) {
-                Path fresh = file.resolveSibling(file.getFileName() + ".new");
-                write(fresh);
-                Files.delete(fresh);
+            if (full || probeCount++ % PROBES_PER_NEW_FILE == 0) {
+                Path newFile = file.resolveSibling(file.getFileName() + ".new");
+                write(newFile);
+                Files.delete(newFile);
             }
             failure = null;
             full = false;
@@ -96,19 +96,20 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
     }
 
     @Override
-    public State look() throws IOException {
-        FileStore known = store;
-        if (known == null) {
-            known = Files.getFileStore(directory);
-            store = known;
+    public State poll() throws IOException {
+        FileStore fileStore = store;
+        if (fileStore == null) {
+            fileStore = Files.getFileStore(directory);
+            store = fileStore;
         }
-        return new State(full ? 0 : known.getUsableSpace(), known.getTotalSpace(), failure());
+        return new State(full ? 0 : fileStore.getUsableSpace(), fileStore.getTotalSpace(), failure());
     }
 
     private Optional<String> failure() {
-        long since = sinceNanos;
-        if (writing && System.nanoTime() - since > ANSWERS.toNanos()) {
-            return Optional.of("no answer for " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - since) + " s");
+        long startNanos = probeStartNanos;
+        if (writing && System.nanoTime() - startNanos > WRITE_TIMEOUT.toNanos()) {
+            return Optional.of(
+                    "no answer for " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) + " s");
         }
         return Optional.ofNullable(failure);
     }

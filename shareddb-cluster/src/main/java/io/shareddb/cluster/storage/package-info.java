@@ -1,5 +1,5 @@
 /**
- * Disk space monitoring and retention of the transaction history. Start at {@link io.shareddb.cluster.storage.Storage}.
+ * Disk space monitoring and retention of the transaction history. Start at {@link io.shareddb.cluster.storage.StorageManager}.
  */
 @NullMarked
 package io.shareddb.cluster.storage;

@@ -22,7 +22,7 @@ import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
@@ -49,19 +49,19 @@ final class SimulatedNodes {
         int clusterSize;
         String secret = "secret";
         NodeKind kind = NodeKind.FULL;
-        Optional<EngineContent> content = Optional.of(EngineContent.NOTHING);
-        EngineKind kindOfEngine = EngineKind.of("MariaDB", "11.4.5");
+        Optional<EngineContent> content = Optional.of(EngineContent.EMPTY);
+        EngineKind engineKind = EngineKind.of("MariaDB", "11.4.5");
         ContentDigest digest = new ContentDigest(Map.of(), 0, 0, true);
-        boolean compares;
+        boolean comparisonStarted;
         String adopt = "";
 
         @Nullable
         LocalNode local;
 
         @Nullable
-        Formation formation;
+        Bootstrap formation;
 
-        Optional<FormationStep> last = Optional.empty();
+        Optional<BootstrapStatus> lastStatus = Optional.empty();
 
         Node(int number, int clusterSize) {
             this.number = number;
@@ -72,7 +72,7 @@ final class SimulatedNodes {
             return new PeerAddress("127.0.0.1", 7000 + number);
         }
 
-        boolean runs() {
+        boolean isRunning() {
             return formation != null;
         }
 
@@ -80,43 +80,43 @@ final class SimulatedNodes {
             try {
                 LocalNode opened = LocalNode.open(disk, "node" + number);
                 local = opened;
-                Set<PeerAddress> seen = new LinkedHashSet<>();
-                nodes.forEach(node -> seen.add(node.address()));
-                formation = new Formation(
+                Set<PeerAddress> addresses = new LinkedHashSet<>();
+                nodes.forEach(node -> addresses.add(node.address()));
+                formation = new Bootstrap(
                         opened,
                         member(),
-                        new FormationConfig(clusterName, clusterSize, Duration.ofMillis(1), adopt),
-                        new StaticPeers(seen),
-                        new Client(this),
-                        () -> "cluster-" + ++clusterIds,
+                        new BootstrapConfig(clusterName, clusterSize, Duration.ofMillis(1), adopt),
+                        new StaticPeers(addresses),
+                        new FakePeerClient(this),
+                        () -> "cluster-" + ++lastClusterId,
                         engine,
-                        new Operations(),
+                        new FakeOperationClient(),
                         disk,
-                        start -> begun.add(start.position().index()));
+                        start -> logStartIndexes.add(start.position().index()));
             } catch (Crash e) {
                 crash();
             }
         }
 
         /** An engine whose digest is available as soon as a comparison is requested. */
-        final OwnEngine engine = new OwnEngine() {
+        final BootstrapEngine engine = new BootstrapEngine() {
             @Override
-            public Optional<FoundEngine> found() {
-                return content.map(held -> new FoundEngine(kindOfEngine, held, compares ? digest : null));
+            public Optional<EngineProbeResult> probeResult() {
+                return content.map(data -> new EngineProbeResult(engineKind, data, comparisonStarted ? digest : null));
             }
 
             @Override
-            public void compare() {
-                compares = true;
+            public void startComparison() {
+                comparisonStarted = true;
             }
         };
 
         Member member() {
             return new Member(
-                    running().id(), "node" + number, "127.0.0.1", 3300 + number, 7000 + number, 8000 + number, kind);
+                    localNode().id(), "node" + number, "127.0.0.1", 3300 + number, 7000 + number, 8000 + number, kind);
         }
 
-        LocalNode running() {
+        LocalNode localNode() {
             LocalNode opened = local;
             if (opened == null) {
                 throw new IllegalStateException("node" + number + " does not run");
@@ -130,13 +130,13 @@ final class SimulatedNodes {
         }
 
         /** Polls the peers once. A node that crashes during the poll stays down. */
-        void look() {
-            Formation here = formation;
-            if (here == null) {
+        void poll() {
+            Bootstrap current = formation;
+            if (current == null) {
                 return;
             }
             try {
-                last = Optional.of(here.look());
+                lastStatus = Optional.of(current.poll());
             } catch (Crash e) {
                 crash();
             }
@@ -144,34 +144,35 @@ final class SimulatedNodes {
 
         Optional<Membership> formed() {
             LocalNode opened = local;
-            return opened == null ? Optional.empty() : opened.formed();
+            return opened == null ? Optional.empty() : opened.formedCluster();
         }
 
         String reason() {
-            return last.map(step -> step instanceof FormationStep.Waiting waiting
+            return lastStatus
+                    .map(step -> step instanceof BootstrapStatus.Waiting waiting
                             ? waiting.reason()
-                            : step instanceof FormationStep.Refused refused ? refused.reason() : "formed")
+                            : step instanceof BootstrapStatus.Refused refused ? refused.reason() : "formed")
                     .orElse("");
         }
     }
 
     /** Calls the target node directly. If that node crashes during the call, the response is lost. */
-    private final class Client implements PeerClient {
+    private final class FakePeerClient implements PeerClient {
         private final Node from;
 
-        Client(Node from) {
+        FakePeerClient(Node from) {
             this.from = from;
         }
 
-        private Optional<Node> at(PeerAddress address) {
+        private Optional<Node> runningNodeAt(PeerAddress address) {
             return nodes.stream()
-                    .filter(node -> node.address().equals(address) && node.runs())
+                    .filter(node -> node.address().equals(address) && node.isRunning())
                     .findFirst();
         }
 
         @Override
-        public CompletionStage<PeerReport> report(PeerAddress address) {
-            Optional<Node> node = at(address);
+        public CompletionStage<PeerReport> fetchReport(PeerAddress address) {
+            Optional<Node> node = runningNodeAt(address);
             if (node.isEmpty()) {
                 return unreachable(address);
             }
@@ -180,16 +181,16 @@ final class SimulatedNodes {
                 return CompletableFuture.failedFuture(new PeerException(
                         PeerException.Reason.REFUSED, address + " answered 401: other CLUSTER_SECRET"));
             }
-            LocalNode local = peer.running();
+            LocalNode local = peer.localNode();
             NodeStatus status =
                     new NodeStatus(NodeState.STARTING, "", 0, null, false, false, 0, 0, 0, 1, null, null, null);
             return CompletableFuture.completedFuture(new PeerReport(
                     peer.clusterName,
                     peer.clusterSize,
                     peer.member(),
-                    local.agreed().orElse(null),
-                    local.formed().isPresent(),
-                    peer.engine.found().orElse(null),
+                    local.acceptedPlan().orElse(null),
+                    local.formedCluster().isPresent(),
+                    peer.engine.probeResult().orElse(null),
                     peer.adopt,
                     status,
                     null,
@@ -198,19 +199,19 @@ final class SimulatedNodes {
         }
 
         @Override
-        public CompletionStage<Member> announce(PeerAddress address, Member own) {
+        public CompletionStage<Member> announce(PeerAddress address, Member self) {
             throw new UnsupportedOperationException();
         }
 
         @Override
         public CompletionStage<Membership> propose(PeerAddress address, Membership plan) {
-            Optional<Node> node = at(address);
-            Formation formation = node.isEmpty() ? null : node.get().formation;
+            Optional<Node> node = runningNodeAt(address);
+            Bootstrap formation = node.isEmpty() ? null : node.get().formation;
             if (node.isEmpty() || formation == null) {
                 return unreachable(address);
             }
             try {
-                return CompletableFuture.completedFuture(formation.agree(plan));
+                return CompletableFuture.completedFuture(formation.acceptPlan(plan));
             } catch (Crash e) {
                 node.get().crash();
                 return unreachable(address);
@@ -224,14 +225,14 @@ final class SimulatedNodes {
     }
 
     /** Lets any member admit any node. */
-    private final class Operations implements OperationClient {
+    private final class FakeOperationClient implements OperationClient {
         @Override
         public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
             Optional<Membership> formation = nodes.stream()
-                    .filter(node -> node.runs() && node.address().equals(address))
+                    .filter(node -> node.isRunning() && node.address().equals(address))
                     .findFirst()
                     .flatMap(Node::formed);
-            if (formation.isEmpty() || !takesIn) {
+            if (formation.isEmpty() || !admitsNodes) {
                 return CompletableFuture.failedFuture(new OperationException("there is no leader now"));
             }
             joined.add(request.member().id());
@@ -258,12 +259,12 @@ final class SimulatedNodes {
 
     final List<Node> nodes = new ArrayList<>();
     final Set<NodeId> joined = new LinkedHashSet<>();
-    final List<Long> begun = new ArrayList<>();
-    boolean takesIn = true;
+    final List<Long> logStartIndexes = new ArrayList<>();
+    boolean admitsNodes = true;
 
     JoinResult.@Nullable Start start;
 
-    private int clusterIds;
+    private int lastClusterId;
 
     SimulatedNodes(int count, int clusterSize) {
         for (int number = 1; number <= count; number++) {
@@ -272,9 +273,9 @@ final class SimulatedNodes {
     }
 
     /** Lets every running node poll its peers, {@code rounds} times. */
-    void lookAll(int rounds) {
+    void pollAll(int rounds) {
         for (int round = 0; round < rounds; round++) {
-            nodes.forEach(Node::look);
+            nodes.forEach(Node::poll);
         }
     }
 }

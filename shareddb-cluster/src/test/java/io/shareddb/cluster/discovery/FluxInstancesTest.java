@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class FluxInstancesTest {
-    private static final String TWO = """
+    private static final String RESPONSE = """
             {"status":"success","data":[{"ip":"203.0.113.7:16137","staticIp":true,"osUptime":1},{"ip":"203.0.113.8"},
             {"ip":"2001:db8::7"},{"ip":"[2001:db8::8]:16127"},{"ip":"a.name"},{}]}""";
 
@@ -30,7 +30,7 @@ class FluxInstancesTest {
 
     @Test
     void addressesAreReadWithAndWithoutPort() throws IOException {
-        assertThat(FluxInstances.read(TWO.getBytes(StandardCharsets.UTF_8)))
+        assertThat(FluxInstances.read(RESPONSE.getBytes(StandardCharsets.UTF_8)))
                 .containsExactlyInAnyOrder(
                         inet("203.0.113.7"), inet("203.0.113.8"), inet("2001:db8::7"), inet("2001:db8::8"));
         for (String bad : new String[] {"", "{", "[]", "{\"status\":\"error\",\"data\":{\"message\":\"no\"}}"}) {
@@ -40,32 +40,32 @@ class FluxInstancesTest {
     }
 
     @Test
-    void whatWasHeardStaysUntilSomethingElseIsHeard() throws IOException {
-        AtomicReference<String> answer = new AtomicReference<>(TWO);
+    void lastResultIsKeptUntilNextSuccessfulPoll() throws IOException {
+        AtomicReference<String> response = new AtomicReference<>(RESPONSE);
         AtomicInteger status = new AtomicInteger(200);
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requestCount = new AtomicInteger();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/flux/apps/location/wordpress", exchange -> {
-            byte[] body = Objects.requireNonNull(answer.get()).getBytes(StandardCharsets.UTF_8);
+            byte[] body = Objects.requireNonNull(response.get()).getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status.get(), body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
-            asked.incrementAndGet();
+            requestCount.incrementAndGet();
         });
         server.start();
         URI api = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/flux");
-        try (FluxInstances instances = FluxInstances.of(api, "wordpress", Duration.ofMillis(5))) {
+        try (FluxInstances instances = FluxInstances.start(api, "wordpress", Duration.ofMillis(5))) {
             InetAddress member = inet("203.0.113.7");
             eventually(() -> instances.addresses().contains(member));
             assertThat(new FluxPeers(instances, 7071).addresses())
                     .hasSize(4)
                     .contains(new PeerAddress("203.0.113.7", 7071), new PeerAddress("203.0.113.8", 7071));
             status.set(500);
-            int before = asked.get();
-            eventually(() -> asked.get() > before + 2);
+            int before = requestCount.get();
+            eventually(() -> requestCount.get() > before + 2);
             assertThat(instances.addresses().contains(member)).isTrue();
             status.set(200);
-            answer.set("{\"status\":\"success\",\"data\":[]}");
+            response.set("{\"status\":\"success\",\"data\":[]}");
             eventually(() -> !instances.addresses().contains(member));
         } finally {
             server.stop(0);
@@ -73,9 +73,9 @@ class FluxInstancesTest {
     }
 
     private static void eventually(BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+        long deadlineNanos = System.nanoTime() + Duration.ofSeconds(10).toNanos();
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(end);
+            assertThat(System.nanoTime()).isLessThan(deadlineNanos);
             LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
         }
     }

@@ -25,7 +25,7 @@ class StaticPeersTest {
     }
 
     @Test
-    void wrongEntryIsNamed() {
+    void errorNamesInvalidEntry() {
         assertThatThrownBy(() -> StaticPeers.parse("a,b:x", 7071)).hasMessageContaining("b:x");
         assertThatThrownBy(() -> StaticPeers.parse("a:0", 7071)).hasMessageContaining("a:0");
         assertThatThrownBy(() -> StaticPeers.parse("[::1:7071", 7071)).hasMessageContaining("[::1:7071");

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.examples;
 
-import io.shareddb.cluster.bootstrap.Formation;
-import io.shareddb.cluster.bootstrap.FormationConfig;
-import io.shareddb.cluster.bootstrap.OwnEngine;
+import io.shareddb.cluster.bootstrap.Bootstrap;
+import io.shareddb.cluster.bootstrap.BootstrapConfig;
+import io.shareddb.cluster.bootstrap.BootstrapEngine;
 import io.shareddb.cluster.discovery.StaticPeers;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
@@ -13,13 +13,13 @@ import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.OperationClient;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.repair.Reseed;
 import io.shareddb.cluster.repair.SnapshotFetcher;
-import io.shareddb.cluster.role.Captures;
-import io.shareddb.cluster.role.LeaderAbsence;
+import io.shareddb.cluster.repair.SnapshotInstaller;
+import io.shareddb.cluster.role.CaptureSessionFactory;
+import io.shareddb.cluster.role.LeaderlessTimer;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.cluster.role.Role;
-import io.shareddb.cluster.role.RoleParts;
+import io.shareddb.cluster.role.RoleDependencies;
 import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.cluster.role.RoleStatus;
 import io.shareddb.cluster.role.StaleReadPolicy;
@@ -49,15 +49,19 @@ public final class OneNode {
 
     /** Forms a single-node cluster, or loads it if it was formed earlier. */
     public static Membership form(
-            Path directory, PeerClient client, OperationClient operations, OwnEngine ownEngine, Consumer<String> waits)
+            Path directory,
+            PeerClient client,
+            OperationClient operations,
+            BootstrapEngine ownEngine,
+            Consumer<String> waits)
             throws InterruptedException {
         StateStore store = new FileStateStore(directory);
         LocalNode local = LocalNode.open(store, "node1"); // The id is generated once, at the first start.
         Member own = new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008);
-        Formation formation = new Formation(
+        Bootstrap formation = new Bootstrap(
                 local,
                 own,
-                new FormationConfig("shop", 1, Duration.ofMillis(200), ""),
+                new BootstrapConfig("shop", 1, Duration.ofMillis(200), ""),
                 StaticPeers.parse("", 7071),
                 client,
                 () -> UUID.randomUUID().toString(),
@@ -81,7 +85,7 @@ public final class OneNode {
             Path directory,
             EngineProcess engine,
             ReplicatedLog log,
-            Captures captures,
+            CaptureSessionFactory captures,
             Supplier<RelayAddress> relay,
             SnapshotFetcher fetcher,
             Supplier<List<PeerStatus>> peers,
@@ -90,7 +94,7 @@ public final class OneNode {
             Consumer<RoleView> proxy) {
         Leadership leadership = new Leadership();
         LogArchive archive = new LogArchive(directory.resolve("archive"), List.of(engine.family()), log, leadership);
-        RoleParts parts = new RoleParts(
+        RoleDependencies parts = new RoleDependencies(
                 own.id(),
                 engine,
                 log,
@@ -98,14 +102,14 @@ public final class OneNode {
                 archive,
                 captures,
                 relay,
-                new Reseed(peers, () -> archive.firstSeq() - 1, fetcher),
+                new SnapshotInstaller(peers, () -> archive.firstSeq() - 1, fetcher),
                 store,
                 peers,
                 clients,
                 Optional.ofNullable(membership.adopted()),
                 ""); // Without a boot id, a leading engine syncs each commit.
         NodeRole role = new NodeRole(parts, RoleSettings.defaults(), new SingleThreadRoleExecutor("node1"));
-        LeaderAbsence absence = new LeaderAbsence(System::nanoTime);
+        LeaderlessTimer absence = new LeaderlessTimer(System::nanoTime);
         leadership.passTo(role);
         role.addListener(absence);
         role.addListener(proxy); // The proxy fences writes when the view is no longer writable.
@@ -120,40 +124,40 @@ public final class OneNode {
     private static final class Leadership implements LeadershipListener {
         private volatile @Nullable Role role;
 
-        void passTo(Role other) {
-            role = other;
+        void passTo(Role newRole) {
+            role = newRole;
         }
 
-        private void tell(Consumer<LeadershipListener> what) {
-            Role told = role;
-            if (told != null) {
-                what.accept(told.leadership());
+        private void forward(Consumer<LeadershipListener> event) {
+            Role target = role;
+            if (target != null) {
+                event.accept(target.leadershipListener());
             }
         }
 
         @Override
         public void onLeader(long term) {
-            tell(told -> told.onLeader(term));
+            forward(target -> target.onLeader(term));
         }
 
         @Override
         public void onNotLeader(long term) {
-            tell(told -> told.onNotLeader(term));
+            forward(target -> target.onNotLeader(term));
         }
 
         @Override
         public void onLeaderChanged(Optional<NodeId> leader, long term) {
-            tell(told -> told.onLeaderChanged(leader, term));
+            forward(target -> target.onLeaderChanged(leader, term));
         }
 
         @Override
         public void onReseedRequired(long firstAvailable) {
-            tell(told -> told.onReseedRequired(firstAvailable));
+            forward(target -> target.onReseedRequired(firstAvailable));
         }
 
         @Override
         public void onFatal(Throwable cause) {
-            tell(told -> told.onFatal(cause));
+            forward(target -> target.onFatal(cause));
         }
     }
 }

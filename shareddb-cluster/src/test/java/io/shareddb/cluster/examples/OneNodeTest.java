@@ -2,7 +2,7 @@ package io.shareddb.cluster.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.bootstrap.OwnEngine;
+import io.shareddb.cluster.bootstrap.BootstrapEngine;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
@@ -16,7 +16,7 @@ import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,13 +33,13 @@ class OneNodeTest {
     Path directory;
 
     private Membership form() throws InterruptedException {
-        Nobody nobody = new Nobody();
-        return OneNode.form(directory, nobody, nobody, new EmptyEngine(), waits -> {});
+        NoPeers noPeers = new NoPeers();
+        return OneNode.form(directory, noPeers, noPeers, new EmptyEngine(), reason -> {});
     }
 
     @Test
     @Timeout(30)
-    void clusterThatWasFormedIsReadBack() throws InterruptedException {
+    void formedClusterIsLoadedFromDisk() throws InterruptedException {
         Membership formed = form();
 
         assertThat(formed.clusterName()).isEqualTo("shop");
@@ -54,67 +54,67 @@ class OneNodeTest {
                 Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of("README.md")));
         int count = 0;
         for (; quotes.find(); count++) {
-            assertThat(squeezed(source)).contains(squeezed(quotes.group(1)));
+            assertThat(collapseWhitespace(source)).contains(collapseWhitespace(quotes.group(1)));
         }
         assertThat(count).isPositive();
     }
 
-    private static String squeezed(String text) {
+    private static String collapseWhitespace(String text) {
         return text.replaceAll("\\s+", " ").trim();
     }
 
     /** The engine of a new node. */
-    private static final class EmptyEngine implements OwnEngine {
+    private static final class EmptyEngine implements BootstrapEngine {
         @Override
-        public Optional<FoundEngine> found() {
-            return Optional.of(FoundEngine.empty(EngineKind.of("MariaDB", "11.4.5")));
+        public Optional<EngineProbeResult> probeResult() {
+            return Optional.of(EngineProbeResult.empty(EngineKind.of("MariaDB", "11.4.5")));
         }
 
         @Override
-        public void compare() {
+        public void startComparison() {
             throw new AssertionError("there is no other engine");
         }
     }
 
     /** Fails every request, because a single-node cluster has no peers. */
-    private static final class Nobody implements PeerClient, OperationClient {
-        private static AssertionError asked() {
+    private static final class NoPeers implements PeerClient, OperationClient {
+        private static AssertionError unexpectedRequest() {
             return new AssertionError("there is no other node");
         }
 
         @Override
-        public CompletionStage<PeerReport> report(PeerAddress address) {
-            throw asked();
+        public CompletionStage<PeerReport> fetchReport(PeerAddress address) {
+            throw unexpectedRequest();
         }
 
         @Override
         public CompletionStage<Membership> propose(PeerAddress address, Membership plan) {
-            throw asked();
+            throw unexpectedRequest();
         }
 
         @Override
         public CompletionStage<Member> announce(PeerAddress address, Member own) {
-            throw asked();
+            throw unexpectedRequest();
         }
 
         @Override
         public CompletionStage<TransferResult> transfer(PeerAddress leader, TransferRequest request) {
-            throw asked();
+            throw unexpectedRequest();
         }
 
         @Override
         public CompletionStage<DrainRequest> drain(PeerAddress address, DrainRequest request) {
-            throw asked();
+            throw unexpectedRequest();
         }
 
         @Override
         public CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request) {
-            throw asked();
+            throw unexpectedRequest();
         }
 
         @Override
         public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
-            throw asked();
+            throw unexpectedRequest();
         }
     }
 }

@@ -22,24 +22,24 @@ class ClusterSecretTest {
 
     /** Pins the key derivation. If it changed, nodes of the same release could not authenticate each other. */
     @Test
-    void keyComesFromScryptWithTheClustersName() {
+    void keyIsDerivedWithScryptAndClusterName() {
         assertThat(HexFormat.of().formatHex(new ClusterSecret("geheim", "shop").key(Purpose.NODE_AUTHORITY)))
                 .isEqualTo("88d5dd612fe4914f774a1f680ca482beb357c525eb38cd71a413b023cb8bd30b");
     }
 
     @Test
-    void neverShowsItself() {
+    void toStringHidesSecret() {
         assertThat(new ClusterSecret("geheim", "shop").toString()).doesNotContain("geheim");
     }
 
     @Test
-    void mustNotBeEmpty() {
+    void emptySecretIsRejected() {
         assertThatThrownBy(() -> new ClusterSecret("", "shop")).isInstanceOf(IllegalArgumentException.class);
     }
 
     /** The expected key was computed with Python's hmac module, following RFC 5869. */
     @Test
-    void aRandomKeyIsExpandedWithHkdfAlone() {
+    void randomKeyUsesOnlyHkdf() {
         ClusterSecret secret = new ClusterSecret("key:" + "0123456789abcdef".repeat(4), "shop");
 
         assertThat(secret.key(ClusterSecret.Purpose.PEER_LOGIN))

@@ -23,14 +23,14 @@ class FileStateStoreTest {
     }
 
     @Test
-    void damageAtAnyByteIsFoundOrHarmless() throws IOException {
+    void corruptionOfAnyByteIsDetectedOrHarmless() throws IOException {
         FileStateStore store = new FileStateStore(directory);
         store.write("node", "{\"id\":\"a\"}");
         Path file = directory.resolve("node.json");
-        byte[] whole = Files.readAllBytes(file);
-        for (int at = 0; at < whole.length; at++) {
-            byte[] damaged = whole.clone();
-            damaged[at] ^= 1;
+        byte[] original = Files.readAllBytes(file);
+        for (int offset = 0; offset < original.length; offset++) {
+            byte[] damaged = original.clone();
+            damaged[offset] ^= 1;
             Files.write(file, damaged);
             try {
                 assertThat(store.read("node")).contains("{\"id\":\"a\"}"); // Only white space was damaged.
@@ -41,19 +41,19 @@ class FileStateStoreTest {
     }
 
     @Test
-    void cutFileIsFoundAtEveryLength() throws IOException {
+    void truncationIsDetectedAtEveryLength() throws IOException {
         FileStateStore store = new FileStateStore(directory);
         store.write("node", "{\"id\":\"a\"}");
         Path file = directory.resolve("node.json");
-        byte[] whole = Files.readAllBytes(file);
-        for (int length = 0; length < whole.length; length++) {
-            Files.write(file, java.util.Arrays.copyOf(whole, length));
+        byte[] original = Files.readAllBytes(file);
+        for (int length = 0; length < original.length; length++) {
+            Files.write(file, java.util.Arrays.copyOf(original, length));
             assertThatThrownBy(() -> store.read("node")).isInstanceOf(StateException.class);
         }
     }
 
     @Test
-    void halfWrittenSuccessorDoesNotMatter() throws IOException {
+    void partialTemporaryFileIsIgnored() throws IOException {
         FileStateStore store = new FileStateStore(directory);
         store.write("node", "{\"id\":\"a\"}");
         Files.writeString(directory.resolve("node.json.new"), "{\"conte");

@@ -15,33 +15,34 @@ class RecoveryPlanTest {
     private RecoveryPlan plan;
 
     @BeforeEach
-    void form() {
+    void formCluster() {
         LocalNode node = LocalNode.open(store, "a");
-        Member own = new Member(node.id(), "a", "127.0.0.1", 3307, 7071, 8008);
+        Member self = new Member(node.id(), "a", "127.0.0.1", 3307, 7071, 8008);
         formation = new Membership(
-                "c1", "shop", List.of(own, new Member(new NodeId("b"), "b", "127.0.0.1", 3308, 7073, 8009)));
-        node.markFormed(node.agree(formation));
+                "c1", "shop", List.of(self, new Member(new NodeId("b"), "b", "127.0.0.1", 3308, 7073, 8009)));
+        node.markFormed(node.acceptPlan(formation));
         plan = new RecoveryPlan("c1", "c2", node.id(), List.of(node.id()), 8, "today", false);
     }
 
     @Test
     void nodeBelongsToTheSuccessorWithTheSameHistory() {
         plan.write(store);
-        LocalNode.moveTo(store, "c1", "c2");
-        LocalNode.moveTo(store, "c1", "c2");
-        plan.finished().write(store);
-        Membership moved = LocalNode.open(store, "a").formed().orElseThrow();
+        LocalNode.moveToCluster(store, "c1", "c2");
+        LocalNode.moveToCluster(store, "c1", "c2");
+        plan.asFinished().write(store);
+        Membership moved = LocalNode.open(store, "a").formedCluster().orElseThrow();
         assertThat(moved.clusterId()).isEqualTo("c2");
         assertThat(moved.replaces()).containsExactly("c1");
         assertThat(moved.members()).isEqualTo(formation.members());
-        assertThat(RecoveryPlan.read(store)).contains(plan.finished());
+        assertThat(RecoveryPlan.read(store)).contains(plan.asFinished());
 
-        LocalNode.moveTo(store, "c2", "c3");
-        assertThat(LocalNode.open(store, "a").formed().orElseThrow().replaces()).containsExactly("c1", "c2");
+        LocalNode.moveToCluster(store, "c2", "c3");
+        assertThat(LocalNode.open(store, "a").formedCluster().orElseThrow().replaces())
+                .containsExactly("c1", "c2");
     }
 
     @Test
-    void nodeThatWasStoppedHalfWayDoesNotStartAndCanBeFinished() {
+    void interruptedRecoveryBlocksStartUntilFinished() {
         plan.write(store);
         assertThatThrownBy(() -> LocalNode.open(store, "a"))
                 .isInstanceOf(StateException.class)
@@ -51,22 +52,23 @@ class RecoveryPlanTest {
                 throw new StateException("the machine lost power");
             }
         };
-        assertThatThrownBy(() -> LocalNode.moveTo(store, "c1", "c2")).hasMessageContaining("lost power");
+        assertThatThrownBy(() -> LocalNode.moveToCluster(store, "c1", "c2")).hasMessageContaining("lost power");
         store.beforeWrite = name -> {};
         assertThatThrownBy(() -> LocalNode.open(store, "a")).isInstanceOf(StateException.class);
-        LocalNode.moveTo(store, "c1", "c2");
-        plan.finished().write(store);
-        assertThat(LocalNode.open(store, "a").formed().orElseThrow().replaces()).containsExactly("c1");
+        LocalNode.moveToCluster(store, "c1", "c2");
+        plan.asFinished().write(store);
+        assertThat(LocalNode.open(store, "a").formedCluster().orElseThrow().replaces())
+                .containsExactly("c1");
     }
 
     @Test
-    void removedNodeKnowsWhy() {
+    void removalReasonIsPersisted() {
         LocalNode node = LocalNode.open(store, "a");
-        assertThat(node.removed()).isEmpty();
+        assertThat(node.removalReason()).isEmpty();
         assertThat(LocalNode.lastMembership(store)).contains(formation);
         node.markRemoved("was left behind");
         node.markRemoved("was removed from the cluster");
-        assertThat(LocalNode.open(store, "a").removed()).contains("was left behind");
+        assertThat(LocalNode.open(store, "a").removalReason()).contains("was left behind");
         assertThat(LocalNode.lastMembership(store)).isEmpty();
     }
 }

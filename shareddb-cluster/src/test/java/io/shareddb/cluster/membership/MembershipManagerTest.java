@@ -17,7 +17,7 @@ import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.LogStart;
@@ -38,31 +38,31 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MembershipManagerTest {
-    private static final long SENT_LOG_BYTES = 1_000_000;
+    private static final long MAX_REPLAY_BYTES = 1_000_000;
 
     private final Member a = member("a", 1, NodeKind.FULL);
     private final Member b = member("b", 2, NodeKind.FULL);
     private final Member c = member("c", 3, NodeKind.FULL);
     private final Member d = member("d", 4, NodeKind.FULL);
     private final Membership formation = new Membership("c1", "shop", List.of(a, b, c));
-    private final MembersLog log = new MembersLog(a.id(), formation.ids());
+    private final FakeMembershipLog log = new FakeMembershipLog(a.id(), formation.ids());
     private final MemberDirectory directory = new MemberDirectory(formation, a, new MemoryStateStore());
     private final Map<NodeId, PeerStatus> peers = new HashMap<>();
-    private final Map<PeerAddress, Member> answering = new HashMap<>();
+    private final Map<PeerAddress, Member> reachableNodes = new HashMap<>();
     private final List<String> removals = new ArrayList<>();
-    private @Nullable FoundEngine found; // The engine that a joining node reports.
-    private final MembershipManager keeper = keeper(Optional.of(Duration.ofSeconds(60)));
+    private @Nullable EngineProbeResult reportedEngine; // The engine that a joining node reports.
+    private final MembershipManager manager = manager(Optional.of(Duration.ofSeconds(60)));
 
     private static Member member(String id, int number, NodeKind kind) {
         return new Member(
                 new NodeId(id), "node" + number, "127.0.0.1", 3306 + number, 7070 + number, 8007 + number, kind);
     }
 
-    private MembershipManager keeper(Optional<Duration> replaceAfter) {
-        return keeper(3, replaceAfter);
+    private MembershipManager manager(Optional<Duration> replaceAfter) {
+        return manager(3, replaceAfter);
     }
 
-    private MembershipManager keeper(int size, Optional<Duration> replaceAfter) {
+    private MembershipManager manager(int size, Optional<Duration> replaceAfter) {
         return new MembershipManager(
                 a,
                 formation,
@@ -70,20 +70,20 @@ class MembershipManagerTest {
                 () -> Optional.of(log.state()),
                 directory,
                 () -> List.copyOf(peers.values()),
-                new Client(),
-                new MembershipManager.Settings(size, replaceAfter, SENT_LOG_BYTES),
+                new FakePeerClient(),
+                new MembershipManager.Settings(size, replaceAfter, MAX_REPLAY_BYTES),
                 () -> Optional.of(EngineKind.of("MariaDB", "11.4.5-MariaDB-log")),
                 removals::add);
     }
 
-    private final class Client implements PeerClient {
+    private final class FakePeerClient implements PeerClient {
         @Override
-        public CompletionStage<PeerReport> report(PeerAddress address) {
-            Member there = answering.get(address);
-            return there == null
+        public CompletionStage<PeerReport> fetchReport(PeerAddress address) {
+            Member responder = reachableNodes.get(address);
+            return responder == null
                     ? CompletableFuture.failedFuture(
                             new PeerException(PeerException.Reason.UNREACHABLE, address + ": connection refused"))
-                    : CompletableFuture.completedFuture(reported(there, null));
+                    : CompletableFuture.completedFuture(reportFrom(responder, null));
         }
 
         @Override
@@ -92,50 +92,60 @@ class MembershipManagerTest {
         }
 
         @Override
-        public CompletionStage<Member> announce(PeerAddress address, Member own) {
+        public CompletionStage<Member> announce(PeerAddress address, Member self) {
             throw new UnsupportedOperationException();
         }
     }
 
     @Test
-    void nodeWhoseEngineDoesNotFitIsNotTakenIn() {
-        answering.put(d.api(), d);
-        found = FoundEngine.empty(EngineKind.of("MySQL", "9.7.4"));
-        assertThat(refusal(join(d)))
+    void nodeWithIncompatibleEngineIsRejected() {
+        reachableNodes.put(d.apiAddress(), d);
+        reportedEngine = EngineProbeResult.empty(EngineKind.of("MySQL", "9.7.4"));
+        assertThat(refusalMessage(join(d)))
                 .contains(
                         "its engine is MySQL 9.7.4, but the cluster uses MariaDB 11.4.5 (expected: any MariaDB 11.4)");
-        found = FoundEngine.empty(EngineKind.of("MariaDB", "11.8.2-MariaDB"));
-        assertThat(refusal(join(d))).contains("its engine is MariaDB 11.8.2");
+        reportedEngine = EngineProbeResult.empty(EngineKind.of("MariaDB", "11.8.2-MariaDB"));
+        assertThat(refusalMessage(join(d))).contains("its engine is MariaDB 11.8.2");
         assertThat(log.changes).isEmpty();
-        found = FoundEngine.empty(EngineKind.of("MariaDB", "11.4.9-MariaDB"));
+        reportedEngine = EngineProbeResult.empty(EngineKind.of("MariaDB", "11.4.9-MariaDB"));
         join(d).join();
         assertThat(log.changes).containsExactly("ADD d");
     }
 
-    private PeerReport reported(Member of, @Nullable Members members) {
+    private PeerReport reportFrom(Member reporter, @Nullable Members members) {
         return new PeerReport(
-                "shop", 3, of, formation, true, found, null, status(NodeState.FOLLOWING), members, List.of(), null);
+                "shop",
+                3,
+                reporter,
+                formation,
+                true,
+                reportedEngine,
+                null,
+                status(NodeState.FOLLOWING),
+                members,
+                List.of(),
+                null);
     }
 
     private static NodeStatus status(NodeState state) {
         return new NodeStatus(state, "", 3, null, false, true, 9, 9, 0, 1, null, null, null);
     }
 
-    private void alive(Member member, NodeState state) {
-        answering.put(member.api(), member);
+    private void setReachable(Member member, NodeState state) {
+        reachableNodes.put(member.apiAddress(), member);
         peers.put(member.id(), new PeerStatus(member, true, status(state), Duration.ZERO, ""));
     }
 
-    private void silent(Member member, Duration age) {
-        answering.remove(member.api());
+    private void setUnreachable(Member member, Duration age) {
+        reachableNodes.remove(member.apiAddress());
         peers.put(member.id(), new PeerStatus(member, false, status(NodeState.FOLLOWING), age, "connection refused"));
     }
 
     private CompletableFuture<JoinResult> join(Member member) {
-        return keeper.join(new JoinRequest("shop", member, false, false)).toCompletableFuture();
+        return manager.join(new JoinRequest("shop", member, false, false)).toCompletableFuture();
     }
 
-    private static String refusal(CompletionStage<?> stage) {
+    private static String refusalMessage(CompletionStage<?> stage) {
         return String.valueOf(stage.toCompletableFuture()
                 .handle((done, failure) -> {
                     Throwable cause = failure != null && failure.getCause() != null ? failure.getCause() : failure;
@@ -146,50 +156,50 @@ class MembershipManagerTest {
 
     private void tick(int times) {
         for (int i = 0; i < times; i++) {
-            keeper.tick();
+            manager.tick();
         }
     }
 
     @Test
-    void freshNodeFollowsFirstAndVotesOnceItHasCaughtUp() {
-        alive(b, NodeState.FOLLOWING);
-        alive(c, NodeState.FOLLOWING);
-        answering.put(d.api(), d);
+    void newNodeJoinsAsLearnerAndIsPromotedOnceCaughtUp() {
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.FOLLOWING);
+        reachableNodes.put(d.apiAddress(), d);
         JoinResult result = join(d).join();
         assertThat(result.formation()).isEqualTo(formation);
         assertThat(join(d)).as("asked again").isCompleted();
         assertThat(log.changes).containsExactly("ADD d");
 
-        alive(d, NodeState.RESEEDING);
-        log.matches.put(d.id(), log.commitIndex);
+        setReachable(d, NodeState.RESEEDING);
+        log.matchIndexes.put(d.id(), log.commitIndex);
         tick(2);
-        alive(d, NodeState.FOLLOWING);
-        log.matches.put(d.id(), 10L);
+        setReachable(d, NodeState.FOLLOWING);
+        log.matchIndexes.put(d.id(), 10L);
         tick(2);
         assertThat(log.changes).as("its engine or its log is behind").containsExactly("ADD d");
-        log.matches.put(d.id(), log.commitIndex - 5);
+        log.matchIndexes.put(d.id(), log.commitIndex - 5);
         tick(3);
         assertThat(log.changes).containsExactly("ADD d", "PROMOTE d");
         assertThat(directory.members()).containsExactly(a, b, c, d);
     }
 
     @Test
-    void logOfAFreshNodeBeginsWhereThisOneKeepsIt() {
+    void logOfNewNodeStartsAtLatestSnapshot() {
         log.firstIndex = 3_000;
-        answering.put(d.api(), d);
-        assertThat(refusal(join(d))).contains("has no marker");
+        reachableNodes.put(d.apiAddress(), d);
+        assertThat(refusalMessage(join(d))).contains("has no marker");
         log.start = Optional.of(new LogStart(new Position(2, 3_500), log.members, ByteBuffer.wrap(new byte[] {4})));
         JoinResult.Start start = Objects.requireNonNull(join(d).join().start()); // The node is already a member.
         assertThat(start.index()).isEqualTo(3_500);
     }
 
     @Test
-    void logOfAnEmptyNodeBeginsAtThePresentWhereItWouldGetTooMuch() {
-        answering.put(d.api(), d);
+    void logOfEmptyNodeStartsAtCurrentIndexIfReplayIsTooLarge() {
+        reachableNodes.put(d.apiAddress(), d);
         JoinRequest empty = new JoinRequest("shop", d, true, false);
-        assertThat(keeper.join(empty).toCompletableFuture().join().start()).isNull();
-        log.files = List.of(new LogSegment(1, SENT_LOG_BYTES + 1), new LogSegment(4_000, 64 << 20));
-        assertThat(keeper.join(empty).toCompletableFuture().join().start())
+        assertThat(manager.join(empty).toCompletableFuture().join().start()).isNull();
+        log.files = List.of(new LogSegment(1, MAX_REPLAY_BYTES + 1), new LogSegment(4_000, 64 << 20));
+        assertThat(manager.join(empty).toCompletableFuture().join().start())
                 .extracting(JoinResult.Start::index)
                 .isEqualTo(log.commitIndex);
         assertThat(join(d).join().start())
@@ -197,7 +207,7 @@ class MembershipManagerTest {
                 .isNull();
         log.files = List.of(new LogSegment(3_000, 1_000));
         log.firstIndex = 3_000;
-        assertThat(keeper.join(empty).toCompletableFuture().join().start())
+        assertThat(manager.join(empty).toCompletableFuture().join().start())
                 .as("some is gone")
                 .extracting(JoinResult.Start::index)
                 .isEqualTo(log.commitIndex);
@@ -206,208 +216,209 @@ class MembershipManagerTest {
     @Test
     void replicaNeverVotes() {
         Member replica = member("r", 5, NodeKind.REPLICA);
-        answering.put(replica.api(), replica);
+        reachableNodes.put(replica.apiAddress(), replica);
         join(replica).join();
-        alive(replica, NodeState.FOLLOWING);
-        log.matches.put(replica.id(), log.commitIndex);
+        setReachable(replica, NodeState.FOLLOWING);
+        log.matchIndexes.put(replica.id(), log.commitIndex);
         tick(3);
         assertThat(log.changes).containsExactly("ADD r");
     }
 
     @Test
-    void nodeThatLostItsDiskTakesThePlaceOfItsFormerSelf() {
-        Member again = member("c2", 3, NodeKind.FULL);
-        alive(b, NodeState.FOLLOWING);
-        alive(c, NodeState.FOLLOWING);
-        answering.put(again.api(), again);
-        assertThat(refusal(join(again))).contains("was reachable a moment ago");
-        silent(c, Duration.ofSeconds(2));
-        answering.put(again.api(), again);
-        join(again).join();
+    void nodeThatLostItsDiskReplacesItsFormerId() {
+        Member replacement = member("c2", 3, NodeKind.FULL);
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.FOLLOWING);
+        reachableNodes.put(replacement.apiAddress(), replacement);
+        assertThat(refusalMessage(join(replacement))).contains("was reachable a moment ago");
+        setUnreachable(c, Duration.ofSeconds(2));
+        reachableNodes.put(replacement.apiAddress(), replacement);
+        join(replacement).join();
         assertThat(log.changes).containsExactly("REMOVE c", "ADD c2");
         tick(1);
-        assertThat(directory.members()).extracting(Member::id).containsExactly(a.id(), b.id(), again.id());
+        assertThat(directory.members()).extracting(Member::id).containsExactly(a.id(), b.id(), replacement.id());
     }
 
     @Test
-    void leaderThatStoppedHalfWayIsFollowedByOneThatGoesOn() {
-        Member again = member("c2", 3, NodeKind.FULL);
-        silent(c, Duration.ofSeconds(2));
-        answering.put(again.api(), again);
+    void newLeaderCompletesInterruptedReplacement() {
+        Member replacement = member("c2", 3, NodeKind.FULL);
+        setUnreachable(c, Duration.ofSeconds(2));
+        reachableNodes.put(replacement.apiAddress(), replacement);
         log.members = new Members(7, List.of(a.id(), b.id()), List.of(a.id(), b.id())); // c was already removed.
-        join(again).join();
+        join(replacement).join();
         assertThat(log.changes).containsExactly("ADD c2");
     }
 
     @Test
-    void nodeThatCannotBeReachedOrIsOfAnotherClusterIsNotTakenIn() {
-        assertThat(refusal(join(d)))
+    void unreachableOrForeignNodeIsRejected() {
+        assertThat(refusalMessage(join(d)))
                 .contains("does not answer at its advertised address 127.0.0.1:7074", "ADVERTISE_HOST");
-        answering.put(d.api(), b);
-        assertThat(refusal(join(d))).contains("another node answers there");
-        assertThat(refusal(keeper.join(new JoinRequest("office", d, true, false))))
+        reachableNodes.put(d.apiAddress(), b);
+        assertThat(refusalMessage(join(d))).contains("another node answers there");
+        assertThat(refusalMessage(manager.join(new JoinRequest("office", d, true, false))))
                 .contains("CLUSTER_NAME");
-        log.leads = false;
-        assertThat(refusal(join(d))).contains("is not the leader");
+        log.isLeader = false;
+        assertThat(refusalMessage(join(d))).contains("is not the leader");
         assertThat(log.changes).isEmpty();
     }
 
     @Test
-    void removalNeedsAMajorityOfTheOthersUnlessItIsForced() {
-        alive(b, NodeState.FOLLOWING);
-        silent(c, Duration.ofSeconds(5));
-        assertThat(refusal(keeper.remove(b.id(), false))).contains("only 1 of 2 voters are reachable");
-        assertThat(refusal(keeper.remove(a.id(), false))).contains("shareddb cluster switchover");
-        assertThat(keeper.remove(c.id(), false)).isCompleted();
-        assertThat(keeper.remove(c.id(), false)).as("asked again").isCompleted();
+    void removalRequiresRemainingQuorumUnlessForced() {
+        setReachable(b, NodeState.FOLLOWING);
+        setUnreachable(c, Duration.ofSeconds(5));
+        assertThat(refusalMessage(manager.remove(b.id(), false))).contains("only 1 of 2 voters are reachable");
+        assertThat(refusalMessage(manager.remove(a.id(), false))).contains("shareddb cluster switchover");
+        assertThat(manager.remove(c.id(), false)).isCompleted();
+        assertThat(manager.remove(c.id(), false)).as("asked again").isCompleted();
         assertThat(log.changes).containsExactly("REMOVE c");
-        silent(b, Duration.ofSeconds(5));
-        assertThat(keeper.remove(b.id(), true)).isCompleted();
+        setUnreachable(b, Duration.ofSeconds(5));
+        assertThat(manager.remove(b.id(), true)).isCompleted();
     }
 
     @Test
-    void engineThatOthersStillHaveToCopyIsNotRemovedUnlessThatIsForced() {
-        alive(b, NodeState.FOLLOWING);
-        alive(c, NodeState.RESEEDING);
-        assertThat(refusal(keeper.remove(b.id(), false)))
+    void engineNeededForReseedIsNotRemovedUnlessForced() {
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.RESEEDING);
+        assertThat(refusalMessage(manager.remove(b.id(), false)))
                 .contains("without b only 1 of 2 engines is known to be up to date", "wait for node3");
-        assertThat(keeper.remove(c.id(), false)).as("nothing is lost with it").isCompleted();
+        assertThat(manager.remove(c.id(), false)).as("nothing is lost with it").isCompleted();
         assertThat(log.changes).containsExactly("REMOVE c");
 
-        log.members = Members.voting(List.of(a.id(), b.id(), c.id()));
-        assertThat(keeper.remove(b.id(), true)).isCompleted();
+        log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id()));
+        assertThat(manager.remove(b.id(), true)).isCompleted();
     }
 
     @Test
-    void nodesWhoseLogsCannotServeAreReplacedOneAfterTheOther() {
-        alive(b, NodeState.FOLLOWING);
-        alive(c, NodeState.FAILED);
-        assertThat(keeper.replace(c.id(), "disk")).isCompleted();
-        assertThat(keeper.replace(c.id(), "disk")).as("asked again").isCompleted();
-        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("only 1 voters are left", "add voters first");
+    void nodesWithUnusableLogsAreReplacedOneAtATime() {
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.FAILED);
+        assertThat(manager.replace(c.id(), "disk")).isCompleted();
+        assertThat(manager.replace(c.id(), "disk")).as("asked again").isCompleted();
+        assertThat(refusalMessage(manager.replace(b.id(), "disk")))
+                .contains("only 1 voters are left", "add voters first");
         assertThat(log.changes).containsExactly("REMOVE c");
 
-        Member again = member("c2", 3, NodeKind.FULL);
-        answering.put(again.api(), again);
-        join(again).join();
-        assertThat(refusal(keeper.replace(b.id(), "disk")))
+        Member replacement = member("c2", 3, NodeKind.FULL);
+        reachableNodes.put(replacement.apiAddress(), replacement);
+        join(replacement).join();
+        assertThat(refusalMessage(manager.replace(b.id(), "disk")))
                 .as("it does not vote yet")
                 .contains("only 1");
-        alive(again, NodeState.FOLLOWING);
-        log.matches.put(again.id(), log.commitIndex);
+        setReachable(replacement, NodeState.FOLLOWING);
+        log.matchIndexes.put(replacement.id(), log.commitIndex);
         tick(2);
-        assertThat(keeper.replace(b.id(), "disk")).isCompleted();
+        assertThat(manager.replace(b.id(), "disk")).isCompleted();
         assertThat(log.changes).containsExactly("REMOVE c", "ADD c2", "PROMOTE c2", "REMOVE b");
     }
 
     /** No voter will replace a node that an administrator removed, so waiting would not help. */
     @Test
-    void inAClusterThatPeopleMadeSmallerANodeIsReplacedWhileAllOthersLive() {
-        MembershipManager ofFive = keeper(5, Optional.empty());
-        log.members = Members.voting(List.of(a.id(), b.id(), c.id()));
-        alive(b, NodeState.FAILED);
-        silent(c, Duration.ofSeconds(5));
-        assertThat(refusal(ofFive.replace(b.id(), "disk")))
+    void shrunkClusterReplacesNodeIfAllOtherVotersAreReachable() {
+        MembershipManager managerOfFive = manager(5, Optional.empty());
+        log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id()));
+        setReachable(b, NodeState.FAILED);
+        setUnreachable(c, Duration.ofSeconds(5));
+        assertThat(refusalMessage(managerOfFive.replace(b.id(), "disk")))
                 .contains("only 2 voters are left, of which 1 are reachable");
-        alive(c, NodeState.FOLLOWING);
-        assertThat(ofFive.replace(b.id(), "disk")).isCompleted();
+        setReachable(c, NodeState.FOLLOWING);
+        assertThat(managerOfFive.replace(b.id(), "disk")).isCompleted();
         assertThat(log.changes).containsExactly("REMOVE b");
     }
 
     @Test
-    void nodeThatIsNeededForAMajorityIsNotReplaced() {
-        log.members = Members.voting(List.of(a.id(), b.id(), c.id(), d.id()));
-        alive(b, NodeState.FAILED);
-        silent(c, Duration.ofSeconds(5));
-        silent(d, Duration.ofSeconds(5));
-        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("only 1 of 3 voters are reachable");
-        log.leads = false;
-        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("is not the leader");
+    void nodeNeededForQuorumIsNotReplaced() {
+        log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id(), d.id()));
+        setReachable(b, NodeState.FAILED);
+        setUnreachable(c, Duration.ofSeconds(5));
+        setUnreachable(d, Duration.ofSeconds(5));
+        assertThat(refusalMessage(manager.replace(b.id(), "disk"))).contains("only 1 of 3 voters are reachable");
+        log.isLeader = false;
+        assertThat(refusalMessage(manager.replace(b.id(), "disk"))).contains("is not the leader");
         assertThat(log.changes).isEmpty();
     }
 
     @Test
-    void silentVoterIsRemovedOnceEnoughAreLeftWithoutIt() {
-        alive(b, NodeState.FOLLOWING);
-        silent(c, Duration.ofMinutes(5));
+    void unreachableVoterIsRemovedOnceEnoughVotersRemain() {
+        setReachable(b, NodeState.FOLLOWING);
+        setUnreachable(c, Duration.ofMinutes(5));
         tick(2);
         assertThat(log.changes).as("no spare").isEmpty();
-        answering.put(d.api(), d);
+        reachableNodes.put(d.apiAddress(), d);
         join(d).join();
-        alive(d, NodeState.FOLLOWING);
-        log.matches.put(d.id(), log.commitIndex);
+        setReachable(d, NodeState.FOLLOWING);
+        log.matchIndexes.put(d.id(), log.commitIndex);
         tick(3);
         assertThat(log.changes).containsExactly("ADD d", "PROMOTE d", "REMOVE c");
         assertThat(log.members.voters()).containsExactly(a.id(), b.id(), d.id());
     }
 
     @Test
-    void silentVoterStaysWhileTooFewLiveOrNobodyAskedForIt() {
-        log.members = Members.voting(List.of(a.id(), b.id(), c.id(), d.id()));
-        silent(b, Duration.ofMinutes(5));
-        silent(c, Duration.ofMinutes(5));
+    void unreachableVoterStaysWithoutQuorumOrIfEvictionIsDisabled() {
+        log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id(), d.id()));
+        setUnreachable(b, Duration.ofMinutes(5));
+        setUnreachable(c, Duration.ofMinutes(5));
         tick(2);
         assertThat(log.changes).as("the leader alone is no majority of three").isEmpty();
-        alive(b, NodeState.FOLLOWING);
-        alive(d, NodeState.FOLLOWING);
-        keeper(Optional.empty()).tick();
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(d, NodeState.FOLLOWING);
+        manager(Optional.empty()).tick();
         assertThat(log.changes).isEmpty();
     }
 
     @Test
-    void voterWhoseLogLacksWhatWasDroppedIsNoMajority() {
+    void voterMissingCompactedEntriesDoesNotCountTowardQuorum() {
         log.firstIndex = 3_000;
-        alive(b, NodeState.FOLLOWING);
-        alive(c, NodeState.FOLLOWING);
-        log.matches.put(c.id(), 2_998L);
-        assertThat(refusal(keeper.remove(b.id(), false))).contains("only 1 of 2 voters are reachable");
-        log.matches.put(c.id(), 2_999L);
-        assertThat(keeper.remove(b.id(), false)).isCompleted();
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.FOLLOWING);
+        log.matchIndexes.put(c.id(), 2_998L);
+        assertThat(refusalMessage(manager.remove(b.id(), false))).contains("only 1 of 2 voters are reachable");
+        log.matchIndexes.put(c.id(), 2_999L);
+        assertThat(manager.remove(b.id(), false)).isCompleted();
     }
 
     @Test
-    void refusedChangeIsTriedAgain() {
+    void refusedChangeIsRetried() {
         log.members = new Members(7, List.of(a.id(), b.id(), d.id()), List.of(a.id(), b.id()));
-        alive(d, NodeState.FOLLOWING);
-        log.matches.put(d.id(), log.commitIndex);
-        log.accepts = false;
+        setReachable(d, NodeState.FOLLOWING);
+        log.matchIndexes.put(d.id(), log.commitIndex);
+        log.acceptsChanges = false;
         tick(1);
-        log.accepts = true;
+        log.acceptsChanges = true;
         tick(1);
         assertThat(log.changes).containsExactly("PROMOTE d", "PROMOTE d");
     }
 
     @Test
-    void nodeHearsFromTheOthersThatItWasRemoved() {
+    void nodeLearnsOfItsRemovalFromPeers() {
         log.members = new Members(20, List.of(a.id(), b.id()), List.of(a.id(), b.id()));
-        keeper.heard(reported(b, new Members(10, List.of(b.id()), List.of(b.id()))));
+        manager.onPeerReport(reportFrom(b, new Members(10, List.of(b.id()), List.of(b.id()))));
         assertThat(removals).as("older news").isEmpty();
-        keeper.heard(reported(b, new Members(30, List.of(a.id(), b.id()), List.of(b.id()))));
+        manager.onPeerReport(reportFrom(b, new Members(30, List.of(a.id(), b.id()), List.of(b.id()))));
         assertThat(removals).isEmpty();
-        keeper.heard(reported(b, new Members(31, List.of(b.id()), List.of(b.id()))));
+        manager.onPeerReport(reportFrom(b, new Members(31, List.of(b.id()), List.of(b.id()))));
         assertThat(removals).isNotEmpty();
     }
 
     @Test
-    void nodeWhoseLogLagsFindsThoseWhoBecameMembersMeanwhile() {
+    void laggingNodeLearnsOfNewMembersFromPeers() {
         log.members = new Members(20, List.of(a.id(), b.id()), List.of(a.id(), b.id()));
-        keeper.tick();
-        keeper.heard(reported(b, new Members(30, List.of(a.id(), d.id()), List.of(a.id(), d.id()))));
-        keeper.tick();
-        directory.heard(d);
+        manager.tick();
+        manager.onPeerReport(reportFrom(b, new Members(30, List.of(a.id(), d.id()), List.of(a.id(), d.id()))));
+        manager.tick();
+        directory.addIfAbsent(d);
         assertThat(directory.members()).containsExactly(a, d);
         log.members = new Members(40, List.of(a.id(), b.id(), d.id()), List.of(a.id(), b.id(), d.id()));
-        keeper.tick();
-        directory.heard(b);
+        manager.tick();
+        directory.addIfAbsent(b);
         assertThat(directory.members()).containsExactly(a, b, d);
     }
 
     @Test
-    void nodeOfAClusterThatWentOnWithoutItStops() {
+    void nodeLeftOutOfRecoveryStops() {
         Membership successor = formation.replacedBy("another-id");
         PeerReport report = new PeerReport(
                 "shop", 3, b, successor, true, null, null, status(NodeState.LEADING), log.members, List.of(), null);
-        keeper.heard(report);
+        manager.onPeerReport(report);
         assertThat(removals)
                 .singleElement()
                 .asString()

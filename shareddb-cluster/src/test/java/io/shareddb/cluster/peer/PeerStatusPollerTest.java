@@ -22,29 +22,29 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class PeerStatusPollerTest {
-    private final Member own = member("a", 7001);
+    private final Member self = member("a", 7001);
     private final Member other = member("b", 7002);
-    private final Membership membership = new Membership("c1", "shop", List.of(own, other));
-    private final MemberDirectory directory = new MemberDirectory(membership, own, new MemoryStateStore());
-    private final Map<PeerAddress, PeerReport> answers = new HashMap<>();
-    private final List<PeerReport> heard = new ArrayList<>();
+    private final Membership membership = new Membership("c1", "shop", List.of(self, other));
+    private final MemberDirectory directory = new MemberDirectory(membership, self, new MemoryStateStore());
+    private final Map<PeerAddress, PeerReport> responses = new HashMap<>();
+    private final List<PeerReport> receivedReports = new ArrayList<>();
     private final Map<PeerAddress, Member> announced = new HashMap<>();
     private long nanos;
 
     private final PeerClient client = new PeerClient() {
         @Override
-        public CompletionStage<PeerReport> report(PeerAddress address) {
-            PeerReport answer = answers.get(address);
-            return answer != null
-                    ? CompletableFuture.completedFuture(answer)
+        public CompletionStage<PeerReport> fetchReport(PeerAddress address) {
+            PeerReport response = responses.get(address);
+            return response != null
+                    ? CompletableFuture.completedFuture(response)
                     : CompletableFuture.failedFuture(
                             new PeerException(PeerException.Reason.UNREACHABLE, address + ": connection refused"));
         }
 
         @Override
-        public CompletionStage<Member> announce(PeerAddress address, Member where) {
-            announced.put(address, where);
-            return CompletableFuture.completedFuture(where);
+        public CompletionStage<Member> announce(PeerAddress address, Member sender) {
+            announced.put(address, sender);
+            return CompletableFuture.completedFuture(sender);
         }
 
         @Override
@@ -54,27 +54,27 @@ class PeerStatusPollerTest {
     };
 
     private final PeerStatusPoller poller = new PeerStatusPoller(
-            own.id(),
+            self.id(),
             directory,
             new StaticPeers(Set.of(new PeerAddress("127.0.0.1", 7001), new PeerAddress("127.0.0.1", 7009))),
             client,
             () -> nanos,
-            heard::add);
+            receivedReports::add);
 
     private static Member member(String id, int apiPort) {
         return new Member(new NodeId(id), "node-" + id, "127.0.0.1", 3307, apiPort, 8008);
     }
 
-    private PeerReport report(Member member, Membership of, long seq) {
-        return report(member, of, seq, List.of());
+    private PeerReport report(Member member, Membership cluster, long seq) {
+        return report(member, cluster, seq, List.of());
     }
 
-    private static PeerReport report(Member member, Membership of, long seq, List<Member> members) {
+    private static PeerReport report(Member member, Membership cluster, long seq, List<Member> members) {
         return new PeerReport(
                 "shop",
                 2,
                 member,
-                of,
+                cluster,
                 true,
                 null,
                 null,
@@ -85,11 +85,11 @@ class PeerStatusPollerTest {
     }
 
     @Test
-    void keepsTheLastAnswerOfANodeThatWentAway() {
-        answers.put(other.api(), report(other, membership, 7));
+    void keepsLastStatusOfUnreachableNode() {
+        responses.put(other.apiAddress(), report(other, membership, 7));
         poller.poll();
         assertThat(poller.statuses()).singleElement().matches(PeerStatus::reachable);
-        answers.clear();
+        responses.clear();
         nanos += Duration.ofSeconds(3).toNanos();
         poller.poll();
         PeerStatus status = poller.statuses().get(0);
@@ -102,58 +102,58 @@ class PeerStatusPollerTest {
     @Test
     void findsAMemberThatMoved() {
         Member moved = member("b", 7009);
-        answers.put(moved.api(), report(moved, membership, 7));
+        responses.put(moved.apiAddress(), report(moved, membership, 7));
         poller.poll();
         assertThat(directory.member(other.id())).contains(moved);
         assertThat(poller.statuses().get(0).reachable()).isTrue();
     }
 
     @Test
-    void strangersDoNotCount() {
-        Membership elsewhere = new Membership("c2", "shop", List.of(other));
-        answers.put(other.api(), report(other, elsewhere, 7));
+    void ignoresNodesOfOtherClusters() {
+        Membership otherCluster = new Membership("c2", "shop", List.of(other));
+        responses.put(other.apiAddress(), report(other, otherCluster, 7));
         poller.poll();
         assertThat(poller.statuses().get(0).reachable()).isFalse();
     }
 
     @Test
-    void hearsOfNewMembersFromTheOthersOnceTheLogHasThem() {
+    void learnsAddressesOfNewMembersOnceTheLogListsThem() {
         Member third = member("c", 7003);
-        answers.put(other.api(), report(other, membership, 7, List.of(other, third)));
-        answers.put(third.api(), report(third, membership, 7));
+        responses.put(other.apiAddress(), report(other, membership, 7, List.of(other, third)));
+        responses.put(third.apiAddress(), report(third, membership, 7));
         poller.poll();
-        assertThat(directory.members()).containsExactly(own, other);
+        assertThat(directory.members()).containsExactly(self, other);
 
-        directory.follow(Members.voting(List.of(own.id(), other.id(), third.id())));
+        directory.applyMembership(Members.ofVoters(List.of(self.id(), other.id(), third.id())));
         poller.poll();
-        assertThat(directory.members()).containsExactly(own, other, third);
+        assertThat(directory.members()).containsExactly(self, other, third);
         poller.poll();
         assertThat(poller.statuses()).hasSize(2).allMatch(PeerStatus::reachable);
-        assertThat(heard).hasSizeGreaterThan(2);
+        assertThat(receivedReports).hasSizeGreaterThan(2);
 
-        directory.follow(new Members(9, List.of(own.id(), other.id()), List.of(own.id(), other.id())));
-        assertThat(directory.members()).containsExactly(own, other);
+        directory.applyMembership(new Members(9, List.of(self.id(), other.id()), List.of(self.id(), other.id())));
+        assertThat(directory.members()).containsExactly(self, other);
         poller.poll();
         assertThat(poller.statuses()).hasSize(1);
     }
 
     @Test
-    void tellsAMemberThatTakesThisNodeToBeElsewhere() {
-        answers.put(other.api(), report(other, membership, 7, List.of(member("a", 7777), other)));
+    void announcesAddressToMemberWithOutdatedAddress() {
+        responses.put(other.apiAddress(), report(other, membership, 7, List.of(member("a", 7777), other)));
         poller.poll();
-        assertThat(announced).containsEntry(other.api(), own);
+        assertThat(announced).containsEntry(other.apiAddress(), self);
         announced.clear();
-        answers.put(other.api(), report(other, membership, 7, List.of(own, other)));
+        responses.put(other.apiAddress(), report(other, membership, 7, List.of(self, other)));
         poller.poll();
         assertThat(announced).isEmpty();
     }
 
     @Test
-    void whereMembersAreOutlivesTheProcess() {
+    void memberAddressesSurviveRestart() {
         MemoryStateStore store = new MemoryStateStore();
         Member moved = member("b", 7009);
-        new MemberDirectory(membership, own, store).update(moved);
-        assertThat(new MemberDirectory(membership, own, store).member(other.id()))
+        new MemberDirectory(membership, self, store).update(moved);
+        assertThat(new MemberDirectory(membership, self, store).member(other.id()))
                 .contains(moved);
     }
 }

@@ -26,34 +26,34 @@ class LogReplacementTest {
     private final MemoryStateStore disk = new MemoryStateStore();
     private LocalNode local = LocalNode.open(disk, "node1");
     private final List<PeerStatus> peers = new ArrayList<>();
-    private final List<RemoveRequest> asked = new ArrayList<>();
+    private final List<RemoveRequest> requests = new ArrayList<>();
     private final List<LogReplacedException> replaced = new ArrayList<>();
     private Optional<String> refusal = Optional.empty();
-    private boolean answers = true;
-    private int stepsDown;
+    private boolean leaderResponds = true;
+    private int stepDownCount;
 
     LogReplacementTest() {
         Membership formation =
                 new Membership("c1", "shop", List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008)));
-        local.agree(formation);
+        local.acceptPlan(formation);
         local.markFormed(formation);
     }
 
     private LogReplacement replacement() {
-        return new LogReplacement(local, () -> peers, this::remove, () -> stepsDown++, replaced::add);
+        return new LogReplacement(local, () -> peers, this::remove, () -> stepDownCount++, replaced::add);
     }
 
     private CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request) {
-        asked.add(request);
-        if (!answers) {
+        requests.add(request);
+        if (!leaderResponds) {
             return new CompletableFuture<>();
         }
         return refusal.<CompletionStage<RemoveRequest>>map(
-                        why -> CompletableFuture.failedFuture(new OperationException(why)))
+                        reason -> CompletableFuture.failedFuture(new OperationException(reason)))
                 .orElseGet(() -> CompletableFuture.completedFuture(request));
     }
 
-    private void leader(boolean writable) {
+    private void addPeer(boolean writable) {
         Member member = new Member(new NodeId("b"), "node2", "127.0.0.1", 3308, 7073, 8009);
         NodeStatus status = new NodeStatus(
                 writable ? NodeState.LEADING : NodeState.FOLLOWING,
@@ -73,30 +73,30 @@ class LogReplacementTest {
     }
 
     @Test
-    void nothingIsAskedAsLongAsTheLogServes() {
-        leader(true);
+    void sendsNoRequestWhileLogIsUsable() {
+        addPeer(true);
         LogReplacement replacement = replacement();
         replacement.tick();
-        replacement.removed();
-        assertThat(asked).isEmpty();
+        replacement.onRemoved();
+        assertThat(requests).isEmpty();
         assertThat(replaced).isEmpty();
         assertThat(replacement.status()).isEmpty();
     }
 
     @Test
-    void idIsGivenUpOnceTheOthersHaveRemovedIt() {
+    void idIsRetiredOnceClusterHasRemovedIt() {
         LogReplacement replacement = replacement();
-        replacement.want("file x is damaged at offset 7");
+        replacement.request("file x is damaged at offset 7");
         replacement.tick();
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
         assertThat(replacement.status().orElseThrow())
                 .contains("file x is damaged at offset 7", "waiting for a leader");
-        leader(false);
+        addPeer(false);
         replacement.tick();
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
 
         peers.clear();
-        leader(true);
+        addPeer(true);
         refusal = Optional.of("only 1 of 2 voters are reachable");
         replacement.tick();
         assertThat(replacement.status().orElseThrow())
@@ -106,44 +106,44 @@ class LogReplacementTest {
         refusal = Optional.empty();
         replacement.tick();
         replacement.tick();
-        assertThat(asked)
+        assertThat(requests)
                 .hasSize(2)
                 .containsOnly(new RemoveRequest(local.id().value(), false, "file x is damaged at offset 7"));
         assertThat(replaced).hasSize(1);
-        assertThat(stepsDown).isEqualTo(4);
+        assertThat(stepDownCount).isEqualTo(4);
         LocalNode next = LocalNode.open(disk, "node1");
         assertThat(next.id()).isNotEqualTo(local.id());
-        assertThat(next.returning()).isTrue();
+        assertThat(next.isRejoining()).isTrue();
     }
 
     @Test
-    void nodeThatStoppedBeforeItHeardOfItsRemovalGoesOnWithIt() {
-        leader(true);
-        answers = false;
-        replacement().want("no log");
+    void replacementResumesAfterRestart() {
+        addPeer(true);
+        leaderResponds = false;
+        replacement().request("no log");
         LogReplacement before = replacement();
         before.tick();
         before.tick();
-        assertThat(asked).as("one question at a time").hasSize(1);
+        assertThat(requests).as("one question at a time").hasSize(1);
 
         local = LocalNode.open(disk, "node1");
         LogReplacement after = replacement();
-        assertThat(after.wanted()).isTrue();
-        after.removed(); // The node learned this from its log or from a peer.
-        after.removed();
+        assertThat(after.isRequested()).isTrue();
+        after.onRemoved(); // The node learned this from its log or from a peer.
+        after.onRemoved();
         assertThat(replaced).hasSize(1);
     }
 
     @Test
-    void diskThatCannotBeWrittenIsTriedAgain() {
-        leader(true);
+    void failedDiskWriteIsRetried() {
+        addPeer(true);
         LogReplacement replacement = replacement();
         disk.beforeWrite = name -> {
             throw new StateException("node.json: cannot be written");
         };
-        replacement.want("no log");
+        replacement.request("no log");
         replacement.tick();
-        assertThat(asked).as("what it wants must survive a restart first").isEmpty();
+        assertThat(requests).as("what it wants must survive a restart first").isEmpty();
         assertThat(replacement.status().orElseThrow()).contains("cannot be written");
         disk.beforeWrite = name -> {};
         replacement.tick();

@@ -12,8 +12,8 @@ class AdoptionTest {
     private final RoleFixture node = new RoleFixture();
 
     @Test
-    void adoptedEngineOpensTheFirstEpochWithWhatItHolds() {
-        adopt(RoleFixture.OWN);
+    void adoptedEngineOpensFirstEpochWithItsData() {
+        adopt(RoleFixture.LOCAL_ID);
         node.engine.applied = "0-1-1";
         node.start();
         node.elect(5);
@@ -22,8 +22,8 @@ class AdoptionTest {
     }
 
     @Test
-    void whatWasWrittenAfterTheEngineWasTakenIsPartOfTheBeginning() {
-        adopt(RoleFixture.OWN);
+    void writesAfterAdoptionArePartOfTheInitialData() {
+        adopt(RoleFixture.LOCAL_ID);
         node.engine.applied = "0-1-1";
         node.engine.originated = Optional.of("0-1-4");
         node.start();
@@ -33,28 +33,28 @@ class AdoptionTest {
     }
 
     @Test
-    void otherNodeGivesTheFirstLeadershipAwayAndDoesNotFollow() {
-        adopt(RoleFixture.OTHER);
-        node.log.transfersWork = true;
+    void otherNodeTransfersFirstLeadershipAndDoesNotFollow() {
+        adopt(RoleFixture.PEER_ID);
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.start();
         node.elect(5);
-        assertThat(node.thread.passUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(10)))
+        assertThat(node.executor.advanceUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(10)))
                 .as(node::describe)
                 .isTrue();
         assertThat(node.engine.following).isFalse();
-        assertThat(node.leads()).isFalse();
+        assertThat(node.isLeading()).isFalse();
         assertThat(node.role.view().reason()).contains("the cluster adopts");
     }
 
     @Test
-    void otherNodeGetsACopyOnceTheHistoryHasBegun() {
-        adopt(RoleFixture.OTHER);
+    void otherNodeLoadsSnapshotOnceHistoryHasStarted() {
+        adopt(RoleFixture.PEER_ID);
         node.addDonor();
         node.snapshot = "0-1-1";
         node.start();
         node.depose(6);
-        node.thread.pass(Duration.ofSeconds(2));
+        node.executor.advance(Duration.ofSeconds(2));
         assertThat(node.engine.following).isFalse();
         node.archive.commit("0-1-1");
         node.archive.dropBelow(2); // The history does not start from an empty database.

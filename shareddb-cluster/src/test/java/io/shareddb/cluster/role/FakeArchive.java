@@ -1,13 +1,13 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.Committed;
-import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,28 +25,28 @@ import org.jspecify.annotations.Nullable;
 final class FakeArchive implements TransactionArchive {
     private final ToyFamily family = new ToyFamily();
     private final List<String> history = new ArrayList<>();
-    private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
+    private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
     private long epoch;
     private long firstSeq = 1;
     private String leader = "another";
 
     void commit(String... gtids) {
         history.addAll(List.of(gtids));
-        waiting.headMap((long) history.size(), true).values().forEach(waiter -> waiter.complete(null));
+        waiters.headMap((long) history.size(), true).values().forEach(waiter -> waiter.complete(null));
     }
 
     /** Returns whether a caller has started to wait for {@code seq}. */
-    boolean waits(long seq) {
-        return waiting.containsKey(seq);
+    boolean hasWaiter(long seq) {
+        return waiters.containsKey(seq);
     }
 
-    void openEpoch(long next) {
-        openEpoch(next, "another");
+    void openEpoch(long newEpoch) {
+        openEpoch(newEpoch, "another");
     }
 
-    void openEpoch(long next, String by) {
-        epoch = next;
-        leader = by;
+    void openEpoch(long newEpoch, String newLeader) {
+        epoch = newEpoch;
+        leader = newLeader;
     }
 
     /** Simulates retention by dropping the transactions before {@code seq}. */
@@ -55,24 +55,24 @@ final class FakeArchive implements TransactionArchive {
     }
 
     @Override
-    public Committed committed() {
+    public CommitPoint committed() {
         String position = history.isEmpty() ? "" : history.get(history.size() - 1);
-        return new Committed(
+        return new CommitPoint(
                 history.size(),
                 epoch,
                 family.name(),
-                family.position(position),
+                family.parsePosition(position),
                 history.size() * 1000L,
                 history.size());
     }
 
     @Override
-    public boolean isCommitted(Gtid gtid) {
+    public boolean isCommitted(TransactionId gtid) {
         return history.contains(gtid.text());
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(Gtid gtid) {
+    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
         return CompletableFuture.completedFuture(isCommitted(gtid));
     }
 
@@ -80,27 +80,29 @@ final class FakeArchive implements TransactionArchive {
     public CompletionStage<Void> whenSeq(long seq) {
         return history.size() >= seq
                 ? CompletableFuture.completedFuture(null)
-                : waiting.computeIfAbsent(seq, any -> new CompletableFuture<>());
+                : waiters.computeIfAbsent(seq, any -> new CompletableFuture<>());
     }
 
     @Override
-    public Resolution resolve(EnginePosition position) {
+    public PositionResolution resolve(EnginePosition position) {
         if (position.text().isEmpty()) {
-            return new Resolution(1, false, firstSeq > 1);
+            return new PositionResolution(1, false, firstSeq > 1);
         }
-        int at = history.indexOf(position.text());
-        return at < 0 ? new Resolution(1, true, false) : new Resolution(at + 2, false, at + 2 < firstSeq);
+        int index = history.indexOf(position.text());
+        return index < 0
+                ? new PositionResolution(1, true, false)
+                : new PositionResolution(index + 2, false, index + 2 < firstSeq);
     }
 
     @Override
-    public OptionalLong seqOf(Gtid gtid) {
-        int at = history.indexOf(gtid.text());
-        return at + 1 < firstSeq ? OptionalLong.empty() : OptionalLong.of(at + 1);
+    public OptionalLong seqOf(TransactionId gtid) {
+        int index = history.indexOf(gtid.text());
+        return index + 1 < firstSeq ? OptionalLong.empty() : OptionalLong.of(index + 1);
     }
 
     @Override
     public EnginePosition positionAt(long seq) {
-        return family.position(seq == 0 ? "" : history.get((int) seq - 1));
+        return family.parsePosition(seq == 0 ? "" : history.get((int) seq - 1));
     }
 
     @Override
@@ -133,8 +135,8 @@ final class FakeArchive implements TransactionArchive {
         }
 
         @Override
-        public Gtid gtid() {
-            return new ToyFamily().gtid(text);
+        public TransactionId gtid() {
+            return new ToyFamily().parseTransactionId(text);
         }
 
         @Override

@@ -7,7 +7,7 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
-import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -26,10 +26,10 @@ import java.util.function.Supplier;
  * An in-memory engine that fakes the process, the administration interface and the capture. It records the calls that
  * it receives. A test can run an action before each call and can make the call fail.
  */
-final class FakeEngine implements EngineProcess, Engine, Captures {
+final class FakeEngine implements EngineProcess, Engine, CaptureSessionFactory {
     private final EngineFamily family = new ToyFamily();
     private final FakeArchive archive;
-    private final ManualThread thread;
+    private final ManualRoleExecutor thread;
 
     final List<String> calls = new ArrayList<>();
     IntConsumer beforeCall = number -> {};
@@ -41,47 +41,47 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     boolean broken;
     boolean hasRoom = true;
     boolean managed = true;
-    boolean halfLoaded;
+    boolean partlyLoaded;
     boolean sessionsLost;
 
     // Volatile state.
-    boolean speechless;
+    boolean unresponsive;
     boolean alive;
     boolean following;
-    boolean open;
+    boolean writable;
     boolean capturing;
     boolean stuckCommit;
     Optional<String> followError = Optional.empty();
-    CompletableFuture<Void> opening = new CompletableFuture<>();
-    Duration openingTime = Duration.ZERO;
-    boolean opensAtOnce = true;
+    CompletableFuture<Void> epochOpened = new CompletableFuture<>();
+    Duration epochOpenDelay = Duration.ZERO;
+    boolean opensEpochImmediately = true;
     boolean catchesUp = true;
     boolean refusesTransactions;
     private CompletableFuture<Integer> exited = new CompletableFuture<>();
     private Optional<java.util.function.Consumer<Throwable>> captureLost = Optional.empty();
 
-    FakeEngine(FakeArchive archive, ManualThread thread) {
+    FakeEngine(FakeArchive archive, ManualRoleExecutor thread) {
         this.thread = thread;
         this.archive = archive;
     }
 
-    private void called(String what) {
+    private void recordCall(String call) {
         beforeCall.accept(calls.size());
-        calls.add(what);
+        calls.add(call);
     }
 
-    private void needsLife() {
+    private void requireAlive() {
         if (!alive) {
             throw new EngineException("connection refused");
         }
     }
 
     /** Simulates a crash of the engine process. */
-    void die() {
+    void crash() {
         if (alive) {
             alive = false;
             following = false;
-            open = false;
+            writable = false;
             stuckCommit = false;
             exited.complete(139);
         }
@@ -98,28 +98,28 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
 
     @Override
     public boolean start() {
-        called("start");
+        recordCall("start");
         if (broken) {
             throw new BrokenEngineException("Can't init tc log");
         }
-        boolean anew = empty;
+        boolean initialized = empty;
         sessionsLost = false;
         empty = false;
         alive = true;
         following = false;
-        open = false;
+        writable = false;
         followError = Optional.empty();
         exited = new CompletableFuture<>();
-        return anew;
+        return initialized;
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasDiskSpace() {
         return hasRoom;
     }
 
     @Override
-    public boolean managed() {
+    public boolean isManaged() {
         return managed;
     }
 
@@ -128,9 +128,9 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
         calls.add("kill");
         if (alive) {
             alive = false;
-            speechless = false;
+            unresponsive = false;
             following = false;
-            open = false;
+            writable = false;
             stuckCommit = false;
             exited.complete(137);
         }
@@ -138,20 +138,20 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
 
     @Override
     public void stop(Duration grace) {
-        called("stop");
+        recordCall("stop");
         alive = false;
         following = false;
-        open = false;
+        writable = false;
         exited.complete(0);
     }
 
     @Override
-    public CompletionStage<Integer> exited() {
+    public CompletionStage<Integer> whenExited() {
         return exited;
     }
 
     @Override
-    public boolean alive() {
+    public boolean isAlive() {
         return alive;
     }
 
@@ -166,7 +166,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     }
 
     @Override
-    public void knowCommitted(Supplier<EnginePosition> known) {}
+    public void setCommittedPositionSource(Supplier<EnginePosition> committedPosition) {}
 
     @Override
     public EngineFamily family() {
@@ -175,17 +175,17 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
 
     @Override
     public void wipe() {
-        called("wipe");
+        recordCall("wipe");
         applied = "";
         originated = Optional.empty();
         empty = true;
         broken = false;
-        halfLoaded = false;
+        partlyLoaded = false;
     }
 
     @Override
     public void sync() {
-        called("sync");
+        recordCall("sync");
     }
 
     @Override
@@ -204,35 +204,40 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
 
     @Override
     public EngineState state() {
-        needsLife();
-        if (speechless) {
-            thread.blocked(Duration.ofMillis(1));
+        requireAlive();
+        if (unresponsive) {
+            thread.simulateBlocking(Duration.ofMillis(1));
             throw new EngineException("Connection is not available, request timed out");
         }
         if (sessionsLost) {
             sessionsLost = false;
             throw new EngineException("No operations allowed after connection closed");
         }
-        return new EngineState(family.position(applied), originated.map(family::gtid), following, followError, !open);
+        return new EngineState(
+                family.parsePosition(applied),
+                originated.map(family::parseTransactionId),
+                following,
+                followError,
+                !writable);
     }
 
     @Override
     public void prepare() {
-        called("prepare");
-        needsLife();
+        recordCall("prepare");
+        requireAlive();
         following = false;
-        open = false;
+        writable = false;
         followError = Optional.empty();
-        if (halfLoaded) {
-            throw new IncompleteCopyException("the loading of a copy was interrupted");
+        if (partlyLoaded) {
+            throw new IncompleteSnapshotException("the loading of a copy was interrupted");
         }
     }
 
     @Override
     public void follow(RelayAddress relay, EnginePosition from) {
-        called("follow " + from.text());
-        needsLife();
-        if (open) {
+        recordCall("follow " + from.text());
+        requireAlive();
+        if (writable) {
             throw new IllegalStateException("follows while open for writes");
         }
         applied = from.text();
@@ -254,68 +259,68 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
 
     @Override
     public void stopFollowing() {
-        called("stopFollowing");
-        needsLife();
+        recordCall("stopFollowing");
+        requireAlive();
         following = false;
     }
 
     @Override
     public boolean awaitApplied(EnginePosition position, Duration timeout) {
-        called("awaitApplied");
-        needsLife();
+        recordCall("awaitApplied");
+        requireAlive();
         apply();
         boolean reached = applied.equals(position.text());
         if (!reached) {
-            thread.blocked(timeout);
+            thread.simulateBlocking(timeout);
         }
         return reached;
     }
 
     @Override
     public void prepareToLead(long epoch) {
-        called("prepareToLead " + epoch);
-        needsLife();
+        recordCall("prepareToLead " + epoch);
+        requireAlive();
         if (following) {
             throw new IllegalStateException("prepared to lead while following");
         }
     }
 
     @Override
-    public void syncCommits(boolean each) {
-        called("syncCommits " + each);
-        needsLife();
+    public void syncCommits(boolean everyCommit) {
+        recordCall("syncCommits " + everyCommit);
+        requireAlive();
     }
 
     @Override
     public void openForWrites() {
-        called("openForWrites");
-        needsLife();
+        recordCall("openForWrites");
+        requireAlive();
         if (following || !capturing) {
             throw new IllegalStateException("opened without capture");
         }
-        open = true;
+        writable = true;
     }
 
     @Override
     public boolean closeForWrites(Duration timeout) {
-        called("closeForWrites");
-        needsLife();
+        recordCall("closeForWrites");
+        requireAlive();
         if (stuckCommit) {
             return false;
         }
-        open = false;
+        writable = false;
         return true;
     }
 
     @Override
     public void applyInParallel(boolean parallel) {
-        called("applyInParallel " + parallel);
+        recordCall("applyInParallel " + parallel);
     }
 
     @Override
     public void expectWriters(int writers) {
-        called("expectWriters " + writers);
-        needsLife();
+        recordCall("expectWriters " + writers);
+        requireAlive();
     }
 
     @Override
@@ -325,37 +330,37 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
 
     @Override
     public SnapshotLoader snapshotLoader() {
-        called("load");
-        needsLife();
+        recordCall("load");
+        requireAlive();
         return (in, progress) -> {
             applied = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             originated = Optional.empty();
-            halfLoaded = false;
+            partlyLoaded = false;
             sessionsLost = true;
-            return family.position(applied);
+            return family.parsePosition(applied);
         };
     }
 
     // ---- capture
 
     @Override
-    public CaptureSession connect(long epoch, java.util.function.Consumer<Throwable> lost) {
-        called("connectCapture " + epoch);
-        needsLife();
+    public CaptureSession connect(long epoch, java.util.function.Consumer<Throwable> onLost) {
+        recordCall("connectCapture " + epoch);
+        requireAlive();
         capturing = true;
-        captureLost = Optional.of(lost);
-        opening = new CompletableFuture<>();
-        CompletableFuture<Void> answer = opening;
+        captureLost = Optional.of(onLost);
+        epochOpened = new CompletableFuture<>();
+        CompletableFuture<Void> result = epochOpened;
         return new CaptureSession() {
             @Override
             public CompletionStage<Void> openEpoch() {
-                called("openEpoch");
-                thread.blocked(openingTime);
-                if (opensAtOnce) {
-                    archive.openEpoch(epoch, RoleFixture.OWN.value());
-                    answer.complete(null);
+                recordCall("openEpoch");
+                thread.simulateBlocking(epochOpenDelay);
+                if (opensEpochImmediately) {
+                    archive.openEpoch(epoch, RoleFixture.LOCAL_ID.value());
+                    result.complete(null);
                 }
-                return answer;
+                return result;
             }
 
             @Override

@@ -24,15 +24,15 @@ import java.util.function.Consumer;
 
 /** A replicated log whose leadership is controlled by the test. */
 final class FakeLog implements ReplicatedLog {
-    static final NodeId OWN = new NodeId("a");
+    static final NodeId LOCAL_ID = new NodeId("a");
 
     long term = 1;
     Optional<NodeId> leader = Optional.empty();
-    List<NodeId> voters = new ArrayList<>(List.of(OWN, new NodeId("b"), new NodeId("c")));
+    List<NodeId> voters = new ArrayList<>(List.of(LOCAL_ID, new NodeId("b"), new NodeId("c")));
     long lastIndex = 10;
     long commitIndex = 10;
-    boolean barrierAnswers;
-    boolean transfersWork;
+    boolean barrierSucceeds;
+    boolean transfersSucceed;
     final List<NodeId> transfers = new ArrayList<>();
     Consumer<NodeId> onTransfer = to -> {};
 
@@ -48,7 +48,7 @@ final class FakeLog implements ReplicatedLog {
 
     @Override
     public CompletionStage<Long> readBarrier() {
-        return barrierAnswers
+        return barrierSucceeds
                 ? CompletableFuture.completedFuture(commitIndex)
                 : CompletableFuture.failedFuture(
                         new AppendException(AppendException.Reason.NOT_LEADER, "no leader to ask"));
@@ -56,7 +56,7 @@ final class FakeLog implements ReplicatedLog {
 
     @Override
     public LogState state() {
-        Members members = Members.voting(voters);
+        Members members = Members.ofVoters(voters);
         return new LogState(term, leader, false, commitIndex, commitIndex, 1, lastIndex, members, members, Map.of());
     }
 
@@ -71,24 +71,24 @@ final class FakeLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletionStage<Optional<LogStart>> newestStart() {
+    public CompletionStage<Optional<LogStart>> latestSnapshot() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletionStage<LogStart> presentStart() {
+    public CompletionStage<LogStart> currentSnapshot() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public void releaseUpTo(long index) {
+    public void compact(long index) {
         throw new UnsupportedOperationException();
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(NodeId to, Duration timeout) {
         transfers.add(to);
-        if (!transfersWork) {
+        if (!transfersSucceed) {
             return CompletableFuture.failedFuture(new IllegalStateException(to + " is behind"));
         }
         onTransfer.accept(to);
@@ -96,7 +96,7 @@ final class FakeLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletionStage<Members> change(MemberChange change) {
+    public CompletionStage<Members> changeMembers(MemberChange change) {
         throw new UnsupportedOperationException();
     }
 

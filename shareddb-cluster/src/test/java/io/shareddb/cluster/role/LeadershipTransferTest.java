@@ -18,7 +18,7 @@ class LeadershipTransferTest {
     private final RoleFixture node = new RoleFixture();
 
     private void lead() {
-        node.log.transfersWork = true;
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.addDonor();
         node.start();
@@ -28,8 +28,8 @@ class LeadershipTransferTest {
         node.views.clear();
     }
 
-    private CompletableFuture<NodeId> handOver(boolean insist) {
-        return node.role.handOver(Optional.empty(), insist).toCompletableFuture();
+    private CompletableFuture<NodeId> transferLeadership(boolean force) {
+        return node.role.transferLeadership(Optional.empty(), force).toCompletableFuture();
     }
 
     private RoleView view() {
@@ -37,20 +37,20 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void clientsFinishThenTheEngineClosesThenAnotherNodeLeads() {
+    void drainsClientsAndFencesEngineBeforeTransfer() {
         lead();
         node.work = new Work(2, 1);
-        List<Boolean> writableWhileAtWork = new ArrayList<>();
-        node.onWork = () -> writableWhileAtWork.add(view().writable() && view().switching());
-        var leader = handOver(false);
-        node.thread.pass(Duration.ofMillis(30));
-        assertThat(writableWhileAtWork).isNotEmpty().doesNotContain(false);
+        List<Boolean> writableWhileBusy = new ArrayList<>();
+        node.onWork = () -> writableWhileBusy.add(view().writable() && view().switching());
+        var leader = transferLeadership(false);
+        node.executor.advance(Duration.ofMillis(30));
+        assertThat(writableWhileBusy).isNotEmpty().doesNotContain(false);
         assertThat(node.engine.calls).isEmpty();
 
         node.work = new Work(0, 0);
         node.awaitFollowing();
 
-        assertThat(leader).isCompletedWithValue(RoleFixture.OTHER);
+        assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
         assertThat(node.engine.calls)
                 .containsExactly("closeForWrites", "closeCapture", "closeForWrites", "prepare", "follow ");
         assertThat(node.views).anyMatch(view -> !view.writable() && view.switching());
@@ -58,11 +58,11 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void clientsAtWorkWithoutABreakKeepLeadershipHere() {
+    void continuousClientActivityPreventsTransfer() {
         lead();
         node.work = new Work(1, 0);
-        var leader = handOver(false);
-        assertThat(node.thread.passUntil(leader::isDone, Duration.ofSeconds(10)))
+        var leader = transferLeadership(false);
+        assertThat(node.executor.advanceUntil(leader::isDone, Duration.ofSeconds(10)))
                 .isTrue();
         assertThat(leader)
                 .failsWithin(Duration.ZERO)
@@ -70,88 +70,90 @@ class LeadershipTransferTest {
                 .havingCause()
                 .isInstanceOf(OperationException.class)
                 .withMessageContaining("client activity did not pause");
-        assertThat(node.leads()).isTrue();
+        assertThat(node.isLeading()).isTrue();
         assertThat(view().switching()).isFalse();
         assertThat(node.engine.calls).as("the engine was not touched").isEmpty();
         assertThat(node.views).as("clients went on in between").anyMatch(view -> !view.switching());
     }
 
     @Test
-    void workWithoutABreakIsCutOffWhenAskedTo() {
+    void forcedTransferInterruptsClientActivity() {
         lead();
         node.work = new Work(1, 0);
-        var leader = handOver(true);
+        var leader = transferLeadership(true);
         node.awaitFollowing();
-        assertThat(leader).isCompletedWithValue(RoleFixture.OTHER);
+        assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
     }
 
     @Test
-    void openTransactionsAreWaitedForThenLeft() {
+    void transferProceedsAfterWaitingForOpenTransactions() {
         lead();
         node.work = new Work(0, 3);
-        var leader = handOver(false);
-        node.thread.pass(Duration.ofMillis(1_500));
+        var leader = transferLeadership(false);
+        node.executor.advance(Duration.ofMillis(1_500));
         assertThat(leader).isNotDone();
         node.awaitFollowing();
-        assertThat(leader).isCompletedWithValue(RoleFixture.OTHER);
+        assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
     }
 
     @Test
-    void takesWritesAgainWhenNobodyTakesLeadership() {
+    void acceptsWritesAgainWhenTransferFails() {
         lead();
-        node.log.transfersWork = false;
-        var leader = handOver(false);
-        node.thread.pass(Duration.ofSeconds(1));
+        node.log.transfersSucceed = false;
+        var leader = transferLeadership(false);
+        node.executor.advance(Duration.ofSeconds(1));
         assertThat(leader).isCompletedExceptionally();
         assertThat(node.engine.calls).containsExactly("closeForWrites", "openForWrites");
-        assertThat(node.leads()).isTrue();
+        assertThat(node.isLeading()).isTrue();
         assertThat(view().switching()).isFalse();
     }
 
     @Test
-    void unknownOrUnfitSuccessorIsRefused() {
+    void unknownOrIneligibleSuccessorIsRejected() {
         lead();
-        var leader = node.role.handOver(Optional.of(new NodeId("x")), false).toCompletableFuture();
-        node.thread.pass(Duration.ofMillis(10));
+        var leader = node.role
+                .transferLeadership(Optional.of(new NodeId("x")), false)
+                .toCompletableFuture();
+        node.executor.advance(Duration.ofMillis(10));
         assertThat(leader)
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withMessageContaining("x cannot lead now (expected: one of [b, c])");
-        assertThat(node.leads()).isTrue();
+        assertThat(node.isLeading()).isTrue();
     }
 
     @Test
-    void followerHasNothingToHandOver() {
+    void transferFailsOnFollower() {
         node.start();
-        var leader = handOver(false);
-        node.thread.pass(Duration.ofMillis(10));
+        var leader = transferLeadership(false);
+        node.executor.advance(Duration.ofMillis(10));
         assertThat(leader).isCompletedExceptionally();
     }
 
     @Test
-    void leaderThatDiesWhileItHandsOverSaysSo() {
+    void engineCrashCompletesPendingTransfer() {
         lead();
         node.work = new Work(1, 0);
-        var leader = handOver(false);
-        node.thread.pass(Duration.ofMillis(10));
-        node.engine.die();
-        node.thread.pass(Duration.ofSeconds(1));
+        var leader = transferLeadership(false);
+        node.executor.advance(Duration.ofMillis(10));
+        node.engine.crash();
+        node.executor.advance(Duration.ofSeconds(1));
         assertThat(leader).isDone();
         assertThat(view().switching()).isFalse();
     }
 
     @Test
-    void drainedNodeLeavesLeadershipToOthersUntilThatIsTakenBack() {
+    void drainedNodeDeclinesLeadershipUntilUndrained() {
         lead();
         node.role.drain(true);
-        assertThat(node.thread.passUntil(() -> view().state() == NodeState.DRAINING, Duration.ofSeconds(5)))
+        assertThat(node.executor.advanceUntil(() -> view().state() == NodeState.DRAINING, Duration.ofSeconds(5)))
                 .isTrue();
         assertThat(view().readable()).isTrue();
         assertThat(view().reason()).contains("drained");
         node.log.onTransfer = to -> node.depose(8);
         node.elect(7);
-        node.thread.pass(Duration.ofSeconds(2));
-        assertThat(node.leads()).isFalse();
+        node.executor.advance(Duration.ofSeconds(2));
+        assertThat(node.isLeading()).isFalse();
         assertThat(node.log.transfers).hasSize(2);
 
         node.role.drain(false);
@@ -161,15 +163,15 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void nodeWithANewerSeriesLeavesLeadershipToThoseWithOlderOnes() {
+    void nodeWithNewerSeriesYieldsLeadershipToOlderSeries() {
         node.addFollower("10.11.14-MariaDB-log");
-        node.log.transfersWork = true;
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.start();
         node.elect(5);
-        node.thread.pass(Duration.ofSeconds(2));
-        assertThat(node.leads()).isFalse();
-        assertThat(node.log.transfers).containsExactly(RoleFixture.OTHER);
+        node.executor.advance(Duration.ofSeconds(2));
+        assertThat(node.isLeading()).isFalse();
+        assertThat(node.log.transfers).containsExactly(RoleFixture.PEER_ID);
 
         node.peers.clear();
         node.addFollower("11.4.2-MariaDB-log"); // Only the patch version differs.
@@ -179,8 +181,8 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void drainedNodeLeadsWhereNoOtherCan() {
-        node.log.voters = List.of(RoleFixture.OWN);
+    void drainedNodeLeadsIfNoOtherNodeCan() {
+        node.log.voters = List.of(RoleFixture.LOCAL_ID);
         node.start();
         node.role.drain(true);
         node.elect(5);

@@ -12,7 +12,7 @@ class NodeRoleContentTest {
     private final RoleFixture node = new RoleFixture();
 
     @Test
-    void followsFromItsOwnLastTransactionWhenThatIsInTheHistory() {
+    void followsFromLastLocalTransactionIfCommitted() {
         node.archive.commit("0-1-1", "0-5-2", "0-5-3", "0-7-4");
         node.engine.applied = "0-1-1"; // This position predates the node's term as leader.
         node.engine.originated = Optional.of("0-5-3");
@@ -22,7 +22,7 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void followsFromWhatItAppliedWhenThatIsNewerThanItsOwnLastTransaction() {
+    void followsFromAppliedPositionIfNewerThanLastLocalTransaction() {
         node.archive.commit("0-5-1", "0-7-2", "0-7-3");
         node.engine.applied = "0-7-2";
         node.engine.originated = Optional.of("0-5-1");
@@ -32,26 +32,26 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void ownTransactionThatIsNotCommittedYetWaitsUntilTheHistoryIsSettled() {
+    void uncommittedLocalTransactionWaitsUntilHistoryIsSettled() {
         node.archive.commit("0-1-1");
         node.engine.applied = "0-1-1";
         node.engine.originated = Optional.of("0-5-2");
         node.start();
-        node.thread.pass(Duration.ofSeconds(5));
+        node.executor.advance(Duration.ofSeconds(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().reason()).contains("0-5-2");
         node.archive.commit("0-5-2"); // The new leader had the transaction.
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("follow 0-5-2").doesNotContain("wipe");
     }
 
     @Test
-    void ownTransactionThatWasNeverCommittedMeansARebuild() {
+    void localTransactionThatNeverCommittedCausesReseed() {
         node.archive.commit("0-1-1");
         node.engine.applied = "0-1-1";
         node.engine.originated = Optional.of("0-5-2");
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
         node.awaitFollowing();
         assertThat(node.engine.calls).containsSubsequence("kill", "wipe", "start", "prepare", "follow ");
@@ -62,21 +62,22 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void whatItWroteAsTheLastLeaderIsAddedWhenItLeadsNext() {
-        writesBeyondItsOwnEpoch("0-105-2");
+    void lastLeaderAppendsUnreplicatedWritesWhenReelected() {
+        makeEngineAheadOfLog("0-105-2");
         node.start();
         node.elect(6);
-        assertThat(node.thread.passUntil(
-                        () -> node.engine.calls.contains("openEpoch") && node.archive.waits(2), RoleFixture.LONG))
+        assertThat(node.executor.advanceUntil(
+                        () -> node.engine.calls.contains("openEpoch") && node.archive.hasWaiter(2),
+                        RoleFixture.LONG_TIMEOUT))
                 .as(node::describe)
                 .isTrue();
         assertThat(node.role.view().writable()).isFalse();
         assertThat(node.role.view().readable()).isFalse();
-        assertThat(node.role.view().decidingEpoch(RoleFixture.OWN, node.archive))
+        assertThat(node.role.view().decidingEpoch(RoleFixture.LOCAL_ID, node.archive))
                 .isZero();
         node.archive.commit("0-105-2"); // The capture appends the transaction.
         node.awaitLeading();
-        assertThat(node.role.view().decidingEpoch(RoleFixture.OWN, node.archive))
+        assertThat(node.role.view().decidingEpoch(RoleFixture.LOCAL_ID, node.archive))
                 .isEqualTo(6);
         assertThat(node.engine.calls)
                 .containsSubsequence("prepareToLead 6", "connectCapture 6", "openEpoch", "openForWrites")
@@ -85,12 +86,12 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void whatItWroteAsTheLastLeaderWaitsUntilItLeads() {
-        writesBeyondItsOwnEpoch("0-105-2");
-        node.log.barrierAnswers = true;
+    void lastLeaderKeepsUnreplicatedWritesUntilAnotherEpochOpens() {
+        makeEngineAheadOfLog("0-105-2");
+        node.log.barrierSucceeds = true;
         node.start();
         node.depose(6);
-        node.thread.pass(Duration.ofSeconds(10));
+        node.executor.advance(Duration.ofSeconds(10));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().reason()).contains("0-105-2");
         assertThat(node.engine.calls).doesNotContain("wipe");
@@ -100,8 +101,8 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void whatItWroteInAnEarlierEpochIsNotAdded() {
-        writesBeyondItsOwnEpoch("0-104-2");
+    void unreplicatedWritesOfEarlierEpochAreDiscarded() {
+        makeEngineAheadOfLog("0-104-2");
         node.start();
         node.elect(6);
         node.awaitLeading();
@@ -109,32 +110,32 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void whatCannotBeAddedIsGivenUp() {
-        writesBeyondItsOwnEpoch("0-105-2");
-        node.engine.opensAtOnce = false;
+    void writesThatCannotBeAppendedAreDiscarded() {
+        makeEngineAheadOfLog("0-105-2");
+        node.engine.opensEpochImmediately = false;
         node.start();
         node.elect(6);
-        assertThat(node.thread.passUntil(() -> node.engine.calls.contains("wipe"), RoleFixture.LONG))
+        assertThat(node.executor.advanceUntil(() -> node.engine.calls.contains("wipe"), RoleFixture.LONG_TIMEOUT))
                 .as(node::describe)
                 .isTrue();
     }
 
     /** Simulates an engine that was killed while leading and kept a DDL statement that the log lacks. */
-    private void writesBeyondItsOwnEpoch(String gtid) {
+    private void makeEngineAheadOfLog(String gtid) {
         node.archive.commit("0-105-1");
-        node.archive.openEpoch(5, RoleFixture.OWN.value());
+        node.archive.openEpoch(5, RoleFixture.LOCAL_ID.value());
         node.engine.applied = "";
         node.engine.empty = false;
         node.engine.originated = Optional.of(gtid);
     }
 
     @Test
-    void anotherNodesOpenEpochSettlesTheHistoryToo() {
+    void epochOfAnotherNodeSettlesHistory() {
         node.archive.commit("0-1-1");
         node.engine.originated = Optional.of("0-5-2");
         node.start();
         node.depose(6);
-        node.thread.pass(Duration.ofSeconds(1));
+        node.executor.advance(Duration.ofSeconds(1));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         node.archive.openEpoch(6);
         node.addLeader(6, 1);
@@ -143,15 +144,15 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void followerThatWasStartedAgainHearsFirstWhatTheLeaderKnowsToBeCommitted() {
+    void restartedFollowerWaitsForCommitPointOfLeader() {
         node.archive.commit("0-6-1");
         node.engine.applied = "0-6-2"; // The GTID is of the same epoch. The restart lost the known commit point.
         node.start();
         node.depose(6);
         node.archive.openEpoch(6);
-        node.thread.pass(Duration.ofSeconds(3));
+        node.executor.advance(Duration.ofSeconds(3));
         node.addLeader(6, 2);
-        node.thread.pass(Duration.ofSeconds(3));
+        node.executor.advance(Duration.ofSeconds(3));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         node.archive.commit("0-6-2");
         node.awaitFollowing();
@@ -159,14 +160,14 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void deposedLeaderWaitsForItsSuccessorBeforeItJudgesItsTail() {
+    void deposedLeaderWaitsForSuccessorBeforeReconciling() {
         node.start();
         node.elect(5);
         node.awaitLeading();
         node.engine.originated = Optional.of("0-5-1");
         node.depose(6);
-        node.thread.pass(Duration.ofSeconds(2));
-        assertThat(node.follows()).isFalse();
+        node.executor.advance(Duration.ofSeconds(2));
+        assertThat(node.isFollowing()).isFalse();
         assertThat(node.engine.calls).doesNotContain("wipe");
         node.archive.commit("0-5-1");
         node.awaitFollowing();
@@ -177,7 +178,7 @@ class NodeRoleContentTest {
     void emptyEngineReplaysAShortHistory() {
         node.archive.commit("0-1-1", "0-1-2");
         node.engine.empty = true;
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("follow ").doesNotContain("load");
@@ -185,11 +186,11 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void engineThatLacksDroppedTransactionsLoadsACopy() {
+    void engineThatLacksDroppedTransactionsLoadsSnapshot() {
         node.archive.commit("0-1-1", "0-1-2", "0-1-3");
         node.archive.dropBelow(3);
         node.engine.applied = "0-1-1";
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.addDonor();
         node.snapshot = "0-1-2";
         node.start();
@@ -198,15 +199,16 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void transactionThatNoEngineTakesIsLeftBehindWithACopy() {
+    void transactionThatCannotBeAppliedIsBypassedWithSnapshot() {
         node.archive.commit("0-1-1", "0-1-2", "0-1-3");
         node.engine.applied = "0-1-1";
         node.engine.refusesTransactions = true;
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.addDonor(3);
         node.snapshot = "0-1-3";
         node.start();
-        assertThat(node.thread.passUntil(() -> node.follows() && node.engine.applied.equals("0-1-3"), RoleFixture.LONG))
+        assertThat(node.executor.advanceUntil(
+                        () -> node.isFollowing() && node.engine.applied.equals("0-1-3"), RoleFixture.LONG_TIMEOUT))
                 .as(node::describe)
                 .isTrue();
         assertThat(node.engine.calls)
@@ -215,16 +217,16 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void followerThatIsStuckAtTheSameTransactionGivesNoCopy() {
+    void followerStuckAtSameTransactionIsNotADonor() {
         node.archive.commit("0-1-1", "0-1-2", "0-1-3");
         node.archive.dropBelow(2);
         node.engine.applied = "0-1-2";
         node.engine.refusesTransactions = true;
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.addDonor(2);
         node.snapshot = "0-1-2";
         node.start();
-        node.thread.pass(RoleFixture.LONG);
+        node.executor.advance(RoleFixture.LONG_TIMEOUT);
         assertThat(node.engine.calls).doesNotContain("wipe", "load");
         assertThat(node.role.view().reason()).contains("stopped at seq=3", "error 1005", "keep the leader running");
 
@@ -235,12 +237,12 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void copyIsTriedAgainWithAFreshEngineUntilADonorGivesOne() {
+    void reseedIsRetriedUntilADonorProvidesSnapshot() {
         node.archive.commit("0-1-1", "0-1-2", "0-1-3");
         node.archive.dropBelow(3);
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
-        node.thread.pass(Duration.ofSeconds(5));
+        node.executor.advance(Duration.ofSeconds(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.RESEEDING);
         assertThat(node.role.view().reason()).contains("no other node can provide a copy");
         assertThat(node.engine.calls).doesNotContain("wipe");
@@ -251,12 +253,12 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void longHistoryIsReplayedWhereNobodyCanGiveACopy() {
+    void longHistoryIsReplayedIfNoDonorExists() {
         node.engine.empty = true;
         for (int i = 1; i <= RoleSettings.defaults().replayLimit() + 1; i++) {
             node.archive.commit("0-1-" + i);
         }
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
         assertThat(node.role.view().state()).isEqualTo(NodeState.RESEEDING);
         node.awaitFollowing();
@@ -264,10 +266,10 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void engineThatWasHalfLoadedWhenTheOperatorEndedIsLoadedAgain() {
+    void interruptedReseedIsRepeatedAfterOperatorRestart() {
         node.archive.commit("0-1-1", "0-1-2");
         node.archive.dropBelow(2);
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start(); // No donor exists, but the reseed request is persisted.
         assertThat(node.role.view().state()).isEqualTo(NodeState.RESEEDING);
         node.engine.kill();
@@ -282,12 +284,12 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void engineThatSaysItIsHalfLoadedIsLoadedAgainWhateverThePlanSays() {
+    void partlyLoadedEngineIsReseededRegardlessOfPersistedState() {
         node.archive.commit("0-1-1", "0-1-2");
         node.archive.dropBelow(2);
         node.engine.applied = "0-1-2";
-        node.engine.halfLoaded = true;
-        node.log.barrierAnswers = true;
+        node.engine.partlyLoaded = true;
+        node.log.barrierSucceeds = true;
         node.addDonor();
         node.snapshot = "0-1-2";
         node.start();
@@ -296,28 +298,29 @@ class NodeRoleContentTest {
     }
 
     @Test
-    void nodeThatIsRebuiltDoesNotLead() {
+    void reseedingNodeDoesNotLead() {
         node.archive.commit("0-1-1", "0-1-2");
         node.archive.dropBelow(2);
-        node.log.barrierAnswers = true;
-        node.log.transfersWork = true;
+        node.log.barrierSucceeds = true;
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.start();
         node.elect(5);
-        assertThat(node.thread.passUntil(() -> node.leads() || !node.log.transfers.isEmpty(), Duration.ofSeconds(20)))
+        assertThat(node.executor.advanceUntil(
+                        () -> node.isLeading() || !node.log.transfers.isEmpty(), Duration.ofSeconds(20)))
                 .isTrue();
-        assertThat(node.leads()).isFalse();
+        assertThat(node.isLeading()).isFalse();
     }
 
     @Test
-    void ownTransactionThatRetentionDroppedIsRememberedAsVerified() {
+    void localTransactionStaysVerifiedAfterRetentionDropsIt() {
         node.archive.commit("0-5-1", "0-7-2", "0-7-3");
         node.engine.originated = Optional.of("0-5-1");
         node.engine.applied = "0-7-2";
         node.start();
         node.awaitFollowing();
         node.archive.dropBelow(3);
-        node.engine.die();
+        node.engine.crash();
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }

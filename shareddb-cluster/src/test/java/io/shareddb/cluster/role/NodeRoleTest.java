@@ -27,7 +27,7 @@ class NodeRoleTest {
     }
 
     @Test
-    void electedNodeOpensTheEpochBeforeItTakesWrites() {
+    void electedNodeOpensEpochBeforeAcceptingWrites() {
         node.archive.commit("0-1-1");
         node.start();
         node.engine.calls.clear();
@@ -42,29 +42,29 @@ class NodeRoleTest {
                         "openEpoch",
                         "openForWrites");
         assertThat(node.role.view().epoch()).isEqualTo(5);
-        assertThat(node.role.view().leader()).contains(RoleFixture.OWN);
+        assertThat(node.role.view().leader()).contains(RoleFixture.LOCAL_ID);
     }
 
     @Test
-    void takesNoWritesBeforeTheEpochIsCommitted() {
-        node.engine.opensAtOnce = false;
+    void acceptsNoWritesBeforeEpochIsCommitted() {
+        node.engine.opensEpochImmediately = false;
         node.start();
         node.elect(5);
-        node.thread.pass(Duration.ofSeconds(2));
-        assertThat(node.leads()).isFalse();
-        assertThat(node.engine.open).isFalse();
-        node.engine.opening.complete(null);
+        node.executor.advance(Duration.ofSeconds(2));
+        assertThat(node.isLeading()).isFalse();
+        assertThat(node.engine.writable).isFalse();
+        node.engine.epochOpened.complete(null);
         node.awaitLeading();
     }
 
     @Test
-    void givesLeadershipAwayWhenTheEpochDoesNotOpen() {
-        node.engine.opensAtOnce = false;
-        node.log.transfersWork = true;
+    void stepsDownWhenEpochDoesNotOpen() {
+        node.engine.opensEpochImmediately = false;
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.start();
         node.elect(5);
-        assertThat(node.thread.passUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(6)))
+        assertThat(node.executor.advanceUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(6)))
                 .isTrue();
         node.awaitFollowing();
     }
@@ -76,24 +76,25 @@ class NodeRoleTest {
         node.engine.applied = "0-1-1";
         node.start();
         node.elect(5);
-        node.thread.pass(Duration.ofMillis(500));
-        assertThat(node.leads()).isFalse();
+        node.executor.advance(Duration.ofMillis(500));
+        assertThat(node.isLeading()).isFalse();
         node.engine.catchesUp = true;
         node.awaitLeading();
     }
 
     @Test
-    void givesLeadershipAwayWhenTheApplierDoesNotCatchUp() {
+    void stepsDownWhenApplierDoesNotCatchUp() {
         node.engine.catchesUp = false;
         node.archive.commit("0-1-1", "0-1-2");
         node.engine.applied = "0-1-1";
-        node.log.transfersWork = true;
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.start();
         node.elect(5);
-        assertThat(node.thread.passUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(40)))
+        assertThat(node.executor.advanceUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(40)))
                 .isTrue();
-        assertThat(node.thread.passUntil(() -> node.role.view().state() == NodeState.STALLED, Duration.ofSeconds(20)))
+        assertThat(node.executor.advanceUntil(
+                        () -> node.role.view().state() == NodeState.STALLED, Duration.ofSeconds(20)))
                 .isTrue();
         node.engine.applied = "0-1-2";
         node.awaitFollowing();
@@ -124,24 +125,24 @@ class NodeRoleTest {
      * there may be no quorum.
      */
     @Test
-    void formerLeaderWithoutAMajorityGoesOnServingReads() {
+    void formerLeaderWithoutQuorumKeepsServingReads() {
         node.engine.empty = true;
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
         node.archive.commit("0-1-1");
         node.engine.applied = "0-1-1";
         node.elect(5);
         node.awaitLeading();
-        node.log.barrierAnswers = false;
-        node.losesMajority();
-        node.thread.pass(Duration.ofSeconds(1));
+        node.log.barrierSucceeds = false;
+        node.loseQuorum();
+        node.executor.advance(Duration.ofSeconds(1));
         assertThat(node.role.view().state()).isEqualTo(NodeState.FOLLOWING);
         assertThat(node.role.view().readable()).isTrue();
         assertThat(node.role.view().leader()).isEmpty();
     }
 
     @Test
-    void stuckCommitIsCutOffByKillingTheEngine() {
+    void stuckCommitIsAbortedByKillingEngine() {
         node.start();
         node.elect(5);
         node.awaitLeading();
@@ -152,15 +153,15 @@ class NodeRoleTest {
     }
 
     @Test
-    void engineThatDiesWhileLeadingHandsLeadershipOver() {
-        node.log.transfersWork = true;
+    void engineCrashOnLeaderCausesFailover() {
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.addFollower("11.4.5-MariaDB-log");
         node.start();
         node.elect(5);
         node.awaitLeading();
-        node.thread.pass(Duration.ofSeconds(11));
-        node.engine.die();
+        node.executor.advance(Duration.ofSeconds(11));
+        node.engine.crash();
         node.awaitFollowing();
         assertThat(node.log.transfers).hasSize(1);
         assertThat(node.views).anyMatch(view -> !view.writable() && view.state() == NodeState.STARTING);
@@ -168,117 +169,118 @@ class NodeRoleTest {
 
     /** The statement that has just crashed the former leader's engine may have moved here with the leadership. */
     @Test
-    void leadershipThatHasJustBegunStaysWhenTheEngineDiesAndComesBack() {
-        node.log.transfersWork = true;
+    void newLeaderKeepsLeadershipAcrossEngineRestarts() {
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.addFollower("11.4.5-MariaDB-log");
         node.start();
         node.elect(5);
         for (int i = 0; i < 4; i++) {
             node.awaitLeading();
-            node.engine.die();
-            node.thread.pass(Duration.ofMillis(1));
-            assertThat(node.leads()).isFalse();
+            node.engine.crash();
+            node.executor.advance(Duration.ofMillis(1));
+            assertThat(node.isLeading()).isFalse();
         }
         node.awaitLeading();
         assertThat(node.log.transfers).isEmpty();
     }
 
     @Test
-    void leadershipIsNotHandedToANodeWhoseEngineIsNotReadyWhileThereIsHopeForTheOwnOne() {
-        node.log.transfersWork = true;
+    void leadershipIsNotTransferredToUnreadyNodeWhileLocalEngineMayRecover() {
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.start();
         node.elect(5);
         node.awaitLeading();
-        node.thread.pass(Duration.ofSeconds(11));
-        node.engine.die();
-        node.thread.pass(Duration.ofMillis(1));
+        node.executor.advance(Duration.ofSeconds(11));
+        node.engine.crash();
+        node.executor.advance(Duration.ofMillis(1));
         node.awaitLeading();
         assertThat(node.log.transfers).isEmpty();
-        node.thread.pass(Duration.ofSeconds(11));
+        node.executor.advance(Duration.ofSeconds(11));
         node.engine.hasRoom = false;
         node.engine.broken = true; // The engine cannot restart.
-        node.engine.die();
-        node.thread.pass(Duration.ofSeconds(10));
+        node.engine.crash();
+        node.executor.advance(Duration.ofSeconds(10));
         assertThat(node.log.transfers).isEmpty();
         node.addFollower("11.4.5-MariaDB-log");
-        assertThat(node.thread.passUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(1)))
+        assertThat(node.executor.advanceUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(1)))
                 .isTrue();
     }
 
     @Test
-    void engineThatCannotBeAskedWhileLeadingHandsLeadershipOverAndIsRestarted() {
-        node.log.transfersWork = true;
+    void unresponsiveEngineOnLeaderCausesFailoverAndRestart() {
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.addFollower("11.4.5-MariaDB-log");
         node.start();
         node.elect(5);
         node.awaitLeading();
-        node.thread.pass(Duration.ofSeconds(10));
-        node.engine.speechless = true; // Each poll fails quickly, but the next one might succeed.
-        node.thread.pass(RoleSettings.defaults().silence().minusSeconds(1));
-        assertThat(node.leads()).isTrue();
+        node.executor.advance(Duration.ofSeconds(10));
+        node.engine.unresponsive = true; // Each poll fails quickly, but the next one might succeed.
+        node.executor.advance(RoleSettings.defaults().failoverTimeout().minusSeconds(1));
+        assertThat(node.isLeading()).isTrue();
         node.awaitFollowing();
         assertThat(node.log.transfers).hasSize(1);
         assertThat(node.engine.calls).containsSubsequence("closeCapture", "kill", "start", "prepare");
     }
 
     @Test
-    void loneNodeLeadsAgainInTheSameTermAfterItsEngineDied() {
-        node.log.voters = List.of(RoleFixture.OWN);
+    void singleNodeLeadsAgainInSameTermAfterEngineCrash() {
+        node.log.voters = List.of(RoleFixture.LOCAL_ID);
         node.start();
         node.elect(5);
         node.awaitLeading();
-        node.engine.die();
-        node.thread.pass(Duration.ofMillis(1));
-        assertThat(node.leads()).isFalse();
+        node.engine.crash();
+        node.executor.advance(Duration.ofMillis(1));
+        assertThat(node.isLeading()).isFalse();
         node.awaitLeading();
     }
 
     @Test
     void doesNotLeadAgainInATermWhileItsAppendsAreUndecided() {
-        node.log.voters = List.of(RoleFixture.OWN);
+        node.log.voters = List.of(RoleFixture.LOCAL_ID);
         node.start();
         node.elect(5);
         node.awaitLeading();
         node.log.lastIndex = 11;
-        node.engine.die();
-        node.thread.pass(Duration.ofSeconds(10));
-        assertThat(node.leads()).isFalse();
+        node.engine.crash();
+        node.executor.advance(Duration.ofSeconds(10));
+        assertThat(node.isLeading()).isFalse();
         node.log.commitIndex = 11;
         node.awaitLeading();
     }
 
     @Test
-    void handsOverToANodeThatFollowsByPreference() {
-        node.log.transfersWork = true;
+    void prefersFollowingNodeAsSuccessor() {
+        node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
         node.log.voters = List.of(new NodeId("a"), new NodeId("aa"), new NodeId("b"));
         node.addDonor();
         node.start();
         node.elect(5);
         node.awaitLeading();
-        node.thread.pass(Duration.ofSeconds(11));
+        node.executor.advance(Duration.ofSeconds(11));
         node.engine.loseCapture("connection reset");
         node.awaitFollowing();
-        assertThat(node.log.transfers).containsExactly(RoleFixture.OTHER);
+        assertThat(node.log.transfers).containsExactly(RoleFixture.PEER_ID);
     }
 
     @Test
-    void engineThatDiesWhileFollowingIsRestartedAndFollowsAgain() {
+    void crashedFollowerEngineIsRestartedAndFollowsAgain() {
         node.start();
-        node.engine.die();
-        node.thread.pass(Duration.ofMillis(10));
+        node.engine.crash();
+        node.executor.advance(Duration.ofMillis(10));
         assertThat(node.role.view().readable()).isFalse();
         node.awaitFollowing();
     }
 
     @Test
-    void engineThatDoesNotStartIsReportedAndTriedAgain() {
+    void failedEngineStartIsReportedAndRetried() {
         node.engine.broken = true;
         node.start();
-        assertThat(node.thread.passUntil(() -> node.role.view().state() == NodeState.FAILED, Duration.ofSeconds(10)))
+        assertThat(node.executor.advanceUntil(
+                        () -> node.role.view().state() == NodeState.FAILED, Duration.ofSeconds(10)))
                 .isTrue();
         assertThat(node.role.view().reason()).contains("Can't init tc log");
         assertThat(node.logStarted).as("the vote counts all the same").isTrue();
@@ -287,10 +289,10 @@ class NodeRoleTest {
     }
 
     @Test
-    void engineWhoseFilesAreBrokenIsRebuiltOnceTheHistoryIsSettled() {
+    void corruptEngineIsReseededOnceHistoryIsSettled() {
         node.archive.commit("0-1-1");
         node.engine.broken = true;
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("wipe");
@@ -298,14 +300,14 @@ class NodeRoleTest {
     }
 
     @Test
-    void engineWhoseFilesAreBrokenIsLeftAloneWhenNobodyElseHasTheData() {
+    void corruptEngineIsNotWipedIfNoOtherNodeHasTheData() {
         node.archive.commit("0-1-1");
         node.archive.dropBelow(2);
         node.engine.applied = "0-1-1";
         node.engine.broken = true;
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
-        node.thread.pass(Duration.ofMinutes(5));
+        node.executor.advance(Duration.ofMinutes(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.FAILED);
         assertThat(node.engine.calls).doesNotContain("wipe");
         node.engine.broken = false;
@@ -313,35 +315,35 @@ class NodeRoleTest {
     }
 
     @Test
-    void engineThatFailsForWantOfRoomIsNotTakenForBroken() {
+    void failureOnFullDiskIsNotTreatedAsCorruption() {
         node.archive.commit("0-1-1");
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.engine.hasRoom = false;
         node.engine.broken = true;
         node.start();
-        node.thread.pass(Duration.ofMinutes(5));
+        node.executor.advance(Duration.ofMinutes(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.FAILED);
         node.engine.broken = false;
         node.engine.hasRoom = true;
         node.awaitFollowing();
         node.engine.hasRoom = false;
-        for (int end = 0; end < 10; end++) {
-            node.engine.die();
+        for (int crash = 0; crash < 10; crash++) {
+            node.engine.crash();
             node.awaitFollowing();
         }
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
 
     @Test
-    void engineThatEndsAgainAndAgainSoonAfterItsStartIsRebuilt() {
+    void crashLoopingEngineIsReseeded() {
         node.archive.commit("0-1-1");
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
-        for (int end = 0; end < 5; end++) {
+        for (int crash = 0; crash < 5; crash++) {
             node.awaitFollowing();
             assertThat(node.engine.calls).doesNotContain("wipe");
-            node.engine.die();
-            node.thread.pass(Duration.ofMillis(10));
+            node.engine.crash();
+            node.executor.advance(Duration.ofMillis(10));
         }
         node.awaitFollowing();
         assertThat(node.engine.calls).containsOnlyOnce("wipe");
@@ -350,38 +352,39 @@ class NodeRoleTest {
 
     /** The clients' statements cause the crashes, so the data is not at fault. */
     @Test
-    void engineThatEndsUnderClientsStatementsKeepsItsData() {
+    void engineCrashedByClientStatementsKeepsItsData() {
         node.archive.commit("0-1-1");
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.lostStatements = 1;
         node.start();
-        for (int end = 0; end < 15; end++) {
+        for (int crash = 0; crash < 15; crash++) {
             node.awaitFollowing();
-            node.engine.die();
-            node.thread.pass(Duration.ofMillis(10));
+            node.engine.crash();
+            node.executor.advance(Duration.ofMillis(10));
         }
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
 
     @Test
-    void transactionThatEndsTheEngineIsNamedAndTriedLessOftenUntilACopyHasItBehindIt() {
+    void crashingTransactionIsReportedAndRetriedUntilASnapshotContainsIt() {
         node.archive.commit("0-1-1", "0-1-2", "0-1-3");
         node.engine.applied = "0-1-1";
         node.engine.catchesUp = false;
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
-        int lives = 0;
+        int crashes = 0;
         while (!node.role.view().reason().contains("3 times")) {
-            assertThat(node.thread.passUntil(() -> node.engine.following, Duration.ofSeconds(20)))
+            assertThat(node.executor.advanceUntil(() -> node.engine.following, Duration.ofSeconds(20)))
                     .as(node::describe)
                     .isTrue();
-            lives++;
-            node.engine.die();
-            node.thread.passUntil(() -> node.role.view().reason().contains("seq=2 gtid=0-1-2"), Duration.ofSeconds(5));
+            crashes++;
+            node.engine.crash();
+            node.executor.advanceUntil(
+                    () -> node.role.view().reason().contains("seq=2 gtid=0-1-2"), Duration.ofSeconds(5));
             assertThat(node.role.view().reason()).contains("seq=2 gtid=0-1-2");
         }
-        assertThat(lives).isEqualTo(3);
+        assertThat(crashes).isEqualTo(3);
         node.snapshot = "0-1-2";
         node.addDonor(2);
         node.engine.catchesUp = true;
@@ -390,30 +393,30 @@ class NodeRoleTest {
     }
 
     @Test
-    void engineThatEndsNowAndThenIsOnlyStartedAgain() {
+    void occasionalCrashesOnlyRestartEngine() {
         node.archive.commit("0-1-1");
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
-        for (int end = 0; end < 8; end++) {
+        for (int crash = 0; crash < 8; crash++) {
             node.awaitFollowing();
-            node.thread.pass(Duration.ofSeconds(40));
-            node.engine.die();
-            node.thread.pass(Duration.ofMillis(10));
+            node.executor.advance(Duration.ofSeconds(40));
+            node.engine.crash();
+            node.executor.advance(Duration.ofMillis(10));
         }
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
 
     @Test
-    void stoppedApplierIsRestartedThenTheEngineThenItIsRebuilt() {
+    void stoppedApplierEscalatesFromRestartToEngineRestartToReseed() {
         node.archive.commit("0-1-1");
-        node.log.barrierAnswers = true;
+        node.log.barrierSucceeds = true;
         node.start();
         for (int stop = 0; stop < 3; stop++) {
             node.engine.following = false;
             node.engine.followError = Optional.of("1062 Duplicate entry");
             int before = node.engine.calls.size();
-            assertThat(node.thread.passUntil(() -> node.engine.calls.size() > before, Duration.ofSeconds(5)))
+            assertThat(node.executor.advanceUntil(() -> node.engine.calls.size() > before, Duration.ofSeconds(5)))
                     .isTrue();
             assertThat(node.engine.calls.get(before)).isEqualTo(stop == 0 ? "stopFollowing" : "kill");
             node.awaitFollowing();
@@ -425,14 +428,14 @@ class NodeRoleTest {
     }
 
     @Test
-    void nodeWhoseLogLacksWhatNobodyKeepsServesNoReadsUntilItGetsIt() {
+    void nodeMissingCompactedEntriesServesNoReadsUntilItReceivesThem() {
         node.start();
         node.depose(5);
         node.awaitFollowing();
         int calls = node.engine.calls.size();
         node.log.commitIndex = 11;
-        node.role.leadership().onReseedRequired(20);
-        node.thread.pass(Duration.ofSeconds(1));
+        node.role.leadershipListener().onReseedRequired(20);
+        node.executor.advance(Duration.ofSeconds(1));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().readable()).isFalse();
         assertThat(node.role.view().reason()).isEqualTo("its Raft log lacks entries that no other node retains");
@@ -446,18 +449,18 @@ class NodeRoleTest {
         node.start();
         node.elect(5);
         node.awaitLeading();
-        node.role.leadership().onFatal(new IllegalStateException("disk full"));
-        node.thread.pass(Duration.ofSeconds(1));
+        node.role.leadershipListener().onFatal(new IllegalStateException("disk full"));
+        node.executor.advance(Duration.ofSeconds(1));
         assertThat(node.role.view().state()).isEqualTo(NodeState.FAILED);
         assertThat(node.role.view().reason()).contains("disk full");
         assertThat(node.role.view().writable()).isFalse();
-        assertThat(node.engine.open).isFalse();
+        assertThat(node.engine.writable).isFalse();
         assertThat(node.engine.capturing).isFalse();
     }
 
     @Test
-    void plannedStopFinishesWhatWaitsThenHandsOverThenStopsTheEngine() {
-        node.log.transfersWork = true;
+    void plannedStopDrainsThenTransfersLeadershipThenStopsEngine() {
+        node.log.transfersSucceed = true;
         node.start();
         node.elect(5);
         node.awaitLeading();
@@ -465,7 +468,7 @@ class NodeRoleTest {
         boolean[] capturingAtTransfer = new boolean[1];
         node.log.onTransfer = to -> capturingAtTransfer[0] = node.engine.capturing;
         var stopped = node.role.stop().toCompletableFuture();
-        assertThat(node.thread.passUntil(stopped::isDone, Duration.ofSeconds(5)))
+        assertThat(node.executor.advanceUntil(stopped::isDone, Duration.ofSeconds(5)))
                 .isTrue();
         assertThat(node.engine.calls).containsExactly("closeForWrites", "closeCapture", "stop");
         assertThat(capturingAtTransfer[0]).isTrue();
@@ -481,7 +484,7 @@ class NodeRoleTest {
         node.awaitLeading();
         node.engine.stuckCommit = true;
         var stopped = node.role.stop().toCompletableFuture();
-        assertThat(node.thread.passUntil(stopped::isDone, Duration.ofSeconds(5)))
+        assertThat(node.executor.advanceUntil(stopped::isDone, Duration.ofSeconds(5)))
                 .isTrue();
         assertThat(node.engine.calls).contains("kill").doesNotContain("stop");
     }
@@ -496,12 +499,12 @@ class NodeRoleTest {
         assertThat(node.role.progress().lagSeconds()).isGreaterThanOrEqualTo(0);
         node.engine.catchesUp = true;
         node.engine.apply();
-        node.thread.pass(Duration.ofMillis(300));
+        node.executor.advance(Duration.ofMillis(300));
         assertThat(node.role.progress()).isEqualTo(new AppliedSeq.Progress(3, 0));
     }
 
     @Test
-    void followerThatStaysBehindTriesSeveralAppliers() {
+    void laggingFollowerTriesParallelApply() {
         node.start();
         node.awaitFollowing();
         node.engine.calls.clear();
@@ -510,74 +513,74 @@ class NodeRoleTest {
         }
         for (int seq = 100; seq <= 2_500; seq += 100) {
             node.engine.applied = "0-1-" + seq;
-            node.thread.pass(Duration.ofMillis(200));
+            node.executor.advance(Duration.ofMillis(200));
         }
         assertThat(node.engine.calls).containsOnlyOnce("applyInParallel true");
         node.engine.applied = "0-1-4000";
-        node.thread.pass(Duration.ofSeconds(1));
+        node.executor.advance(Duration.ofSeconds(1));
         assertThat(node.engine.calls).containsOnlyOnce("applyInParallel false");
         node.awaitFollowing();
     }
 
     @Test
     void leadershipMayBeLostBetweenAnyTwoSteps() {
-        int steps = disturbEachStep(fixture -> fixture.depose(6));
+        int steps = injectFaultAtEachStep(fixture -> fixture.depose(6));
         assertThat(steps).isGreaterThan(5);
     }
 
     @Test
-    void engineMayDieBetweenAnyTwoSteps() {
-        disturbEachStep(fixture -> fixture.engine.die());
+    void engineMayCrashBetweenAnyTwoSteps() {
+        injectFaultAtEachStep(fixture -> fixture.engine.crash());
     }
 
     @Test
     void captureMayBeLostBetweenAnyTwoSteps() {
-        disturbEachStep(fixture -> fixture.engine.loseCapture("connection reset"));
+        injectFaultAtEachStep(fixture -> fixture.engine.loseCapture("connection reset"));
     }
 
     @Test
     void slowMachineBecomesTheLeaderAfterTimeouts() {
         node.start();
-        node.engine.openingTime = RoleSettings.defaults().open().multipliedBy(3);
+        node.engine.epochOpenDelay = RoleSettings.defaults().openTimeout().multipliedBy(3);
         node.elect(2);
         node.awaitLeading();
     }
 
     @Test
     void anyStepMayFailOnce() {
-        disturbEachStep(fixture -> {
+        injectFaultAtEachStep(fixture -> {
             throw new EngineException("lost connection");
         });
     }
 
     @Test
     void commitMayGetStuckAtAnyStepAndLeadershipBeLost() {
-        disturbEachStep(fixture -> {
-            fixture.engine.stuckCommit = fixture.engine.open;
+        injectFaultAtEachStep(fixture -> {
+            fixture.engine.stuckCommit = fixture.engine.writable;
             fixture.depose(6);
         });
     }
 
     @Test
-    void aNewerTermMayComeBetweenAnyTwoSteps() {
-        disturbEachStep(fixture -> fixture.elect(6));
+    void newerTermMayStartBetweenAnyTwoSteps() {
+        injectFaultAtEachStep(fixture -> fixture.elect(6));
     }
 
     @Test
-    void stopMayComeBetweenAnyTwoSteps() {
+    void stopMayBeRequestedBetweenAnyTwoSteps() {
         for (int step = 0; step < 20; step++) {
             RoleFixture fixture = new RoleFixture();
-            int at = step;
+            int faultStep = step;
             fixture.engine.beforeCall = number -> {
-                if (number == at) {
+                if (number == faultStep) {
                     fixture.role.stop();
                 }
             };
             fixture.start();
             fixture.elect(5);
-            fixture.thread.pass(Duration.ofSeconds(5));
+            fixture.executor.advance(Duration.ofSeconds(5));
             fixture.role.stop();
-            fixture.thread.pass(RoleFixture.LONG);
+            fixture.executor.advance(RoleFixture.LONG_TIMEOUT);
             assertThat(fixture.role.view().state()).isEqualTo(NodeState.STOPPED);
             assertThat(fixture.engine.alive).isFalse();
             assertThat(fixture.engine.capturing).isFalse();
@@ -590,24 +593,24 @@ class NodeRoleTest {
      *
      * @return the number of calls before which a fault was injected
      */
-    private static int disturbEachStep(Consumer<RoleFixture> disturbance) {
+    private static int injectFaultAtEachStep(Consumer<RoleFixture> fault) {
         for (int step = 0; ; step++) {
             RoleFixture fixture = new RoleFixture();
             fixture.archive.commit("0-1-1");
-            AtomicBoolean hit = new AtomicBoolean();
-            int at = step;
+            AtomicBoolean injected = new AtomicBoolean();
+            int faultStep = step;
             fixture.engine.beforeCall = number -> {
-                if (number >= at && !hit.getAndSet(true)) {
-                    disturbance.accept(fixture);
+                if (number >= faultStep && !injected.getAndSet(true)) {
+                    fault.accept(fixture);
                 }
             };
             fixture.start();
             fixture.elect(5);
-            fixture.thread.pass(Duration.ofSeconds(20));
-            neverWritableWithoutLeading(fixture);
+            fixture.executor.advance(Duration.ofSeconds(20));
+            assertWritableOnlyIfLeading(fixture);
             fixture.depose(7);
             fixture.awaitFollowing();
-            if (!hit.get()) {
+            if (!injected.get()) {
                 assertThat(step).isGreaterThan(5);
                 return step;
             }
@@ -618,10 +621,10 @@ class NodeRoleTest {
         }
     }
 
-    private static void neverWritableWithoutLeading(RoleFixture fixture) {
-        if (fixture.leads()) {
-            assertThat(fixture.log.leader).contains(RoleFixture.OWN);
-            assertThat(fixture.engine.open).isTrue();
+    private static void assertWritableOnlyIfLeading(RoleFixture fixture) {
+        if (fixture.isLeading()) {
+            assertThat(fixture.log.leader).contains(RoleFixture.LOCAL_ID);
+            assertThat(fixture.engine.writable).isTrue();
             assertThat(fixture.engine.capturing).isTrue();
         }
     }

@@ -7,7 +7,7 @@ import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.repair.Reseed;
+import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.role.Clients;
@@ -26,14 +26,14 @@ import java.util.concurrent.CompletionStage;
 
 /** One node of a three-node cluster, with fake collaborators that the test controls. */
 final class RoleFixture {
-    static final NodeId OWN = FakeLog.OWN;
-    static final NodeId OTHER = new NodeId("b");
-    static final Duration LONG = Duration.ofMinutes(2);
+    static final NodeId LOCAL_ID = FakeLog.LOCAL_ID;
+    static final NodeId PEER_ID = new NodeId("b");
+    static final Duration LONG_TIMEOUT = Duration.ofMinutes(2);
 
-    final ManualThread thread = new ManualThread();
+    final ManualRoleExecutor executor = new ManualRoleExecutor();
     final FakeArchive archive = new FakeArchive();
     final FakeLog log = new FakeLog();
-    final FakeEngine engine = new FakeEngine(archive, thread);
+    final FakeEngine engine = new FakeEngine(archive, executor);
     final MemoryStateStore store = new MemoryStateStore();
     final List<RoleView> views = new ArrayList<>();
     final List<PeerStatus> peers = new ArrayList<>();
@@ -41,7 +41,7 @@ final class RoleFixture {
     Runnable onWork = () -> {};
     int lostStatements;
     boolean logStarted;
-    String boot = "";
+    String bootId = "";
     Optional<NodeId> adopted = Optional.empty();
     String snapshot = "";
     NodeRole role;
@@ -53,12 +53,12 @@ final class RoleFixture {
 
     private final Clients clients = new Clients() {
         @Override
-        public int writers() {
+        public int pollWriterCount() {
             return 0;
         }
 
         @Override
-        public int lostStatements() {
+        public int pollLostStatementCount() {
             return lostStatements;
         }
 
@@ -71,16 +71,16 @@ final class RoleFixture {
 
     /** Creates a new role on the same persistent state, as a restart of the operator does. */
     NodeRole newRole() {
-        thread.close(); // Pending tasks of the previous role are lost with its process.
-        RoleParts parts = new RoleParts(
-                OWN,
+        executor.close(); // Pending tasks of the previous role are lost with its process.
+        RoleDependencies parts = new RoleDependencies(
+                LOCAL_ID,
                 engine,
                 log,
                 () -> logStarted = true,
                 archive,
                 engine,
                 () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
-                new Reseed(() -> peers, () -> 0, (donor, form) -> {
+                new SnapshotInstaller(() -> peers, () -> 0, (donor, format) -> {
                     if (snapshot.isEmpty()) {
                         throw new IOException("none to give");
                     }
@@ -90,8 +90,8 @@ final class RoleFixture {
                 () -> peers,
                 clients,
                 adopted,
-                boot);
-        role = new NodeRole(parts, RoleSettings.defaults(), thread);
+                bootId);
+        role = new NodeRole(parts, RoleSettings.defaults(), executor);
         role.addListener(views::add);
         return role;
     }
@@ -103,7 +103,7 @@ final class RoleFixture {
 
     /** Adds a follower that can provide snapshots and has applied the history up to {@code appliedSeq}. */
     void addDonor(long appliedSeq) {
-        Member donor = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
+        Member donor = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
                 NodeState.FOLLOWING, "", 1, null, false, true, appliedSeq, appliedSeq, 0, 1, null, null, null);
         peers.add(new PeerStatus(donor, true, status, Duration.ZERO, ""));
@@ -111,15 +111,15 @@ final class RoleFixture {
 
     /** Adds a peer that reports itself as the leader and has committed up to {@code committedSeq}. */
     void addLeader(long epoch, long committedSeq) {
-        Member leader = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
+        Member leader = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
-                NodeState.LEADING, "", epoch, OTHER, true, true, committedSeq, committedSeq, 0, 1, null, null, null);
+                NodeState.LEADING, "", epoch, PEER_ID, true, true, committedSeq, committedSeq, 0, 1, null, null, null);
         peers.add(new PeerStatus(leader, true, status, Duration.ZERO, ""));
     }
 
     /** Adds a follower whose engine has the given version. */
     void addFollower(String version) {
-        Member follower = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
+        Member follower = new Member(PEER_ID, "node2", "127.0.0.1", 3308, 7072, 8009);
         EngineSummary engine = new EngineSummary("MariaDB", version, 1, 3306);
         NodeStatus status =
                 new NodeStatus(NodeState.FOLLOWING, "", 1, null, false, true, 0, 0, 0, 1, engine, null, null);
@@ -128,7 +128,7 @@ final class RoleFixture {
 
     void start() {
         role.start();
-        thread.pass(Duration.ofSeconds(1));
+        executor.advance(Duration.ofSeconds(1));
     }
 
     void elect(long term) {
@@ -136,45 +136,49 @@ final class RoleFixture {
             return; // Terms never decrease.
         }
         log.term = term;
-        log.leader = Optional.of(OWN);
-        role.leadership().onLeaderChanged(log.leader, term);
-        role.leadership().onLeader(term);
+        log.leader = Optional.of(LOCAL_ID);
+        role.leadershipListener().onLeaderChanged(log.leader, term);
+        role.leadershipListener().onLeader(term);
     }
 
     /** Makes the other node the leader. */
     void depose(long newTerm) {
         long term = log.term;
         log.term = newTerm;
-        log.leader = Optional.of(OTHER);
-        role.leadership().onLeaderChanged(log.leader, newTerm);
-        role.leadership().onNotLeader(term);
+        log.leader = Optional.of(PEER_ID);
+        role.leadershipListener().onLeaderChanged(log.leader, newTerm);
+        role.leadershipListener().onNotLeader(term);
     }
 
     /** Makes the Raft leader step down without a successor. */
-    void losesMajority() {
+    void loseQuorum() {
         log.leader = Optional.empty();
-        role.leadership().onLeaderChanged(log.leader, log.term);
-        role.leadership().onNotLeader(log.term);
+        role.leadershipListener().onLeaderChanged(log.leader, log.term);
+        role.leadershipListener().onNotLeader(log.term);
     }
 
-    boolean leads() {
+    boolean isLeading() {
         return role.view().writable();
     }
 
-    boolean follows() {
+    boolean isFollowing() {
         return role.view().state() == NodeState.FOLLOWING && engine.following;
     }
 
     void awaitLeading() {
-        assertThat(thread.passUntil(this::leads, LONG)).as(this::describe).isTrue();
-        assertThat(engine.open).as(this::describe).isTrue();
+        assertThat(executor.advanceUntil(this::isLeading, LONG_TIMEOUT))
+                .as(this::describe)
+                .isTrue();
+        assertThat(engine.writable).as(this::describe).isTrue();
         assertThat(engine.capturing).as(this::describe).isTrue();
         assertThat(role.view().state()).isEqualTo(NodeState.LEADING);
     }
 
     void awaitFollowing() {
-        assertThat(thread.passUntil(this::follows, LONG)).as(this::describe).isTrue();
-        assertThat(engine.open).as(this::describe).isFalse();
+        assertThat(executor.advanceUntil(this::isFollowing, LONG_TIMEOUT))
+                .as(this::describe)
+                .isTrue();
+        assertThat(engine.writable).as(this::describe).isFalse();
         assertThat(engine.capturing).as(this::describe).isFalse();
         assertThat(role.view().writable()).isFalse();
         assertThat(role.view().readable()).isTrue();

@@ -21,18 +21,18 @@ class StaleReadPolicyTest {
     private static final NodeId C = new NodeId("c");
 
     private final AtomicLong nanos = new AtomicLong();
-    private final LeaderAbsence absence = new LeaderAbsence(nanos::get);
+    private final LeaderlessTimer absence = new LeaderlessTimer(nanos::get);
 
-    private StaleReadPolicy refusingAfter(Duration readsEnd) {
-        return without(Optional.of(readsEnd));
+    private StaleReadPolicy refusingAfter(Duration staleReadLimit) {
+        return policy(Optional.of(staleReadLimit));
     }
 
-    private StaleReadPolicy without(Optional<Duration> readsEnd) {
+    private StaleReadPolicy policy(Optional<Duration> staleReadLimit) {
         return new StaleReadPolicy(
                 A,
                 absence,
-                readsEnd,
-                () -> Optional.of(Members.voting(List.of(A, B, C))),
+                staleReadLimit,
+                () -> Optional.of(Members.ofVoters(List.of(A, B, C))),
                 () -> List.of(peer(B, false), peer(C, false)));
     }
 
@@ -44,44 +44,44 @@ class StaleReadPolicyTest {
         return new RoleView(NodeState.FOLLOWING, "", 1, leader, false, true, false);
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
     }
 
     @Test
-    void readsAreRefusedOnceThereHasBeenNoLeaderForLongAndGoOnWithANewOne() {
-        StaleReadPolicy node = refusingAfter(Duration.ofSeconds(10));
+    void readsAreRefusedAfterLimitAndResumeWithNewLeader() {
+        StaleReadPolicy policy = refusingAfter(Duration.ofSeconds(10));
         absence.accept(view(Optional.of(B)));
-        pass(Duration.ofMinutes(1));
-        assertThat(node.refusesReads()).isEmpty();
-        assertThat(node.describe()).isEmpty();
+        advance(Duration.ofMinutes(1));
+        assertThat(policy.refusesReads()).isEmpty();
+        assertThat(policy.describe()).isEmpty();
 
         absence.accept(view(Optional.empty()));
-        pass(Duration.ofMillis(9_999));
+        advance(Duration.ofMillis(9_999));
         absence.accept(view(Optional.empty()));
-        assertThat(node.refusesReads()).isEmpty();
-        assertThat(node.describe())
+        assertThat(policy.refusesReads()).isEmpty();
+        assertThat(policy.describe())
                 .isEqualTo("no leader for 9 s, 1 of 3 voters reachable (a quorum is 2):"
                         + " writes are refused, and reads may return stale data");
-        pass(Duration.ofMillis(1));
-        assertThat(node.refusesReads()).contains(Duration.ofSeconds(10));
-        assertThat(node.describe()).contains("no leader for 10 s").contains("STALE_READS=refuse");
+        advance(Duration.ofMillis(1));
+        assertThat(policy.refusesReads()).contains(Duration.ofSeconds(10));
+        assertThat(policy.describe()).contains("no leader for 10 s").contains("STALE_READS=refuse");
 
         absence.accept(view(Optional.of(C)));
-        assertThat(node.refusesReads()).isEmpty();
+        assertThat(policy.refusesReads()).isEmpty();
     }
 
     @Test
-    void staleReadsGoOnWhereTheyAreAllowed() {
-        StaleReadPolicy node = without(Optional.empty());
-        pass(Duration.ofDays(1));
-        assertThat(node.refusesReads()).isEmpty();
-        assertThat(node.describe()).endsWith("reads may return stale data");
+    void staleReadsContinueIfAllowed() {
+        StaleReadPolicy policy = policy(Optional.empty());
+        advance(Duration.ofDays(1));
+        assertThat(policy.refusesReads()).isEmpty();
+        assertThat(policy.describe()).endsWith("reads may return stale data");
     }
 
     @Test
-    void anElectionIsNotWorthAWord() {
-        pass(Duration.ofSeconds(2));
+    void shortElectionIsNotReported() {
+        advance(Duration.ofSeconds(2));
         assertThat(refusingAfter(Duration.ofSeconds(10)).describe()).isEmpty();
     }
 }

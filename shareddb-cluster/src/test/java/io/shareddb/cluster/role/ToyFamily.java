@@ -35,7 +35,7 @@ public final class ToyFamily extends FakeCodec implements EngineFamily {
     @Override
     public boolean continues(EngineState state, EnginePosition end, long epoch) {
         return state.originated()
-                .filter(last -> gtid(last.text()).origin().equals(origin(epoch)))
+                .filter(last -> parseTransactionId(last.text()).origin().equals(origin(epoch)))
                 .filter(last -> !end.contains(last))
                 .isPresent();
     }

@@ -21,27 +21,27 @@ import org.junit.jupiter.api.Test;
 class WitnessRoleTest {
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
-    private static final Duration SOON = Duration.ofMillis(100);
+    private static final Duration SHORT_DELAY = Duration.ofMillis(100);
 
     private final FakeLog log = new FakeLog();
-    private final ManualThread thread = new ManualThread();
+    private final ManualRoleExecutor executor = new ManualRoleExecutor();
     private final List<PeerStatus> peers = new ArrayList<>();
     private final List<String> starts = new ArrayList<>();
     private WitnessRole role;
 
     @BeforeEach
     void start() {
-        StaleReadPolicy silent = new StaleReadPolicy(
-                FakeLog.OWN, new LeaderAbsence(thread::nanoTime), Optional.empty(), Optional::empty, List::of);
+        StaleReadPolicy staleReadPolicy = new StaleReadPolicy(
+                FakeLog.LOCAL_ID, new LeaderlessTimer(executor::nanoTime), Optional.empty(), Optional::empty, List::of);
         role = new WitnessRole(
-                new WitnessRole.Parts(FakeLog.OWN, log, () -> starts.add("log"), new FakeArchive(), () -> peers),
+                new WitnessRole.Parts(FakeLog.LOCAL_ID, log, () -> starts.add("log"), new FakeArchive(), () -> peers),
                 RoleSettings.defaults(),
-                thread,
-                silent);
+                executor,
+                staleReadPolicy);
         peers.add(peer(B, NodeKind.FULL, NodeState.FOLLOWING));
         peers.add(peer(C, NodeKind.FULL, NodeState.FOLLOWING));
         role.start();
-        thread.pass(SOON);
+        executor.advance(SHORT_DELAY);
     }
 
     private static PeerStatus peer(NodeId id, NodeKind kind, NodeState state) {
@@ -55,78 +55,78 @@ class WitnessRoleTest {
 
     @Test
     void followsWithoutServing() {
-        role.leadership().onLeaderChanged(Optional.of(B), 4);
-        thread.pass(SOON);
+        role.leadershipListener().onLeaderChanged(Optional.of(B), 4);
+        executor.advance(SHORT_DELAY);
         assertThat(starts).containsExactly("log");
         assertThat(role.view().state()).isEqualTo(NodeState.FOLLOWING);
         assertThat(role.status().readable()).isFalse();
         assertThat(role.status().leader()).isEqualTo(B);
-        assertThatThrownBy(() -> role.handOver(Optional.empty(), false)
+        assertThatThrownBy(() -> role.transferLeadership(Optional.empty(), false)
                         .toCompletableFuture()
                         .join())
                 .hasMessageContaining("witness");
     }
 
     @Test
-    void oneWhoseLogLacksWhatNobodyKeepsSaysSoUntilItGetsIt() {
+    void reportsMissingCompactedEntriesUntilItReceivesThem() {
         log.commitIndex = 11;
-        role.leadership().onReseedRequired(20);
-        thread.pass(SOON);
+        role.leadershipListener().onReseedRequired(20);
+        executor.advance(SHORT_DELAY);
         assertThat(role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(role.view().reason()).contains("no other node retains");
         log.commitIndex = 19;
-        thread.pass(Duration.ofSeconds(1));
+        executor.advance(Duration.ofSeconds(1));
         assertThat(role.view().state()).isEqualTo(NodeState.FOLLOWING);
     }
 
     @Test
-    void electedItHandsOverAtOnceToWhoeverTakesIt() {
-        role.leadership().onLeaderChanged(Optional.of(FakeLog.OWN), 4);
-        role.leadership().onLeader(4);
-        thread.pass(Duration.ofMillis(1));
+    void electedWitnessTriesEachCandidateUntilTransferSucceeds() {
+        role.leadershipListener().onLeaderChanged(Optional.of(FakeLog.LOCAL_ID), 4);
+        role.leadershipListener().onLeader(4);
+        executor.advance(Duration.ofMillis(1));
         assertThat(log.transfers).containsExactly(B);
         assertThat(role.view().writable()).isFalse();
         assertThat(role.view().reason()).contains("transferring leadership");
-        thread.pass(Duration.ofSeconds(1));
+        executor.advance(Duration.ofSeconds(1));
         assertThat(log.transfers).as("the next one, when the first one did not").startsWith(B, C, B);
 
-        log.transfersWork = true;
+        log.transfersSucceed = true;
         log.onTransfer = to -> {
-            role.leadership().onNotLeader(4);
-            role.leadership().onLeaderChanged(Optional.of(to), 5);
+            role.leadershipListener().onNotLeader(4);
+            role.leadershipListener().onLeaderChanged(Optional.of(to), 5);
         };
-        thread.pass(Duration.ofSeconds(2));
-        int asked = log.transfers.size();
-        thread.pass(Duration.ofSeconds(20));
-        assertThat(log.transfers).hasSize(asked);
+        executor.advance(Duration.ofSeconds(2));
+        int attempts = log.transfers.size();
+        executor.advance(Duration.ofSeconds(20));
+        assertThat(log.transfers).hasSize(attempts);
         assertThat(role.view().reason()).isEmpty();
     }
 
     @Test
-    void anotherWitnessAndOneThatIsRebuiltAreNotAsked() {
+    void witnessesAndReseedingNodesAreNotCandidates() {
         peers.set(0, peer(B, NodeKind.WITNESS, NodeState.FOLLOWING));
-        role.leadership().onLeader(4);
-        thread.pass(Duration.ofMillis(1));
+        role.leadershipListener().onLeader(4);
+        executor.advance(Duration.ofMillis(1));
         assertThat(log.transfers).containsExactly(C);
         peers.set(1, peer(C, NodeKind.FULL, NodeState.RESEEDING));
-        thread.pass(Duration.ofSeconds(20));
+        executor.advance(Duration.ofSeconds(20));
         assertThat(log.transfers).containsExactly(C);
         peers.set(1, peer(C, NodeKind.FULL, NodeState.FOLLOWING));
-        thread.pass(Duration.ofSeconds(20));
+        executor.advance(Duration.ofSeconds(20));
         assertThat(log.transfers).hasSizeGreaterThan(1).containsOnly(C);
     }
 
     @Test
-    void stoppedWhileItLeadsItHandsOverFirst() {
-        log.transfersWork = true;
+    void leadingWitnessTransfersLeadershipBeforeStopping() {
+        log.transfersSucceed = true;
         log.voters.removeAll(List.of(B, C));
-        role.leadership().onLeader(4);
-        thread.pass(SOON);
+        role.leadershipListener().onLeader(4);
+        executor.advance(SHORT_DELAY);
         assertThat(log.transfers).as("nobody is there").isEmpty();
         log.voters.add(B);
-        log.onTransfer = to -> role.leadership().onNotLeader(4);
+        log.onTransfer = to -> role.leadershipListener().onNotLeader(4);
         CompletableFuture<Void> stopped = role.stop().toCompletableFuture();
-        thread.pass(Duration.ofSeconds(5));
+        executor.advance(Duration.ofSeconds(5));
         assertThat(log.transfers).containsExactly(B);
         assertThat(stopped).isDone();
         assertThat(role.view().state()).isEqualTo(NodeState.STOPPED);

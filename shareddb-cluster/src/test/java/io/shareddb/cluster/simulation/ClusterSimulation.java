@@ -30,24 +30,24 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSimulation {
     private static final int FIRST_PORT = 7_000;
     private static final int MAX_NODES = 9;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final Duration SHORTLY = Duration.ofSeconds(30);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final long seed;
     private final Random random;
     private final VirtualTime time = new VirtualTime();
-    private final Stage stage = new Stage(time);
+    private final DeterministicScheduler scheduler = new DeterministicScheduler(time);
     private final SimulatedNetwork network;
-    private final Ledger ledger = new Ledger(stage);
+    private final Ledger ledger = new Ledger(scheduler);
     private final List<ModelNode> nodes = new ArrayList<>();
-    private final List<NodeId> lost = new ArrayList<>(); // Nodes that have lost their volumes.
-    private final ModelNode.World world;
-    private final int writeEveryMillis;
-    private final int disturbEveryMillis;
-    private final boolean changing;
-    private boolean peace;
-    private int numbers;
+    private final List<NodeId> lostNodes = new ArrayList<>(); // Nodes that have lost their volumes.
+    private final ModelNode.Environment environment;
+    private final int writeIntervalMillis;
+    private final int faultIntervalMillis;
+    private final boolean changesMembership;
+    private boolean recoveryPhase;
+    private int lastNodeNumber;
     private int writes;
     private int faults;
 
@@ -57,48 +57,48 @@ final class ClusterSimulation {
      * @param directory the location of the archives' indexes, which are real files
      * @param trace receives a description of each event
      */
-    ClusterSimulation(long seed, Path directory, ModelEngine.Kind engines, Consumer<String> trace) {
+    ClusterSimulation(long seed, Path directory, ModelEngine.Features engineFeatures, Consumer<String> trace) {
         this.seed = seed;
         this.random = new Random(seed);
         this.network = new SimulatedNetwork(time, random);
         int size = random.nextInt(8) == 0 ? 5 : random.nextInt(12) == 0 ? 1 : 3;
-        this.changing = size > 1 && random.nextInt(2) == 0;
-        this.writeEveryMillis = 4 + random.nextInt(60);
-        this.disturbEveryMillis = 200 + random.nextInt(2_500);
-        this.numbers = size;
+        this.changesMembership = size > 1 && random.nextInt(2) == 0;
+        this.writeIntervalMillis = 4 + random.nextInt(60);
+        this.faultIntervalMillis = 200 + random.nextInt(2_500);
+        this.lastNodeNumber = size;
         List<Member> founders =
                 IntStream.rangeClosed(1, size).mapToObj(i -> member(i, i)).toList();
-        ModelNode.Shape shape = new ModelNode.Shape(
+        ModelNode.ScheduleConfig config = new ModelNode.ScheduleConfig(
                 1024 + random.nextInt(8192),
                 10 + random.nextInt(60),
                 random.nextInt(2) == 0 ? 4_000 : 1L << 30,
                 random.nextInt(3) == 0 ? 20 : 10_000,
                 random.nextInt(3) == 0 ? Optional.of(Duration.ofSeconds(5)) : Optional.empty(),
-                engines);
-        this.world = new ModelNode.World(
-                stage,
+                engineFeatures);
+        this.environment = new ModelNode.Environment(
+                scheduler,
                 time,
                 network,
                 random,
                 ledger,
                 directory,
                 new Membership("simulation", "simulation", founders),
-                this::at,
-                what -> trace.accept(String.format(Locale.ROOT, "%10.4f %s", time.nanos() / 1e9, what)),
-                shape);
-        founders.forEach(member -> nodes.add(new ModelNode(world, member, true)));
+                this::nodeAt,
+                event -> trace.accept(String.format(Locale.ROOT, "%10.4f %s", time.nanos() / 1e9, event)),
+                config);
+        founders.forEach(member -> nodes.add(new ModelNode(environment, member, true)));
     }
 
-    /** Returns a member whose id contains {@code number} and whose ports are derived from {@code place}. */
-    private static Member member(int number, int place) {
-        int port = FIRST_PORT + place * 10;
+    /** Returns a member whose id contains {@code number} and whose ports are derived from {@code addressSlot}. */
+    private static Member member(int number, int addressSlot) {
+        int port = FIRST_PORT + addressSlot * 10;
         return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2);
     }
 
-    private @Nullable ModelNode at(PeerAddress address) {
+    private @Nullable ModelNode nodeAt(PeerAddress address) {
         for (int i = nodes.size() - 1; i >= 0; i--) { // The newest node at an address wins.
             ModelNode node = nodes.get(i);
-            if (node.member().api().equals(address)) {
+            if (node.member().apiAddress().equals(address)) {
                 return node.isUp() ? node : null;
             }
         }
@@ -110,7 +110,7 @@ final class ClusterSimulation {
      * is violated.
      */
     int run() {
-        stage.perform(this::script);
+        scheduler.run(this::runSchedule);
         return ledger.acknowledgedCount();
     }
 
@@ -118,24 +118,24 @@ final class ClusterSimulation {
         return faults;
     }
 
-    private void trace(String what) {
-        world.trace().accept(what);
+    private void trace(String event) {
+        environment.trace().accept(event);
     }
 
-    private void script() {
-        nodes.forEach(node -> after(random.nextInt(300), () -> begin(node)));
-        network.trouble(0, 0, 0.001);
+    private void runSchedule() {
+        nodes.forEach(node -> after(random.nextInt(300), () -> startIfDown(node)));
+        network.setFaultRates(0, 0, 0.001);
         after(100, this::write);
-        stage.sleep(Duration.ofMillis(random.nextInt(4) == 0 ? random.nextInt(2_000) : 3_000));
-        network.trouble(
+        scheduler.sleep(Duration.ofMillis(random.nextInt(4) == 0 ? random.nextInt(2_000) : 3_000));
+        network.setFaultRates(
                 random.nextInt(3) == 0 ? 0.05 * random.nextDouble() : 0,
                 random.nextInt(3) == 0 ? 0.1 * random.nextDouble() : 0,
                 random.nextInt(2) == 0 ? 0.05 * random.nextDouble() : 0.001);
-        nodes.forEach(this::breakAtWrites);
-        disturb();
-        revive();
-        stage.sleep(Duration.ofMillis(2_000 + random.nextInt(20_000)));
-        peace();
+        nodes.forEach(this::injectPowerLossOnWrites);
+        injectFaults();
+        restartFailedNodes();
+        scheduler.sleep(Duration.ofMillis(2_000 + random.nextInt(20_000)));
+        recoveryPhase();
     }
 
     private void after(int millis, Runnable action) {
@@ -145,14 +145,14 @@ final class ClusterSimulation {
     // ---- clients
 
     private void write() {
-        if (peace) {
+        if (recoveryPhase) {
             return;
         }
         int burst = random.nextInt(10) == 0 ? 1 + random.nextInt(20) : 1;
         for (int i = 0; i < burst; i++) {
             write(nodes.get(random.nextInt(nodes.size())));
         }
-        after(1 + random.nextInt(2 * writeEveryMillis), this::write);
+        after(1 + random.nextInt(2 * writeIntervalMillis), this::write);
     }
 
     /** Simulates a write by a client of the given node. A write that the leader rejects immediately has no effect. */
@@ -171,8 +171,8 @@ final class ClusterSimulation {
 
     // ---- faults
 
-    private void disturb() {
-        if (peace) {
+    private void injectFaults() {
+        if (recoveryPhase) {
             return;
         }
         faults++;
@@ -183,30 +183,30 @@ final class ClusterSimulation {
                     .findFirst()
                     .orElse(node);
         }
-        fault(node);
+        injectFault(node);
         if (random.nextInt(3) == 0) {
             network.heal();
         }
-        after(random.nextInt(disturbEveryMillis), this::disturb);
+        after(random.nextInt(faultIntervalMillis), this::injectFaults);
     }
 
-    private void fault(ModelNode node) {
-        if (world.shape().engines().hanging() && random.nextInt(8) == 0) {
+    private void injectFault(ModelNode node) {
+        if (environment.config().engineFeatures().hanging() && random.nextInt(8) == 0) {
             hang(node);
             return;
         }
-        switch (random.nextInt(changing ? 20 : 16)) {
+        switch (random.nextInt(changesMembership ? 20 : 16)) {
             case 0, 1 -> {
                 node.killOperator();
                 restart(node);
             }
             case 2, 3 -> {
                 trace(node.id() + ": the engine ends");
-                node.engine().die();
+                node.engine().crash();
             }
             case 4 -> {
                 node.killOperator();
-                node.engine().die();
+                node.engine().crash();
                 restart(node);
             }
             case 5, 6 -> losePower(node);
@@ -228,7 +228,7 @@ final class ClusterSimulation {
             }
             case 13 -> drain(node);
             case 14 -> loseEngineFiles(node);
-            case 15 -> network.refused(node.id(), 0.5);
+            case 15 -> network.reportRefused(node.id(), 0.5);
             case 16, 17 -> join();
             case 18 -> remove(node);
             default -> replace(node);
@@ -244,7 +244,7 @@ final class ClusterSimulation {
     }
 
     /** Restarts the nodes whose disk has failed, either as a new process or after a power loss. */
-    private void revive() {
+    private void restartFailedNodes() {
         for (ModelNode node : List.copyOf(nodes)) {
             if (node.hasFailed()) {
                 if (random.nextBoolean()) {
@@ -255,8 +255,8 @@ final class ClusterSimulation {
                 }
             }
         }
-        if (!peace) {
-            after(100, this::revive);
+        if (!recoveryPhase) {
+            after(100, this::restartFailedNodes);
         }
     }
 
@@ -267,24 +267,24 @@ final class ClusterSimulation {
     }
 
     private void restart(ModelNode node) {
-        network.refused(node.id(), 0.6);
-        after(random.nextInt(random.nextInt(5) == 0 ? 8_000 : 600), () -> begin(node));
+        network.reportRefused(node.id(), 0.6);
+        after(random.nextInt(random.nextInt(5) == 0 ? 8_000 : 600), () -> startIfDown(node));
     }
 
-    private void begin(ModelNode node) {
+    private void startIfDown(ModelNode node) {
         if (!node.isUp() && !isGone(node)) {
             node.start();
         }
     }
 
     private boolean isGone(ModelNode node) {
-        return node.wasRemoved() || lost.contains(node.id());
+        return node.wasRemoved() || lostNodes.contains(node.id());
     }
 
     private void transfer(ModelNode node) {
         if (node.isUp()) {
             trace(node.id() + " is asked to hand over");
-            var unused = node.role().handOver(Optional.empty(), random.nextBoolean());
+            var unused = node.role().transferLeadership(Optional.empty(), random.nextBoolean());
         }
     }
 
@@ -307,7 +307,7 @@ final class ClusterSimulation {
     private void loseEngineFiles(ModelNode node) {
         long healthy = nodes.stream()
                 .filter(other -> other != node && other.isUp())
-                .filter(ModelNode::serves)
+                .filter(ModelNode::isServing)
                 .count();
         if (healthy >= 2) {
             trace(node.id() + ": the engine's files are lost");
@@ -316,16 +316,16 @@ final class ClusterSimulation {
     }
 
     /** Injects occasional power losses just before and after the node writes a state document. */
-    private void breakAtWrites(ModelNode node) {
-        Consumer<String> mayEnd = name -> {
-            if (!peace && node.isUp() && random.nextInt(150) == 0) {
+    private void injectPowerLossOnWrites(ModelNode node) {
+        Consumer<String> maybeLosePower = name -> {
+            if (!recoveryPhase && node.isUp() && random.nextInt(150) == 0) {
                 trace(node.id() + " ends while it writes " + name);
                 losePower(node);
-                throw new Life.Ended();
+                throw new SimulatedProcess.TerminatedError();
             }
         };
-        node.store().beforeWrite = mayEnd;
-        node.store().afterWrite = mayEnd;
+        node.store().beforeWrite = maybeLosePower;
+        node.store().afterWrite = maybeLosePower;
     }
 
     // ---- members
@@ -340,25 +340,25 @@ final class ClusterSimulation {
 
     private void join() {
         if (nodes.size() < MAX_NODES) {
-            add(member(++numbers, numbers));
+            add(member(++lastNodeNumber, lastNodeNumber));
         }
     }
 
     private void add(Member member) {
-        trace(member.id() + " joins at " + member.api());
-        ModelNode node = new ModelNode(world, member, false);
+        trace(member.id() + " joins at " + member.apiAddress());
+        ModelNode node = new ModelNode(environment, member, false);
         nodes.add(node);
-        breakAtWrites(node);
+        injectPowerLossOnWrites(node);
         node.start();
     }
 
     private void remove(ModelNode node) {
         leader().ifPresent(leader -> {
             Members members = leader.log().orElseThrow().committedMembers();
-            boolean whole = lost.stream().noneMatch(members::votes); // Otherwise too few voters may remain.
-            if (whole && members.votes(node.id()) && members.voters().size() > 2) {
+            boolean whole = lostNodes.stream().noneMatch(members::isVoter); // Otherwise too few voters may remain.
+            if (whole && members.isVoter(node.id()) && members.voters().size() > 2) {
                 trace(node.id() + " is to be removed");
-                var unused = leader.keeper().remove(node.id(), false);
+                var unused = leader.membership().remove(node.id(), false);
             }
         });
     }
@@ -372,7 +372,7 @@ final class ClusterSimulation {
             Members members = leader.log().orElseThrow().committedMembers();
             long whole = nodes.stream()
                     .filter(other -> other != leader) // The leader may still be in promotion.
-                    .filter(other -> members.votes(other.id()) && other.state() == NodeState.FOLLOWING)
+                    .filter(other -> members.isVoter(other.id()) && other.state() == NodeState.FOLLOWING)
                     .count();
             boolean settled = leader.log()
                     .orElseThrow()
@@ -380,22 +380,22 @@ final class ClusterSimulation {
                     .equals(members); // Otherwise a pending change may leave this node as one of two voters.
             if (node != leader
                     && settled
-                    && members.votes(node.id())
+                    && members.isVoter(node.id())
                     && whole == members.voters().size() - 1
                     && whole > 1) {
                 trace(node.id() + " loses its volume");
-                comeBackAnew(node);
+                replaceWithEmptyNode(node);
             }
         });
     }
 
-    private void comeBackAnew(ModelNode node) {
+    private void replaceWithEmptyNode(ModelNode node) {
         node.killOperator();
-        node.engine().die();
-        int place = (node.member().mysqlPort() - FIRST_PORT) / 10;
-        int number = ++numbers;
-        lost.add(node.id());
-        after(random.nextInt(2_000), () -> add(member(number, place)));
+        node.engine().crash();
+        int addressSlot = (node.member().mysqlPort() - FIRST_PORT) / 10;
+        int number = ++lastNodeNumber;
+        lostNodes.add(node.id());
+        after(random.nextInt(2_000), () -> add(member(number, addressSlot)));
     }
 
     // ---- recovery
@@ -404,24 +404,24 @@ final class ClusterSimulation {
      * Stops injecting faults, then checks that within minutes every node serves without help and all nodes hold the
      * same data.
      */
-    private void peace() {
+    private void recoveryPhase() {
         trace("peace");
-        peace = true;
+        recoveryPhase = true;
         network.heal();
-        network.trouble(0, 0, 0);
+        network.setFaultRates(0, 0, 0);
         nodes.forEach(node -> {
             node.disk().failAfter(Integer.MAX_VALUE, 0);
             if (node.isUp()) {
                 node.role().drain(false);
             }
         });
-        boolean served = stage.await(this::everybodyServes, PATIENCE, LOOK);
-        ledger.check(served, () -> "not every node serves after " + PATIENCE + " of peace: " + describe());
+        boolean served = scheduler.await(this::allNodesServe, RECOVERY_TIMEOUT, POLL_INTERVAL);
+        ledger.check(served, () -> "not every node serves after " + RECOVERY_TIMEOUT + " of peace: " + describe());
         int before = ledger.acknowledgedCount();
-        boolean written = stage.await(() -> isWritten(before), SHORTLY, LOOK);
+        boolean written = scheduler.await(() -> isWriteAcknowledged(before), PROGRESS_TIMEOUT, POLL_INTERVAL);
         ledger.check(written, () -> "nothing is acknowledged in peace: " + describe());
-        stage.sleep(Duration.ofSeconds(2)); // Let pending client requests finish.
-        boolean applied = stage.await(this::everybodyHasEverything, SHORTLY, LOOK);
+        scheduler.sleep(Duration.ofSeconds(2)); // Let pending client requests finish.
+        boolean applied = scheduler.await(this::allEnginesCaughtUp, PROGRESS_TIMEOUT, POLL_INTERVAL);
         ledger.check(applied, () -> "not every engine has everything, seq " + ledger.lastSeq() + ": " + describe());
         members().forEach(ModelNode::checkArchive);
         ledger.checkAcknowledged();
@@ -430,18 +430,18 @@ final class ClusterSimulation {
     }
 
     /** Returns whether all nodes serve. Nodes that are down are restarted, which is the only intervention. */
-    private boolean everybodyServes() {
+    private boolean allNodesServe() {
         for (ModelNode node : List.copyOf(nodes)) {
             if (node.hasFailed()) {
                 node.killOperator();
             }
-            begin(node);
+            startIfDown(node);
         }
-        return nodes.stream().allMatch(node -> isGone(node) || node.serves())
-                && leader().filter(ModelNode::serves).isPresent();
+        return nodes.stream().allMatch(node -> isGone(node) || node.isServing())
+                && leader().filter(ModelNode::isServing).isPresent();
     }
 
-    private boolean isWritten(int before) {
+    private boolean isWriteAcknowledged(int before) {
         boolean written = ledger.acknowledgedCount() > before;
         if (!written) {
             leader().ifPresent(this::write);
@@ -453,12 +453,12 @@ final class ClusterSimulation {
         Members members =
                 leader().flatMap(ModelNode::log).map(LogState::committedMembers).orElseThrow();
         return nodes.stream()
-                .filter(node -> members.has(node.id()) && !lost.contains(node.id()))
+                .filter(node -> members.contains(node.id()) && !lostNodes.contains(node.id()))
                 .toList();
     }
 
-    private boolean everybodyHasEverything() {
-        return members().stream().allMatch(node -> ledger.isHeldBy(node.engine().disk()));
+    private boolean allEnginesCaughtUp() {
+        return members().stream().allMatch(node -> ledger.matches(node.engine().disk()));
     }
 
     private String describe() {

@@ -53,38 +53,39 @@ class ClusterSimulationTest {
     Path directory;
 
     @Test
-    void everyScheduleKeepsEveryPromise() throws Exception {
-        Played all = play(SEED, SCHEDULES, seed -> engines(seed, seed % 3 == 0));
-        assertThat(all.acknowledged()).isGreaterThan(all.schedules() * 20); // Guards against schedules that do nothing.
-        assertThat(all.faults()).isGreaterThan(all.schedules() * 2);
+    void everySchedulePreservesAllInvariants() throws Exception {
+        ScheduleTotals totals = runSchedules(SEED, SCHEDULES, seed -> engineFeatures(seed, seed % 3 == 0));
+        assertThat(totals.acknowledged())
+                .isGreaterThan(totals.schedules() * 20); // Guards against schedules that do nothing.
+        assertThat(totals.faults()).isGreaterThan(totals.schedules() * 2);
     }
 
-    private static ModelEngine.Kind engines(long seed, boolean hanging) {
-        return new ModelEngine.Kind(seed % 2 == 1, seed % 4 < 2, hanging);
+    private static ModelEngine.Features engineFeatures(long seed, boolean hanging) {
+        return new ModelEngine.Features(seed % 2 == 1, seed % 4 < 2, hanging);
     }
 
     /** Returns the engine features for regression seeds that were found before the simulation had hanging engines. */
-    private static ModelEngine.Kind engines(long seed) {
-        return engines(seed, false);
+    private static ModelEngine.Features engineFeatures(long seed) {
+        return engineFeatures(seed, false);
     }
 
     /** The node restarts far behind and learns only during recovery that no node retains its next log entries. */
     @ParameterizedTest
     @ValueSource(longs = {3540, 3573})
-    void nodeWhoseLogLacksWhatOthersDroppedBeginsAnew(long seed) throws Exception {
-        play(seed, 1, each -> ModelEngine.Kind.PLAIN);
+    void nodeMissingCompactedEntriesResetsItsLog(long seed) throws Exception {
+        runSchedules(seed, 1, each -> ModelEngine.Features.NONE);
     }
 
     /** While the node was down, the leader that it must contact replaced a member that it knew. */
     @Test
-    void nodeWhoseLogLacksWhatOthersDroppedFindsALeaderThatCameMeanwhile() throws Exception {
-        play(5371, 1, each -> ModelEngine.Kind.PLAIN);
+    void nodeMissingCompactedEntriesFindsLeaderThatJoinedLater() throws Exception {
+        runSchedules(5371, 1, each -> ModelEngine.Features.NONE);
     }
 
     /** Without the other voter, the lagging node would have to acknowledge every entry, which it cannot do. */
     @Test
-    void voterIsNotRemovedWhileTheOtherOnesLogLacksWhatWasDropped() throws Exception {
-        play(7249, 1, each -> ModelEngine.Kind.PLAIN);
+    void voterIsNotRemovedWhileAnotherMissesCompactedEntries() throws Exception {
+        runSchedules(7249, 1, each -> ModelEngine.Features.NONE);
     }
 
     /**
@@ -92,14 +93,14 @@ class ClusterSimulationTest {
      * again.
      */
     @Test
-    void appendThatComesAgainIsTakenAlthoughTheEntriesBeforeItAreNotInMemory() throws Exception {
-        play(273, 1, ClusterSimulationTest::engines);
+    void repeatedAppendIsAcceptedWithoutPrecedingEntriesInMemory() throws Exception {
+        runSchedules(273, 1, ClusterSimulationTest::engineFeatures);
     }
 
     /** An administrator has permanently removed one node, and the log of another node cannot continue. */
     @Test
-    void nodeWhoseLogCannotServeIsReplacedInAClusterThatPeopleMadeSmaller() throws Exception {
-        play(5539, 1, ClusterSimulationTest::engines);
+    void nodeWithUnusableLogIsReplacedAfterClusterWasScaledDown() throws Exception {
+        runSchedules(5539, 1, ClusterSimulationTest::engineFeatures);
     }
 
     /**
@@ -107,47 +108,48 @@ class ClusterSimulationTest {
      * lost.
      */
     @Test
-    void engineThatOthersStillHaveToCopyIsNotRemoved() throws Exception {
-        play(11243, 1, ClusterSimulationTest::engines);
+    void nodeStillNeededAsDonorIsNotRemoved() throws Exception {
+        runSchedules(11243, 1, ClusterSimulationTest::engineFeatures);
     }
 
     /** Every remaining engine holds a DDL statement that the log lacks. The most recent leader appends it. */
     @ParameterizedTest
     @ValueSource(longs = {65, 112, 229, 289, 297})
-    void whatOnlyTheLastLeadersEngineHoldsIsAdded(long seed) throws Exception {
-        play(seed, 1, ClusterSimulationTest::engines);
+    void transactionsOnlyInLastLeadersEngineAreAppended(long seed) throws Exception {
+        runSchedules(seed, 1, ClusterSimulationTest::engineFeatures);
     }
 
     /** No client is connected to the engine, and each poll fails before the unresponsiveness timeout expires. */
     @ParameterizedTest
     @ValueSource(longs = {396, 426})
-    void engineThatCannotEvenBeAskedIsNoticed(long seed) throws Exception {
-        play(seed, 1, each -> engines(each, true));
+    void engineThatFailsEveryPollIsDetected(long seed) throws Exception {
+        runSchedules(seed, 1, each -> engineFeatures(each, true));
     }
 
     /** The totals of all schedules. */
-    private record Played(long schedules, long acknowledged, long faults) {}
+    private record ScheduleTotals(long schedules, long acknowledged, long faults) {}
 
-    private Played play(long first, long schedules, LongFunction<ModelEngine.Kind> engines) throws Exception {
+    private ScheduleTotals runSchedules(
+            long firstSeed, long schedules, LongFunction<ModelEngine.Features> engineFeatures) throws Exception {
         Map<Long, String> failures = new ConcurrentSkipListMap<>();
-        AtomicLong next = new AtomicLong(first);
-        AtomicLong played = new AtomicLong();
+        AtomicLong next = new AtomicLong(firstSeed);
+        AtomicLong completed = new AtomicLong();
         AtomicLong acknowledged = new AtomicLong();
 
         AtomicLong faults = new AtomicLong();
         int threads = TRACE ? 1 : Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors()));
         ExecutorService executor = Executors.newFixedThreadPool(threads);
-        try (LibraryErrors errors = LibraryErrors.watch()) {
+        try (LibraryErrors errors = LibraryErrors.install()) {
             if (TRACE) {
                 ((Logger) LoggerFactory.getLogger("io.shareddb")).setLevel(Level.DEBUG);
             }
             List<? extends Future<?>> workers = IntStream.range(0, threads)
                     .mapToObj(i -> executor.submit(() -> {
                         for (long seed = next.getAndIncrement();
-                                seed < first + schedules && failures.size() < MAX_FAILURES;
+                                seed < firstSeed + schedules && failures.size() < MAX_FAILURES;
                                 seed = next.getAndIncrement()) {
-                            play(seed, engines.apply(seed), acknowledged, faults, failures, errors);
-                            played.incrementAndGet();
+                            runSchedules(seed, engineFeatures.apply(seed), acknowledged, faults, failures, errors);
+                            completed.incrementAndGet();
                         }
                     }))
                     .toList();
@@ -163,33 +165,33 @@ class ClusterSimulationTest {
                         "repeat with: mvn -pl shareddb-cluster -am test -Dtest=ClusterSimulationTest"
                                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dshareddb.simulation.schedules=1"
                                 + " -Dshareddb.simulation.trace=true -Dshareddb.test.seed=%s",
-                        failures.keySet().stream().findFirst().orElse(first))
+                        failures.keySet().stream().findFirst().orElse(firstSeed))
                 .isEmpty();
-        return new Played(played.get(), acknowledged.get(), faults.get());
+        return new ScheduleTotals(completed.get(), acknowledged.get(), faults.get());
     }
 
-    private void play(
+    private void runSchedules(
             long seed,
-            ModelEngine.Kind engines,
+            ModelEngine.Features engineFeatures,
             AtomicLong acknowledged,
             AtomicLong faults,
             Map<Long, String> failures,
             LibraryErrors errors) {
         Path folder = directory.resolve("schedule-" + seed);
-        errors.take(); // From now on, errors of the schedule's threads are collected too.
+        errors.drain(); // From now on, errors of the schedule's threads are collected too.
         try {
             ClusterSimulation simulation =
-                    new ClusterSimulation(seed, folder, engines, TRACE ? System.out::println : what -> {});
+                    new ClusterSimulation(seed, folder, engineFeatures, TRACE ? System.out::println : event -> {});
             acknowledged.addAndGet(simulation.run());
             faults.addAndGet(simulation.faults());
-            List<String> logged = errors.take();
+            List<String> logged = errors.drain();
             if (!logged.isEmpty()) {
                 failures.put(seed, "the library logged: " + logged.get(0));
             }
         } catch (RuntimeException | Error e) {
             StringWriter trace = new StringWriter();
             e.printStackTrace(new PrintWriter(trace));
-            failures.put(seed, trace + " and the library logged " + errors.take());
+            failures.put(seed, trace + " and the library logged " + errors.drain());
         } finally {
             delete(folder);
         }

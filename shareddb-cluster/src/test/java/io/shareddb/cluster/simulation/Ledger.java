@@ -18,40 +18,40 @@ final class Ledger {
     /** One transaction of the history and its epoch. */
     private record Entry(long epoch, ModelTransaction transaction) {}
 
-    private final Stage stage;
+    private final DeterministicScheduler scheduler;
     private final List<Entry> history = new ArrayList<>();
-    private final Map<String, Long> seqs = new HashMap<>(); // Maps row keys to sequence numbers.
-    private final Map<Long, NodeId> leaders = new HashMap<>();
-    private final Map<Long, NodeId> writers = new HashMap<>();
+    private final Map<String, Long> seqByKey = new HashMap<>(); // Maps row keys to sequence numbers.
+    private final Map<Long, NodeId> leaderByTerm = new HashMap<>();
+    private final Map<Long, NodeId> writerByEpoch = new HashMap<>();
     private final Map<String, String> acknowledged = new HashMap<>(); // Maps row keys to GTIDs.
     private final Set<String> rolledBack = new HashSet<>();
     private int unknown;
 
-    Ledger(Stage stage) {
-        this.stage = stage;
+    Ledger(DeterministicScheduler scheduler) {
+        this.scheduler = scheduler;
     }
 
-    void check(boolean holds, Supplier<String> message) {
-        if (!holds) {
-            AssertionError broken = new AssertionError(message.get());
-            stage.fail(broken);
-            throw broken;
+    void check(boolean condition, Supplier<String> message) {
+        if (!condition) {
+            AssertionError violation = new AssertionError(message.get());
+            scheduler.fail(violation);
+            throw violation;
         }
     }
 
-    void leader(long term, NodeId leader) {
-        NodeId known = leaders.putIfAbsent(term, leader);
+    void recordLeader(long term, NodeId leader) {
+        NodeId existing = leaderByTerm.putIfAbsent(term, leader);
         check(
-                known == null || known.equals(leader),
-                () -> "two leaders in term " + term + ": " + known + " and " + leader);
+                existing == null || existing.equals(leader),
+                () -> "two leaders in term " + term + ": " + existing + " and " + leader);
     }
 
     /** Records a transaction that {@code node} has read from its archive. */
-    void committed(NodeId node, long seq, long epoch, ModelTransaction transaction) {
+    void recordCommitted(NodeId node, long seq, long epoch, ModelTransaction transaction) {
         Entry entry = new Entry(epoch, transaction);
         if (seq <= history.size()) {
-            Entry known = history.get((int) seq - 1);
-            check(known.equals(entry), () -> "seq " + seq + " is " + known + ", but on " + node + " " + entry);
+            Entry existing = history.get((int) seq - 1);
+            check(existing.equals(entry), () -> "seq " + seq + " is " + existing + ", but on " + node + " " + entry);
             return;
         }
         check(
@@ -59,28 +59,30 @@ final class Ledger {
                 () -> node + " has seq " + seq + " after " + history.size() + ": the sequence has a gap");
         history.add(entry);
         for (String key : transaction.keys()) {
-            Long before = seqs.putIfAbsent(key, seq);
-            check(before == null, () -> key + " is in seq " + before + " and " + seq);
+            Long previousSeq = seqByKey.putIfAbsent(key, seq);
+            check(previousSeq == null, () -> key + " is in seq " + previousSeq + " and " + seq);
             check(!rolledBack.contains(key), () -> key + " was reported as rolled back, but is seq " + seq);
         }
     }
 
-    void acknowledged(NodeId node, long epoch, String gtid, List<String> keys) {
-        NodeId known = writers.putIfAbsent(epoch, node);
+    void recordAcknowledged(NodeId node, long epoch, String gtid, List<String> keys) {
+        NodeId existing = writerByEpoch.putIfAbsent(epoch, node);
         check(
-                known == null || known.equals(node),
-                () -> "two nodes acknowledged in epoch " + epoch + ": " + known + " and " + node);
+                existing == null || existing.equals(node),
+                () -> "two nodes acknowledged in epoch " + epoch + ": " + existing + " and " + node);
         keys.forEach(key -> acknowledged.put(key, gtid));
     }
 
-    void rolledBack(List<String> keys) {
+    void recordRolledBack(List<String> keys) {
         for (String key : keys) {
-            check(!seqs.containsKey(key), () -> key + " is seq " + seqs.get(key) + ", but was reported as rolled back");
+            check(
+                    !seqByKey.containsKey(key),
+                    () -> key + " is seq " + seqByKey.get(key) + ", but was reported as rolled back");
             rolledBack.add(key);
         }
     }
 
-    void unknown() {
+    void recordUnknownOutcome() {
         unknown++;
     }
 
@@ -91,12 +93,12 @@ final class Ledger {
     /** Checks that every acknowledged row is in the history. */
     void checkAcknowledged() {
         acknowledged.forEach((key, gtid) -> {
-            Long seq = seqs.get(key);
+            Long seq = seqByKey.get(key);
             check(seq != null, () -> key + " was acknowledged as " + gtid + ", but is lost");
         });
     }
 
-    private Map<String, String> expected() {
+    private Map<String, String> expectedRows() {
         Map<String, String> expected = new HashMap<>();
         history.forEach(entry -> entry.transaction()
                 .keys()
@@ -105,13 +107,13 @@ final class Ledger {
     }
 
     /** Returns whether {@code disk} holds exactly the rows of the history. */
-    boolean isHeldBy(ModelDisk disk) {
-        return disk.rows().equals(expected());
+    boolean matches(ModelDisk disk) {
+        return disk.rows().equals(expectedRows());
     }
 
     /** Checks that the engine of {@code node} holds exactly the rows of the history. */
     void checkContent(NodeId node, ModelDisk disk) {
-        Map<String, String> expected = expected();
+        Map<String, String> expected = expectedRows();
         Map<String, String> found = disk.rows();
         check(found.equals(expected), () -> {
             Set<String> missing = new TreeSet<>(Comparator.comparingLong(ModelTransaction::number));

@@ -4,10 +4,10 @@ import io.shareddb.cluster.role.CaptureSession;
 import io.shareddb.engine.EngineException;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.EpochOpening;
 import io.shareddb.log.archive.EpochWriter;
 import io.shareddb.log.archive.Fragment;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.OpenEpochRequest;
 import io.shareddb.log.position.EnginePosition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -23,48 +23,48 @@ import org.jspecify.annotations.Nullable;
  */
 final class ModelCapture implements CaptureSession, EpochWriter.Listener<String> {
     private final ModelEngine engine;
-    private final Life life;
+    private final SimulatedProcess process;
     private final Random random;
-    private final NodeId own;
+    private final NodeId localId;
     private final long epoch;
     private final EnginePosition base;
-    private final Consumer<Throwable> lost;
+    private final Consumer<Throwable> onLost;
     private final EpochWriter<String> writer;
-    private String captured;
+    private String lastCapturedGtid;
     private long capturedCount;
     private long committedCount;
     private boolean connected;
-    private boolean ended;
-    private boolean reading;
-    private int connection;
-    private @Nullable ModelTransaction reads;
-    private int sentPieces;
+    private boolean closed;
+    private boolean readScheduled;
+    private int connectionId;
+    private @Nullable ModelTransaction currentTransaction;
+    private int sentEvents;
 
     ModelCapture(
             ModelEngine engine,
             ReplicatedLog log,
             LogArchive archive,
-            Life life,
+            SimulatedProcess process,
             Random random,
-            NodeId own,
+            NodeId localId,
             long epoch,
             EnginePosition base,
-            Consumer<Throwable> lost) {
+            Consumer<Throwable> onLost) {
         this.engine = engine;
-        this.life = life;
+        this.process = process;
         this.random = random;
-        this.own = own;
+        this.localId = localId;
         this.epoch = epoch;
         this.base = base;
-        this.lost = lost;
-        this.captured = base.text();
+        this.onLost = onLost;
+        this.lastCapturedGtid = base.text();
         this.writer = new EpochWriter<>(log, archive, this);
     }
 
     /** Blocks until the engine has registered this capture and requires its acknowledgements. */
     void connect() {
-        life.sleep(Life.micros(100 + random.nextInt(5_000)));
-        if (!engine.connects()) {
+        process.sleep(SimulatedProcess.micros(100 + random.nextInt(5_000)));
+        if (!engine.tryConnect()) {
             throw new EngineException("the capture cannot connect");
         }
         attach();
@@ -72,8 +72,8 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
 
     private void attach() {
         connected = true;
-        connection++;
-        reads = null;
+        connectionId++;
+        currentTransaction = null;
         engine.attach(this);
         wake();
     }
@@ -82,25 +82,25 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
      * Handles an engine exit or a broken connection. The capture reconnects and resumes after the last captured
      * transaction.
      */
-    void disconnected() {
-        if (ended || !connected) {
+    void onDisconnected() {
+        if (closed || !connected) {
             return;
         }
         connected = false;
-        reads = null;
+        currentTransaction = null;
         engine.detach(this);
-        life.after(Duration.ofMillis(20 + random.nextInt(100)), this::reconnect);
+        process.schedule(Duration.ofMillis(20 + random.nextInt(100)), this::reconnect);
     }
 
     private void reconnect() {
-        if (ended || connected) {
+        if (closed || connected) {
             return;
         }
-        if (engine.works()) {
+        if (engine.isResponsive()) {
             attach();
-            acknowledgeStart(captured, capturedCount, connection);
+            acknowledgeStart(lastCapturedGtid, capturedCount, connectionId);
         } else {
-            life.after(Duration.ofMillis(200), this::reconnect);
+            process.schedule(Duration.ofMillis(200), this::reconnect);
         }
     }
 
@@ -108,64 +108,64 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
      * Acknowledges the start position of the stream once it is committed. The engine does not resend a commit whose
      * acknowledgement was lost.
      */
-    private void acknowledgeStart(String place, long after, int mine) {
-        if (ended || mine != connection) {
+    private void acknowledgeStart(String gtid, long requiredCommits, int expectedConnectionId) {
+        if (closed || expectedConnectionId != connectionId) {
             return;
         }
-        if (committedCount >= after) {
-            acknowledge(place, mine);
+        if (committedCount >= requiredCommits) {
+            acknowledge(gtid, expectedConnectionId);
         } else {
-            life.after(Duration.ofMillis(2), () -> acknowledgeStart(place, after, mine));
+            process.schedule(Duration.ofMillis(2), () -> acknowledgeStart(gtid, requiredCommits, expectedConnectionId));
         }
     }
 
     /** Schedules a read, because new data is available. */
     void wake() {
-        if (!reading) {
-            reading = true;
-            life.after(Life.micros(20 + random.nextInt(300)), this::read);
+        if (!readScheduled) {
+            readScheduled = true;
+            process.schedule(SimulatedProcess.micros(20 + random.nextInt(300)), this::read);
         }
     }
 
     private void read() {
-        reading = false;
-        if (ended || !connected || !engine.works()) { // The engine wakes the capture when it resumes.
+        readScheduled = false;
+        if (closed || !connected || !engine.isResponsive()) { // The engine wakes the capture when it resumes.
             return;
         }
-        ModelTransaction current = reads;
+        ModelTransaction current = currentTransaction;
         if (current == null) {
-            current = engine.after(ModelTransaction.number(captured));
+            current = engine.nextTransactionAfter(ModelTransaction.number(lastCapturedGtid));
             if (current == null) {
                 writer.flush();
                 return;
             }
-            if (current.number() != ModelTransaction.number(captured) + 1) {
-                end(new EngineException(current.gtid() + " follows " + captured));
+            if (current.number() != ModelTransaction.number(lastCapturedGtid) + 1) {
+                fail(new EngineException(current.gtid() + " follows " + lastCapturedGtid));
                 return;
             }
-            reads = current;
-            sentPieces = 0;
+            currentTransaction = current;
+            sentEvents = 0;
         }
         send(current);
-        reading = true;
-        boolean waits = reads != null && random.nextInt(3) == 0;
-        life.after(Life.micros(waits ? random.nextInt(80_000) : random.nextInt(300)), this::read);
+        readScheduled = true;
+        boolean pauses = currentTransaction != null && random.nextInt(3) == 0;
+        process.schedule(SimulatedProcess.micros(pauses ? random.nextInt(80_000) : random.nextInt(300)), this::read);
     }
 
     private void send(ModelTransaction current) {
         List<ByteBuffer> events = current.events();
-        int pieces = Math.min(events.size(), sentPieces + 1 + random.nextInt(3));
-        ByteBuffer bytes = ByteBuffer.allocate(events.subList(sentPieces, pieces).stream()
+        int endIndex = Math.min(events.size(), sentEvents + 1 + random.nextInt(3));
+        ByteBuffer bytes = ByteBuffer.allocate(events.subList(sentEvents, endIndex).stream()
                 .mapToInt(ByteBuffer::remaining)
                 .sum());
-        events.subList(sentPieces, pieces).forEach(event -> bytes.put(event.duplicate()));
-        boolean first = sentPieces == 0;
-        boolean last = pieces == events.size();
-        sentPieces = pieces;
+        events.subList(sentEvents, endIndex).forEach(event -> bytes.put(event.duplicate()));
+        boolean first = sentEvents == 0;
+        boolean last = endIndex == events.size();
+        sentEvents = endIndex;
         if (last) {
-            captured = current.gtid();
+            lastCapturedGtid = current.gtid();
             capturedCount++;
-            reads = null;
+            currentTransaction = null;
         }
         writer.add(
                 new Fragment(first, last, first ? current.gtid() : "", first ? 1_000 : 0, bytes.flip()),
@@ -175,9 +175,9 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
         }
     }
 
-    private void acknowledge(String gtid, int mine) {
-        life.after(Life.micros(20 + random.nextInt(random.nextInt(20) == 0 ? 20_000 : 200)), () -> {
-            if (!ended && connected && mine == connection) {
+    private void acknowledge(String gtid, int expectedConnectionId) {
+        process.schedule(SimulatedProcess.micros(20 + random.nextInt(random.nextInt(20) == 0 ? 20_000 : 200)), () -> {
+            if (!closed && connected && expectedConnectionId == connectionId) {
                 engine.acknowledge(this, gtid);
             }
         });
@@ -185,37 +185,37 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
 
     @Override
     public CompletionStage<Void> openEpoch() {
-        return writer.open(new EpochOpening(
-                        epoch, 1_000, engine.family().name(), own, "11.4.5", base, ByteBuffer.allocate(1)))
+        return writer.open(new OpenEpochRequest(
+                        epoch, 1_000, engine.family().name(), localId, "11.4.5", base, ByteBuffer.allocate(1)))
                 .thenAccept(position -> {});
     }
 
     @Override
     public void onCommitted(List<String> gtids, long appendedNanos) {
         committedCount += gtids.size();
-        acknowledge(gtids.get(gtids.size() - 1), connection);
+        acknowledge(gtids.get(gtids.size() - 1), connectionId);
     }
 
     @Override
-    public void onRoom() {
+    public void onWritable() {
         wake();
     }
 
     @Override
     public void onEnded(Throwable cause) {
-        end(cause);
+        fail(cause);
     }
 
-    private void end(Throwable cause) {
-        if (!ended) {
+    private void fail(Throwable cause) {
+        if (!closed) {
             close();
-            lost.accept(cause);
+            onLost.accept(cause);
         }
     }
 
     @Override
     public void close() {
-        ended = true;
+        closed = true;
         writer.close();
         engine.detach(this);
     }

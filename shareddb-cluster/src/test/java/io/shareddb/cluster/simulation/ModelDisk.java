@@ -22,12 +22,12 @@ final class ModelDisk {
     private final List<Change> changes = new ArrayList<>();
     private final List<ModelTransaction> binlog = new ArrayList<>();
     private final Map<String, String> rows = new LinkedHashMap<>();
-    private final Set<String> definitions = new HashSet<>(); // The GTIDs of local DDL statements.
-    private int durable;
+    private final Set<String> ddlGtids = new HashSet<>(); // The GTIDs of local DDL statements.
+    private int durableChanges;
     private String position = "";
     private boolean empty = true;
-    private boolean halfLoaded;
-    private boolean torn;
+    private boolean partlyLoaded;
+    private boolean hasUnsyncedCommits;
 
     /** Returns whether the data directory is empty. The first start initializes it. */
     boolean isEmpty() {
@@ -41,73 +41,73 @@ final class ModelDisk {
     void wipe() {
         load(List.of(), "");
         empty = true;
-        halfLoaded = false;
+        partlyLoaded = false;
     }
 
-    boolean halfLoaded() {
-        return halfLoaded;
+    boolean partlyLoaded() {
+        return partlyLoaded;
     }
 
     void beginLoading() {
         load(List.of(), "");
-        halfLoaded = true;
+        partlyLoaded = true;
     }
 
     /** Loads the snapshot and syncs it, and only then clears the marker of an incomplete load. */
-    void finishLoading(List<ModelTransaction> content, String at) {
-        load(content, at);
+    void finishLoading(List<ModelTransaction> content, String snapshotPosition) {
+        load(content, snapshotPosition);
         sync();
-        halfLoaded = false;
+        partlyLoaded = false;
     }
 
-    private void load(List<ModelTransaction> content, String at) {
+    private void load(List<ModelTransaction> content, String snapshotPosition) {
         changes.clear();
         binlog.clear();
-        definitions.clear();
+        ddlGtids.clear();
         rows.clear();
         position = "";
-        durable = 0;
-        torn = false;
+        durableChanges = 0;
+        hasUnsyncedCommits = false;
         content.forEach(transaction -> apply(new Change(transaction, null)));
-        apply(new Change(null, at));
+        apply(new Change(null, snapshotPosition));
     }
 
     /** Returns a key of {@code transaction} that already exists, or null if there is none. */
     @Nullable
-    String conflict(ModelTransaction transaction) {
+    String findConflictingKey(ModelTransaction transaction) {
         return transaction.keys().stream().filter(rows::containsKey).findFirst().orElse(null);
     }
 
     /** Applies a transaction like an applier. The position is stored in the tables, so both change atomically. */
-    void applied(ModelTransaction transaction) {
+    void applyReplicated(ModelTransaction transaction) {
         apply(new Change(transaction, transaction.gtid()));
     }
 
-    void setPosition(String to) {
-        apply(new Change(null, to));
+    void setPosition(String newPosition) {
+        apply(new Change(null, newPosition));
     }
 
     /** Performs the first phase of a local commit, which writes the binlog. */
-    void logged(ModelTransaction transaction) {
+    void appendToBinlog(ModelTransaction transaction) {
         binlog.add(transaction);
     }
 
     /** Performs the second phase of a local commit, which updates the tables. */
-    void committed(ModelTransaction transaction) {
-        if (!holds(transaction)) {
+    void commit(ModelTransaction transaction) {
+        if (!contains(transaction)) {
             apply(new Change(transaction, null));
         }
     }
 
     /** Executes a DDL statement. It takes effect immediately and cannot be rolled back. */
-    void defined(ModelTransaction transaction) {
-        logged(transaction);
-        committed(transaction);
-        definitions.add(transaction.gtid());
-        durable = changes.size(); // Engines sync on each DDL statement, regardless of their commit settings.
+    void executeDdl(ModelTransaction transaction) {
+        appendToBinlog(transaction);
+        commit(transaction);
+        ddlGtids.add(transaction.gtid());
+        durableChanges = changes.size(); // Engines sync on each DDL statement, regardless of their commit settings.
     }
 
-    private boolean holds(ModelTransaction transaction) {
+    private boolean contains(ModelTransaction transaction) {
         return transaction.keys().stream().anyMatch(key -> transaction.gtid().equals(rows.get(key)));
     }
 
@@ -158,20 +158,20 @@ final class ModelDisk {
     }
 
     void sync() {
-        durable = changes.size();
-        torn = false;
+        durableChanges = changes.size();
+        hasUnsyncedCommits = false;
     }
 
     /**
      * Records that a local commit was not synced. A power loss can then leave the tables and the binlog inconsistent.
      */
-    void leftUnsynced() {
-        torn = true;
+    void markUnsynced() {
+        hasUnsyncedCommits = true;
     }
 
     /** Simulates the engine's periodic background sync of its tables. */
-    void settle() {
-        if (!torn) {
+    void backgroundSync() {
+        if (!hasUnsyncedCommits) {
             sync();
         }
     }
@@ -183,26 +183,26 @@ final class ModelDisk {
     void recover() {
         int kept = 0;
         for (int i = 0; i < binlog.size(); i++) {
-            kept = definitions.contains(binlog.get(i).gtid()) ? i + 1 : kept;
+            kept = ddlGtids.contains(binlog.get(i).gtid()) ? i + 1 : kept;
         }
-        binlog.subList(0, kept).forEach(this::committed);
-        binlog.subList(kept, binlog.size()).removeIf(transaction -> !holds(transaction));
+        binlog.subList(0, kept).forEach(this::commit);
+        binlog.subList(kept, binlog.size()).removeIf(transaction -> !contains(transaction));
     }
 
     /** Simulates a power loss, which drops either a suffix or an arbitrary subset of the unsynced commits. */
     void losePower(Random random) {
-        if (!torn) {
-            keep(durable + random.nextInt(changes.size() - durable + 1));
+        if (!hasUnsyncedCommits) {
+            truncateChanges(durableChanges + random.nextInt(changes.size() - durableChanges + 1));
             return;
         }
-        List<Change> unsynced = List.copyOf(changes.subList(durable, changes.size()));
-        keep(durable);
+        List<Change> unsynced = List.copyOf(changes.subList(durableChanges, changes.size()));
+        truncateChanges(durableChanges);
         unsynced.stream().filter(change -> random.nextBoolean()).forEach(this::apply);
         binlog.subList(random.nextInt(binlog.size() + 1), binlog.size()).clear();
         sync();
     }
 
-    private void keep(int count) {
+    private void truncateChanges(int count) {
         List<Change> kept = List.copyOf(changes.subList(0, count));
         changes.clear();
         rows.clear();

@@ -8,13 +8,13 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
-import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
-import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -42,34 +42,34 @@ import org.jspecify.annotations.Nullable;
  * <p>The engine outlives the operator process. Calls to it consume virtual time.
  */
 final class ModelEngine implements EngineProcess, Engine {
-    private static final String FOLLOWER = "0-1";
-    private static final int DEFINITION_EVERY = 5;
+    private static final String FOLLOWER_ORIGIN = "0-1";
+    private static final int DDL_INTERVAL = 5;
 
     /** The time after which a connection attempt fails. */
-    private static final Duration CONNECTING = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The optional behaviours of an engine.
      *
-     * @param files whether its files can be replaced with those of another engine
-     * @param definitions whether some of its transactions are DDL statements
+     * @param fileSnapshots whether its files can be replaced with those of another engine
+     * @param ddl whether some of its transactions are DDL statements
      * @param hanging whether it occasionally hangs, either temporarily or until it is killed
      */
-    record Kind(boolean files, boolean definitions, boolean hanging) {
+    record Features(boolean fileSnapshots, boolean ddl, boolean hanging) {
         /** An engine without optional behaviours. */
-        static final Kind PLAIN = new Kind(false, false, false);
+        static final Features NONE = new Features(false, false, false);
     }
 
     /** A commit that waits for its acknowledgement. */
-    private record Waiting(ModelTransaction transaction, Consumer<Result> told) {}
+    private record PendingCommit(ModelTransaction transaction, Consumer<Result> onResult) {}
 
     /** A message that arrived while the engine was hanging. */
-    private record Unread(Runnable resumed, Runnable lost) {}
+    private record DeferredMessage(Runnable onResume, Runnable onLost) {}
 
     /** The outcome of a commit as the session sees it. */
     sealed interface Result {
         /** The engine responded with OK. */
-        record Done(Gtid gtid) implements Result {}
+        record Done(TransactionId gtid) implements Result {}
 
         /** The engine rolled the transaction back before it became visible. */
         record Refused() implements Result {}
@@ -82,37 +82,37 @@ final class ModelEngine implements EngineProcess, Engine {
     private final String name;
     private final ModelDisk disk = new ModelDisk();
     private final Random random;
-    private final Kind kind;
+    private final Features features;
     private final @Nullable ModelFiles files;
-    private Life operator;
+    private SimulatedProcess operator;
 
     // Volatile state.
     private boolean alive;
     private boolean following;
-    private boolean open;
+    private boolean writable;
     private boolean closing;
-    private boolean syncsEach = true;
-    private String origin = FOLLOWER;
+    private boolean syncsEveryCommit = true;
+    private String origin = FOLLOWER_ORIGIN;
     private Optional<String> followError = Optional.empty();
-    private boolean hangs;
-    private final Deque<Unread> unread = new ArrayDeque<>();
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private boolean hanging;
+    private final Deque<DeferredMessage> deferredMessages = new ArrayDeque<>();
+    private final Deque<PendingCommit> pendingCommits = new ArrayDeque<>();
     private @Nullable ModelCapture capture;
     private CompletableFuture<Integer> exited = new CompletableFuture<>();
-    private int applierRuns; // Incremented to cancel the previous applier.
+    private int applierGeneration; // Incremented to cancel the previous applier.
     private Runnable onFollow = () -> {};
 
-    ModelEngine(String name, Life operator, Random random, Kind kind) {
+    ModelEngine(String name, SimulatedProcess operator, Random random, Features features) {
         this.name = name;
         this.operator = operator;
         this.random = random;
-        this.kind = kind;
-        this.files = kind.files() ? new ModelFiles(family, this::replaceBy) : null;
+        this.features = features;
+        this.files = features.fileSnapshots() ? new ModelFiles(family, this::replaceFiles) : null;
     }
 
     /** Attaches the engine to a new operator process. */
-    void administeredBy(Life life, Runnable follows) {
-        operator = life;
+    void attachOperator(SimulatedProcess process, Runnable follows) {
+        operator = process;
         onFollow = follows;
     }
 
@@ -123,40 +123,40 @@ final class ModelEngine implements EngineProcess, Engine {
     // ---- faults and clock
 
     /** Simulates a crash or a kill of the engine process. */
-    void die() {
+    void crash() {
         if (!alive) {
             return;
         }
         alive = false;
         following = false;
-        open = false;
+        writable = false;
         closing = false;
-        hangs = false;
-        applierRuns++;
-        List<Unread> unheard = List.copyOf(unread);
-        unread.clear();
-        unheard.forEach(message -> message.lost().run());
-        List<Waiting> lost = List.copyOf(waiting);
-        waiting.clear();
-        lost.forEach(commit -> commit.told().accept(new Result.Lost()));
+        hanging = false;
+        applierGeneration++;
+        List<DeferredMessage> undelivered = List.copyOf(deferredMessages);
+        deferredMessages.clear();
+        undelivered.forEach(message -> message.onLost().run());
+        List<PendingCommit> lost = List.copyOf(pendingCommits);
+        pendingCommits.clear();
+        lost.forEach(commit -> commit.onResult().accept(new Result.Lost()));
         ModelCapture connected = capture;
         capture = null;
         if (connected != null) {
-            connected.disconnected();
+            connected.onDisconnected();
         }
         exited.complete(137);
     }
 
     /** Makes the engine unresponsive while its process stays alive. */
     void hang() {
-        hangs = alive;
+        hanging = alive;
     }
 
     /** Ends a hang and processes the messages that arrived during it. */
     void resume() {
-        hangs = false;
-        while (!hangs && !unread.isEmpty()) {
-            unread.remove().resumed().run();
+        hanging = false;
+        while (!hanging && !deferredMessages.isEmpty()) {
+            deferredMessages.remove().onResume().run();
         }
         ModelCapture connected = capture;
         if (connected != null) {
@@ -166,20 +166,20 @@ final class ModelEngine implements EngineProcess, Engine {
 
     /** Simulates a power loss of the machine. */
     void losePower() {
-        die();
+        crash();
         disk.losePower(random);
     }
 
     /** Simulates the loss of the data directory. */
     void loseFiles() {
-        die();
+        crash();
         disk.wipe();
     }
 
     /** Runs the engine's periodic background sync. */
     void tick() {
-        if (works()) {
-            disk.settle();
+        if (isResponsive()) {
+            disk.backgroundSync();
         }
     }
 
@@ -188,26 +188,27 @@ final class ModelEngine implements EngineProcess, Engine {
     /**
      * Commits a transaction for a session. The callback receives the result once the engine has the acknowledgement.
      */
-    void commit(List<String> keys, Consumer<Result> told) {
+    void commit(List<String> keys, Consumer<Result> onResult) {
         if (!alive) {
-            told.accept(new Result.Lost());
+            onResult.accept(new Result.Lost());
             return;
         }
-        if (hangs) {
-            unread.add(new Unread(() -> commit(keys, told), () -> told.accept(new Result.Lost())));
+        if (hanging) {
+            deferredMessages.add(
+                    new DeferredMessage(() -> commit(keys, onResult), () -> onResult.accept(new Result.Lost())));
             return;
         }
-        if (!open || closing) {
-            told.accept(new Result.Refused());
+        if (!writable || closing) {
+            onResult.accept(new Result.Refused());
             return;
         }
         ModelTransaction transaction = new ModelTransaction(origin + "-" + disk.nextNumber(), List.copyOf(keys));
-        if (kind.definitions() && transaction.number() % DEFINITION_EVERY == 0) {
-            disk.defined(transaction);
+        if (features.ddl() && transaction.number() % DDL_INTERVAL == 0) {
+            disk.executeDdl(transaction);
         } else {
-            disk.logged(transaction);
+            disk.appendToBinlog(transaction);
         }
-        waiting.add(new Waiting(transaction, told));
+        pendingCommits.add(new PendingCommit(transaction, onResult));
         ModelCapture connected = capture;
         if (connected != null) {
             connected.wake();
@@ -219,38 +220,41 @@ final class ModelEngine implements EngineProcess, Engine {
         if (from != capture) {
             return;
         }
-        if (hangs) {
-            unread.add(new Unread(() -> acknowledge(from, gtid), () -> {}));
+        if (hanging) {
+            deferredMessages.add(new DeferredMessage(() -> acknowledge(from, gtid), () -> {}));
             return;
         }
         long number = ModelTransaction.number(gtid);
-        while (!waiting.isEmpty() && waiting.element().transaction().number() <= number) {
-            release(waiting.remove());
+        while (!pendingCommits.isEmpty()
+                && pendingCommits.element().transaction().number() <= number) {
+            release(pendingCommits.remove());
         }
     }
 
-    private void release(Waiting commit) {
-        disk.committed(commit.transaction());
-        if (syncsEach) {
-            disk.settle();
+    private void release(PendingCommit commit) {
+        disk.commit(commit.transaction());
+        if (syncsEveryCommit) {
+            disk.backgroundSync();
         } else {
-            disk.leftUnsynced();
+            disk.markUnsynced();
         }
-        commit.told().accept(new Result.Done(family.gtid(commit.transaction().gtid())));
+        commit.onResult()
+                .accept(new Result.Done(
+                        family.parseTransactionId(commit.transaction().gtid())));
     }
 
     /** Simulates {@code KILL} of all waiting sessions, whose commits then complete without an acknowledgement. */
     void releaseAll() {
-        while (!waiting.isEmpty()) {
-            release(waiting.remove());
+        while (!pendingCommits.isEmpty()) {
+            release(pendingCommits.remove());
         }
     }
 
     // ---- capture and applier
 
     /** Returns whether the engine is running and not hanging. */
-    boolean works() {
-        return alive && !hangs;
+    boolean isResponsive() {
+        return alive && !hanging;
     }
 
     /**
@@ -258,8 +262,8 @@ final class ModelEngine implements EngineProcess, Engine {
      *
      * @return whether the attempt succeeded
      */
-    boolean connects() {
-        return await(() -> !hangs, CONNECTING) && alive;
+    boolean tryConnect() {
+        return await(() -> !hanging, CONNECT_TIMEOUT) && alive;
     }
 
     void attach(ModelCapture connecting) {
@@ -274,7 +278,7 @@ final class ModelEngine implements EngineProcess, Engine {
 
     /** Returns the first local transaction after {@code number}, or null if there is none yet. */
     @Nullable
-    ModelTransaction after(long number) {
+    ModelTransaction nextTransactionAfter(long number) {
         for (ModelTransaction transaction : disk.binlog()) {
             if (transaction.number() > number) {
                 return transaction;
@@ -284,43 +288,43 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     /** Returns the generation of the running applier, or 0 if none is running. */
-    int applier() {
-        return alive && following ? applierRuns : 0;
+    int runningApplierGeneration() {
+        return alive && following ? applierGeneration : 0;
     }
 
     /** Applies a replicated transaction. Returns false if the applier stops at it. */
     boolean apply(ModelTransaction transaction) {
-        String conflict = disk.conflict(transaction);
+        String conflict = disk.findConflictingKey(transaction);
         if (conflict != null) {
-            fail("error 1062: Duplicate entry '" + conflict + "' in " + transaction.gtid());
+            failApplier("error 1062: Duplicate entry '" + conflict + "' in " + transaction.gtid());
             return false;
         }
-        disk.applied(transaction);
+        disk.applyReplicated(transaction);
         return true;
     }
 
-    void fail(String problem) {
+    void failApplier(String problem) {
         following = false;
-        applierRuns++;
+        applierGeneration++;
         followError = Optional.of(problem);
     }
 
     // ---- process
 
-    private boolean await(BooleanSupplier condition, Duration limit) {
-        return operator.await(() -> !alive || condition.getAsBoolean(), limit);
+    private boolean await(BooleanSupplier condition, Duration timeout) {
+        return operator.await(() -> !alive || condition.getAsBoolean(), timeout);
     }
 
-    private void takes(int maxMillis) {
-        operator.sleep(Life.micros(50 + random.nextInt(maxMillis * 1_000)));
+    private void simulateLatency(int maxMillis) {
+        operator.sleep(SimulatedProcess.micros(50 + random.nextInt(maxMillis * 1_000)));
     }
 
-    private void answers() {
-        answers(SILENCE);
+    private void requireResponse() {
+        requireResponse(READ_TIMEOUT);
     }
 
-    private void answers(Duration silence) {
-        if (hangs && !await(() -> !hangs, random.nextBoolean() ? CONNECTING : silence)) {
+    private void requireResponse(Duration timeout) {
+        if (hanging && !await(() -> !hanging, random.nextBoolean() ? CONNECT_TIMEOUT : timeout)) {
             throw new EngineException("the engine says nothing");
         }
         if (!alive) {
@@ -329,58 +333,58 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     @Override
-    public void knowCommitted(Supplier<EnginePosition> known) {}
+    public void setCommittedPositionSource(Supplier<EnginePosition> committedPosition) {}
 
     @Override
     public boolean start() {
-        die(); // Kills the process that a previous operator left running.
+        crash(); // Kills the process that a previous operator left running.
         operator.sleep(Duration.ofMillis(100 + random.nextInt(500)));
         if (random.nextInt(40) == 0) {
             throw new EngineException("the port is in use");
         }
-        boolean anew = disk.isEmpty();
+        boolean initialized = disk.isEmpty();
         disk.initialize();
         disk.recover();
         alive = true;
         following = false;
-        open = false;
-        syncsEach = true;
-        origin = FOLLOWER;
+        writable = false;
+        syncsEveryCommit = true;
+        origin = FOLLOWER_ORIGIN;
         followError = Optional.empty();
         exited = new CompletableFuture<>();
-        return anew;
+        return initialized;
     }
 
     @Override
-    public boolean managed() {
+    public boolean isManaged() {
         return true;
     }
 
     @Override
     public void kill() {
-        die();
+        crash();
     }
 
     /** Shuts the engine down, which releases the waiting commits. */
     @Override
     public void stop(Duration grace) {
         if (alive) {
-            takes(200);
-            if (await(() -> !hangs, grace)) {
+            simulateLatency(200);
+            if (await(() -> !hanging, grace)) {
                 releaseAll();
                 disk.sync();
             }
-            die();
+            crash();
         }
     }
 
     @Override
-    public CompletionStage<Integer> exited() {
+    public CompletionStage<Integer> whenExited() {
         return exited;
     }
 
     @Override
-    public boolean alive() {
+    public boolean isAlive() {
         return alive;
     }
 
@@ -420,62 +424,63 @@ final class ModelEngine implements EngineProcess, Engine {
 
     @Override
     public EngineInfo info() {
-        answers();
+        requireResponse();
         return new EngineInfo(family.product(), "1.0.0", 4711, 3306);
     }
 
     @Override
     public EngineState state() {
-        takes(2);
-        answers();
+        simulateLatency(2);
+        requireResponse();
         return new EngineState(
-                family.position(disk.position()),
-                Optional.of(disk.lastLogged()).filter(gtid -> !gtid.isEmpty()).map(family::gtid),
+                family.parsePosition(disk.position()),
+                Optional.of(disk.lastLogged()).filter(gtid -> !gtid.isEmpty()).map(family::parseTransactionId),
                 following,
                 followError,
-                !open);
+                !writable);
     }
 
     @Override
     public void prepare() {
-        takes(10);
-        answers();
+        simulateLatency(10);
+        requireResponse();
         stopApplier();
         closing = true;
-        boolean closed = await(waiting::isEmpty, Duration.ofSeconds(5));
+        boolean closed = await(pendingCommits::isEmpty, Duration.ofSeconds(5));
         closing = false;
-        answers();
+        requireResponse();
         if (!closed) {
             throw new EngineException("error 1205: Lock wait timeout exceeded");
         }
-        open = false;
-        if (disk.halfLoaded()) {
-            throw new IncompleteCopyException("the loading of a copy was interrupted");
+        writable = false;
+        if (disk.partlyLoaded()) {
+            throw new IncompleteSnapshotException("the loading of a copy was interrupted");
         }
     }
 
     private void stopApplier() {
         following = false;
-        applierRuns++;
+        applierGeneration++;
         followError = Optional.empty();
     }
 
     @Override
     public void follow(RelayAddress relay, EnginePosition from) {
-        takes(10);
-        answers();
-        if (disk.halfLoaded()) {
-            throw new IncompleteCopyException("the loading of a copy was interrupted");
+        simulateLatency(10);
+        requireResponse();
+        if (disk.partlyLoaded()) {
+            throw new IncompleteSnapshotException("the loading of a copy was interrupted");
         }
-        if (open) {
+        if (writable) {
             throw new IllegalStateException(name + " follows while open for writes");
         }
         stopApplier();
-        origin = FOLLOWER;
-        String own = disk.lastLogged();
-        boolean before = ModelTransaction.number(own) < ModelTransaction.number(from.text());
-        if (!own.isEmpty() && !own.equals(from.text()) && !before) {
-            throw new DivergedException("the binlog ends with " + own + ", which is not at or before " + from.text());
+        origin = FOLLOWER_ORIGIN;
+        String lastLocalGtid = disk.lastLogged();
+        boolean before = ModelTransaction.number(lastLocalGtid) < ModelTransaction.number(from.text());
+        if (!lastLocalGtid.isEmpty() && !lastLocalGtid.equals(from.text()) && !before) {
+            throw new DivergedException(
+                    "the binlog ends with " + lastLocalGtid + ", which is not at or before " + from.text());
         }
         if (!disk.position().equals(from.text())) {
             disk.setPosition(from.text());
@@ -486,67 +491,67 @@ final class ModelEngine implements EngineProcess, Engine {
 
     @Override
     public void stopFollowing() {
-        takes(20);
-        answers(SILENCE_OF_LEADER);
+        simulateLatency(20);
+        requireResponse(LEADER_READ_TIMEOUT);
         stopApplier();
     }
 
     @Override
     public boolean awaitApplied(EnginePosition position, Duration timeout) {
-        boolean there = await(
+        boolean reached = await(
                 () -> ModelTransaction.number(disk.position()) >= ModelTransaction.number(position.text()), timeout);
-        answers(SILENCE_OF_LEADER);
-        return there;
+        requireResponse(LEADER_READ_TIMEOUT);
+        return reached;
     }
 
     @Override
     public void prepareToLead(long epoch) {
-        takes(10);
-        answers(SILENCE_OF_LEADER);
+        simulateLatency(10);
+        requireResponse(LEADER_READ_TIMEOUT);
         if (following) {
             throw new IllegalStateException(name + " is prepared to lead while it follows");
         }
         origin = ToyFamily.origin(epoch);
-        syncsEach = true;
+        syncsEveryCommit = true;
     }
 
     @Override
-    public void syncCommits(boolean each) {
-        takes(2);
-        answers(SILENCE_OF_LEADER);
-        syncsEach = each;
+    public void syncCommits(boolean everyCommit) {
+        simulateLatency(2);
+        requireResponse(LEADER_READ_TIMEOUT);
+        syncsEveryCommit = everyCommit;
     }
 
     @Override
     public void openForWrites() {
-        takes(5);
-        answers(SILENCE_OF_LEADER);
+        simulateLatency(5);
+        requireResponse(LEADER_READ_TIMEOUT);
         if (following) {
             throw new IllegalStateException(name + " is opened while it follows");
         }
-        open = true;
+        writable = true;
     }
 
     @Override
     public boolean closeForWrites(Duration timeout) {
-        takes(5);
-        answers(SILENCE_OF_CLOSING.plus(timeout));
+        simulateLatency(5);
+        requireResponse(CLOSE_READ_TIMEOUT.plus(timeout));
         closing = true;
-        boolean closed = await(waiting::isEmpty, timeout);
+        boolean closed = await(pendingCommits::isEmpty, timeout);
         closing = false;
-        answers(SILENCE_OF_CLOSING);
-        open &= !closed;
+        requireResponse(CLOSE_READ_TIMEOUT);
+        writable &= !closed;
         return closed;
     }
 
     @Override
     public void applyInParallel(boolean parallel) {
-        answers(SILENCE_OF_LEADER);
+        requireResponse(LEADER_READ_TIMEOUT);
     }
 
     @Override
     public void expectWriters(int writers) {
-        answers(SILENCE_OF_LEADER);
+        requireResponse(LEADER_READ_TIMEOUT);
     }
 
     // ---- snapshots
@@ -560,21 +565,21 @@ final class ModelEngine implements EngineProcess, Engine {
      * Returns a serialized snapshot of all committed transactions. It excludes DDL statements that are already visible
      * but still wait for an acknowledgement.
      */
-    String copy() {
-        Set<String> waits = new HashSet<>();
-        waiting.forEach(commit -> waits.add(commit.transaction().gtid()));
+    String takeSnapshot() {
+        Set<String> pendingGtids = new HashSet<>();
+        pendingCommits.forEach(commit -> pendingGtids.add(commit.transaction().gtid()));
         List<ModelTransaction> transactions = disk.transactions().stream()
-                .filter(transaction -> !waits.contains(transaction.gtid()))
+                .filter(transaction -> !pendingGtids.contains(transaction.gtid()))
                 .toList();
         String last = transactions.stream()
                 .max(Comparator.comparingLong(ModelTransaction::number))
                 .map(ModelTransaction::gtid)
                 .orElse(disk.position());
-        return new ModelCopy(last, transactions).text();
+        return new ModelSnapshot(last, transactions).serialize();
     }
 
     @Override
-    public Optional<FileCopies> files() {
+    public Optional<FileSnapshots> files() {
         return Optional.ofNullable(files);
     }
 
@@ -582,35 +587,35 @@ final class ModelEngine implements EngineProcess, Engine {
      * Deletes the data directory and moves the received one into its place. The operator may terminate between the two
      * steps.
      */
-    private void replaceBy(ModelCopy copy) {
+    private void replaceFiles(ModelSnapshot snapshot) {
         if (alive) {
             throw new IllegalStateException("its files are replaced while it runs");
         }
         disk.wipe();
-        takes(20);
+        simulateLatency(20);
         disk.initialize();
-        disk.finishLoading(copy.content(), copy.position());
+        disk.finishLoading(snapshot.content(), snapshot.position());
     }
 
     @Override
     public SnapshotLoader snapshotLoader() {
-        answers();
+        requireResponse();
         return (in, progress) -> {
             disk.beginLoading();
             String text = read(in);
-            ModelCopy copy = ModelCopy.parse(text);
-            answers();
-            disk.finishLoading(copy.content(), copy.position());
-            return family.position(copy.position());
+            ModelSnapshot snapshot = ModelSnapshot.parse(text);
+            requireResponse();
+            disk.finishLoading(snapshot.content(), snapshot.position());
+            return family.parsePosition(snapshot.position());
         };
     }
 
     private String read(InputStream in) throws IOException {
         StringBuilder text = new StringBuilder();
-        byte[] piece = new byte[1024];
-        for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-            answers();
-            text.append(new String(piece, 0, count, StandardCharsets.US_ASCII));
+        byte[] buffer = new byte[1024];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            requireResponse();
+            text.append(new String(buffer, 0, count, StandardCharsets.US_ASCII));
         }
         return text.toString();
     }

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.simulation;
 
 import io.shareddb.engine.EngineFamily;
-import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Receives the files of another engine and stages them. The engine's current data is kept until the files are
  * installed.
  */
-final class ModelFiles implements FileCopies {
+final class ModelFiles implements FileSnapshots {
     private final EngineFamily family;
-    private final Consumer<ModelCopy> replace;
-    private @Nullable ModelCopy received;
+    private final Consumer<ModelSnapshot> replace;
+    private @Nullable ModelSnapshot received;
 
     /**
      * Creates an empty staging area.
@@ -26,7 +26,7 @@ final class ModelFiles implements FileCopies {
      * @param replace replaces the engine's data with a snapshot; this takes time, during which the operator may
      *     terminate
      */
-    ModelFiles(EngineFamily family, Consumer<ModelCopy> replace) {
+    ModelFiles(EngineFamily family, Consumer<ModelSnapshot> replace) {
         this.family = family;
         this.replace = replace;
     }
@@ -39,18 +39,18 @@ final class ModelFiles implements FileCopies {
     @Override
     public EnginePosition receive(InputStream in, Consumer<SnapshotProgress> progress) throws IOException {
         received = null;
-        ModelCopy copy = ModelCopy.parse(new String(in.readAllBytes(), StandardCharsets.US_ASCII));
-        received = copy;
-        return family.position(copy.position());
+        ModelSnapshot snapshot = ModelSnapshot.parse(new String(in.readAllBytes(), StandardCharsets.US_ASCII));
+        received = snapshot;
+        return family.parsePosition(snapshot.position());
     }
 
     @Override
     public void install() {
-        ModelCopy copy = received;
-        if (copy == null) {
+        ModelSnapshot snapshot = received;
+        if (snapshot == null) {
             throw new IllegalStateException("no copy was received");
         }
         received = null;
-        replace.accept(copy);
+        replace.accept(snapshot);
     }
 }

@@ -11,28 +11,28 @@ import io.shareddb.cluster.peer.JoinResult;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatusPoller;
 import io.shareddb.cluster.repair.LogReplacement;
-import io.shareddb.cluster.repair.Reseed;
+import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.CaptureSession;
-import io.shareddb.cluster.role.LeaderAbsence;
+import io.shareddb.cluster.role.LeaderlessTimer;
 import io.shareddb.cluster.role.NodeRole;
-import io.shareddb.cluster.role.RoleParts;
+import io.shareddb.cluster.role.RoleDependencies;
 import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.cluster.role.RoleStatus;
 import io.shareddb.cluster.role.StaleReadPolicy;
 import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.cluster.storage.NodeDisk;
-import io.shareddb.cluster.storage.Storage;
 import io.shareddb.cluster.storage.StorageLimits;
+import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
-import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
@@ -63,64 +63,67 @@ import org.jspecify.annotations.Nullable;
  * real and simulated components.
  */
 final class ModelNode {
-    private static final Duration POLL_PEERS = Duration.ofMillis(500);
-    private static final Duration LOOK_AT_STORAGE = Duration.ofMillis(250);
-    private static final Duration OBSERVE = Duration.ofMillis(20);
+    private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration STORAGE_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration ARCHIVE_POLL_INTERVAL = Duration.ofMillis(20);
 
     /** The objects that all nodes of a schedule share. */
-    record World(
-            Stage stage,
+    record Environment(
+            DeterministicScheduler scheduler,
             VirtualTime time,
             SimulatedNetwork network,
             Random random,
             Ledger ledger,
             Path directory,
-            Membership formation,
+            Membership initialMembership,
             SimulatedPeers.Directory peers,
             Consumer<String> trace,
-            Shape shape) {}
+            ScheduleConfig config) {}
 
     /** The parameters that vary between schedules. */
-    record Shape(
+    record ScheduleConfig(
             int segmentBytes,
-            int markerEvery,
+            int snapshotInterval,
             long logBytes,
             long replayLimit,
             Optional<Duration> replaceAfter,
-            ModelEngine.Kind engines) {}
+            ModelEngine.Features engineFeatures) {}
 
-    private final World world;
+    private final Environment environment;
     private final MemoryStateStore store = new MemoryStateStore();
     private final ModelEngine engine;
-    private Member own; // Gets a new id when the node discards its log.
+    private Member localMember; // Gets a new id when the node discards its log.
     private MemoryDisk disk;
-    private int boots = 1;
+    private int bootCount = 1;
     private boolean removed;
-    private @Nullable Running running;
+    private @Nullable OperatorInstance running;
 
     /** Creates a node. A founder is an initial member; any other node must first join the cluster. */
-    ModelNode(World world, Member own, boolean founder) {
-        this.world = world;
-        this.own = own;
-        this.disk = new MemoryDisk("disk of " + own.id());
-        store.write("node", "{\"id\":\"" + own.id() + "\"}"); // Forces the id that the simulation has chosen.
+    ModelNode(Environment environment, Member localMember, boolean founder) {
+        this.environment = environment;
+        this.localMember = localMember;
+        this.disk = new MemoryDisk("disk of " + localMember.id());
+        store.write("node", "{\"id\":\"" + localMember.id() + "\"}"); // Forces the id that the simulation has chosen.
         if (founder) {
-            LocalNode local = LocalNode.open(store, own.name(), world.random());
-            local.agree(world.formation());
-            local.markFormed(world.formation());
+            LocalNode local = LocalNode.open(store, localMember.name(), environment.random());
+            local.acceptPlan(environment.initialMembership());
+            local.markFormed(environment.initialMembership());
         }
-        Life none = new Life(world.stage(), world.time());
-        none.end();
-        this.engine =
-                new ModelEngine(own.name(), none, world.random(), world.shape().engines());
+        SimulatedProcess terminatedProcess = new SimulatedProcess(environment.scheduler(), environment.time());
+        terminatedProcess.terminate();
+        this.engine = new ModelEngine(
+                localMember.name(),
+                terminatedProcess,
+                environment.random(),
+                environment.config().engineFeatures());
     }
 
     NodeId id() {
-        return own.id();
+        return localMember.id();
     }
 
     Member member() {
-        return own;
+        return localMember;
     }
 
     MemoryDisk disk() {
@@ -147,16 +150,16 @@ final class ModelNode {
 
     /** Returns whether the Raft log has failed, which only a restart can repair. */
     boolean hasFailed() {
-        Running now = running;
-        return now != null && now.failed;
+        OperatorInstance operator = running;
+        return operator != null && operator.failed;
     }
 
-    private Running running() {
-        Running now = running;
-        if (now == null) {
-            throw new IllegalStateException(own.id() + " is down");
+    private OperatorInstance running() {
+        OperatorInstance operator = running;
+        if (operator == null) {
+            throw new IllegalStateException(localMember.id() + " is down");
         }
-        return now;
+        return operator;
     }
 
     NodeRole role() {
@@ -164,126 +167,135 @@ final class ModelNode {
     }
 
     Optional<LogState> log() {
-        Running now = running;
-        return now == null || !now.logRuns ? Optional.empty() : Optional.of(now.log.state());
+        OperatorInstance operator = running;
+        return operator == null || !operator.logStarted ? Optional.empty() : Optional.of(operator.log.state());
     }
 
-    MembershipManager keeper() {
-        return running().keeper;
+    MembershipManager membership() {
+        return running().membership;
     }
 
     NodeState state() {
-        Running now = running;
-        return now == null || !now.joined()
+        OperatorInstance operator = running;
+        return operator == null || !operator.hasJoined()
                 ? NodeState.STOPPED
-                : now.role.view().state();
+                : operator.role.view().state();
     }
 
     /** Returns whether the node is a follower or a writable leader, and is not stopping. */
-    boolean serves() {
-        Running now = running;
-        if (now == null || !now.joined() || now.stopping) {
+    boolean isServing() {
+        OperatorInstance operator = running;
+        if (operator == null || !operator.hasJoined() || operator.stopping) {
             return false;
         }
-        RoleView view = now.role.view();
+        RoleView view = operator.role.view();
         return view.state() == NodeState.FOLLOWING || (view.state() == NodeState.LEADING && view.writable());
     }
 
     boolean write(List<String> keys) {
-        Running now = running;
-        return now != null && now.proxy.write(keys);
+        OperatorInstance operator = running;
+        return operator != null && operator.proxy.write(keys);
     }
 
     /** Runs {@code task} in the operator process, if that is running. */
     void run(Runnable task) {
-        Running now = running;
-        if (now != null) {
-            now.life.run(task);
+        OperatorInstance operator = running;
+        if (operator != null) {
+            operator.process.run(task);
         }
     }
 
     PeerReport report() {
-        Running now = running();
+        OperatorInstance operator = running();
         return new PeerReport(
-                world.formation().clusterName(),
+                environment.initialMembership().clusterName(),
                 3,
-                own,
-                now.joined() ? world.formation() : null,
-                now.joined(),
+                localMember,
+                operator.hasJoined() ? environment.initialMembership() : null,
+                operator.hasJoined(),
                 null,
                 null,
-                now.status.status(),
-                now.keeper.members().orElse(null),
-                now.directory.members(),
+                operator.status.status(),
+                operator.membership.members().orElse(null),
+                operator.directory.members(),
                 null);
     }
 
     /** Handles a join request. If another node leads, the request is forwarded to it, at most once. */
     CompletionStage<JoinResult> join(JoinRequest request) {
-        Running now = running();
-        Optional<Member> leader =
-                now.role.view().leader().filter(node -> !node.equals(own.id())).flatMap(now.directory::member);
+        OperatorInstance operator = running();
+        Optional<Member> leader = operator.role
+                .view()
+                .leader()
+                .filter(node -> !node.equals(localMember.id()))
+                .flatMap(operator.directory::member);
         return request.forwarded() || leader.isEmpty()
-                ? now.keeper.join(request)
-                : now.peers.join(leader.get().api(), request.passedOn());
+                ? operator.membership.join(request)
+                : operator.peers.join(leader.get().apiAddress(), request.asForwarded());
     }
 
-    void announced(Member member) {
-        running().keeper.announced(member);
+    void onAnnounced(Member member) {
+        running().membership.onAnnouncement(member);
     }
 
     /** Starts a new operator process. */
     void start() {
         if (running != null) {
-            throw new IllegalStateException(own.id() + " runs");
+            throw new IllegalStateException(localMember.id() + " runs");
         }
-        LocalNode local = LocalNode.open(store, own.name(), world.random());
-        if (local.returning()) { // The log of an earlier attempt to rejoin is discarded too.
-            own = new Member(local.id(), own.name(), own.host(), own.mysqlPort(), own.apiPort(), own.uiPort());
-            disk = new MemoryDisk("disk of " + own.id());
+        LocalNode local = LocalNode.open(store, localMember.name(), environment.random());
+        if (local.isRejoining()) { // The log of an earlier attempt to rejoin is discarded too.
+            localMember = new Member(
+                    local.id(),
+                    localMember.name(),
+                    localMember.host(),
+                    localMember.mysqlPort(),
+                    localMember.apiPort(),
+                    localMember.uiPort());
+            disk = new MemoryDisk("disk of " + localMember.id());
         }
-        world.trace().accept(own.id() + " starts");
-        Running started = new Running(local);
+        environment.trace().accept(localMember.id() + " starts");
+        OperatorInstance started = new OperatorInstance(local);
         running = started;
-        if (started.joined()) {
+        if (started.hasJoined()) {
             started.begin();
         } else {
-            started.askToBeTakenIn();
+            started.requestJoin();
         }
     }
 
     /** Kills the operator process. The engine keeps running. */
     void killOperator() {
-        Running now = running;
-        if (now != null) {
-            world.trace().accept(own.id() + ": the operator ends");
+        OperatorInstance operator = running;
+        if (operator != null) {
+            environment.trace().accept(localMember.id() + ": the operator ends");
             running = null;
-            now.end();
+            operator.terminate();
             disk.kill();
         }
     }
 
     /** Simulates a power loss of the machine. */
     void losePower(MemoryDisk.Tearing tearing) {
-        world.trace().accept(own.id() + ": the power is lost");
-        Running now = running;
+        environment.trace().accept(localMember.id() + ": the power is lost");
+        OperatorInstance operator = running;
         running = null;
-        if (now != null) {
-            now.end();
+        if (operator != null) {
+            operator.terminate();
         }
-        disk.crash(world.random(), tearing);
+        disk.crash(environment.random(), tearing);
         engine.losePower();
-        boots++;
+        bootCount++;
     }
 
     /** Stops the node gracefully and then terminates the operator process. */
     void stop() {
-        Running now = running;
-        if (now != null && now.joined()) {
-            world.trace().accept(own.id() + " is stopped");
-            now.stopping = true;
-            var unused = now.role.stop().thenRun(() -> {
-                if (running == now) {
+        OperatorInstance operator = running;
+        if (operator != null && operator.hasJoined()) {
+            environment.trace().accept(localMember.id() + " is stopped");
+            operator.stopping = true;
+            var unused = operator.role.stop().thenRun(() -> {
+                if (running == operator) {
                     killOperator();
                 }
             });
@@ -292,22 +304,23 @@ final class ModelNode {
 
     /** Reads the node's entire retained history and checks it against the ledger. */
     void checkArchive() {
-        Running now = running();
-        Committed end = now.archive.committed();
-        long first = now.archive.firstSeq();
+        OperatorInstance operator = running();
+        CommitPoint end = operator.archive.committed();
+        long first = operator.archive.firstSeq();
         if (first > end.seq()) {
             return;
         }
-        try (TransactionCursor cursor = now.archive.read(first)) {
+        try (TransactionCursor cursor = operator.archive.read(first)) {
             for (long seq = first; seq <= end.seq(); seq++) {
                 TransactionRecord record = cursor.next(Duration.ZERO);
                 long expected = seq;
-                world.ledger()
+                environment
+                        .ledger()
                         .check(
                                 record != null && record.seq() == expected,
-                                () -> own.id() + " cannot read seq " + expected + " of " + end.seq());
+                                () -> localMember.id() + " cannot read seq " + expected + " of " + end.seq());
                 if (record != null) {
-                    now.seen(record);
+                    operator.recordInLedger(record);
                 }
             }
         } catch (InterruptedException e) {
@@ -316,129 +329,136 @@ final class ModelNode {
     }
 
     String describe() {
-        Running now = running;
-        return own.id() + " "
-                + (now == null
+        OperatorInstance operator = running;
+        return localMember.id() + " "
+                + (operator == null
                         ? "down"
-                        : now.joined()
-                                ? now.role.view() + " " + log().orElse(null) + " "
-                                        + now.replacement.status().orElse("")
+                        : operator.hasJoined()
+                                ? operator.role.view() + " " + log().orElse(null) + " "
+                                        + operator.replacement.status().orElse("")
                                 : "joins")
                 + " engine at " + engine.disk().position() + "/" + engine.disk().lastLogged();
     }
 
     /** The components of one operator process. */
-    private final class Running implements LeadershipListener {
+    private final class OperatorInstance implements LeadershipListener {
         private final LocalNode local;
-        private final Life life = new Life(world.stage(), world.time());
+        private final SimulatedProcess process = new SimulatedProcess(environment.scheduler(), environment.time());
         private final SimulatedTransport transport =
-                new SimulatedTransport(own.id(), world.network(), world.time(), life::run);
-        private final SimulatedPeers peers = new SimulatedPeers(own.id(), life, world.network(), world.peers());
+                new SimulatedTransport(localMember.id(), environment.network(), environment.time(), process::run);
+        private final SimulatedPeers peers =
+                new SimulatedPeers(localMember.id(), process, environment.network(), environment.peers());
         private final RaftReplicatedLog log;
         private final LogArchive archive;
         private final MemberDirectory directory;
         private final PeerStatusPoller poller;
-        private final MembershipManager keeper;
+        private final MembershipManager membership;
         private final LogReplacement replacement;
         private final ModelProxy proxy;
         private final NodeRole role;
         private final RoleStatus status;
-        private final Storage storage;
-        private boolean logRuns;
+        private final StorageManager storage;
+        private boolean logStarted;
         private boolean failed;
         private boolean stopping;
-        private @Nullable TransactionCursor observed;
+        private @Nullable TransactionCursor archiveCursor;
 
-        Running(LocalNode local) {
+        OperatorInstance(LocalNode local) {
             this.local = local;
-            Membership formation = world.formation();
-            Shape shape = world.shape();
-            LogSettings settings = LogSettings.of(formation.clusterId(), own.id(), formation.ids())
-                    .withSegmentBytes(shape.segmentBytes())
-                    .withMarkerEvery(shape.markerEvery());
-            log = new RaftReplicatedLog(settings, disk, transport, Runnable::run, world.random());
-            archive = new LogArchive(world.directory().resolve(own.id().value()), List.of(new ToyFamily()), log, this);
-            directory = new MemberDirectory(formation, own, store);
-            poller = new PeerStatusPoller(own.id(), directory, Set::of, peers, world.time()::nanos, this::heard);
-            keeper = new MembershipManager(
-                    own,
+            Membership formation = environment.initialMembership();
+            ScheduleConfig config = environment.config();
+            LogSettings settings = LogSettings.of(formation.clusterId(), localMember.id(), formation.ids())
+                    .withSegmentBytes(config.segmentBytes())
+                    .withMarkerEvery(config.snapshotInterval());
+            log = new RaftReplicatedLog(settings, disk, transport, Runnable::run, environment.random());
+            archive = new LogArchive(
+                    environment.directory().resolve(localMember.id().value()), List.of(new ToyFamily()), log, this);
+            directory = new MemberDirectory(formation, localMember, store);
+            poller = new PeerStatusPoller(
+                    localMember.id(), directory, Set::of, peers, environment.time()::nanos, this::onReport);
+            membership = new MembershipManager(
+                    localMember,
                     formation,
                     log,
-                    () -> logRuns ? Optional.of(log.state()) : Optional.empty(),
+                    () -> logStarted ? Optional.of(log.state()) : Optional.empty(),
                     directory,
                     poller::statuses,
                     peers,
                     new MembershipManager.Settings(
-                            formation.members().size(), shape.replaceAfter(), shape.logBytes() / 2),
+                            formation.members().size(), config.replaceAfter(), config.logBytes() / 2),
                     Optional::empty,
-                    why -> onFatal(new RemovedException(own.id(), why)));
+                    reason -> onFatal(new RemovedException(localMember.id(), reason)));
             replacement = new LogReplacement(
-                    local, poller::statuses, peers::remove, this::leaveLeadership, why -> beginAnew());
-            proxy = new ModelProxy(own.id(), engine, archive, world.ledger(), life, world.random());
-            RoleParts parts = new RoleParts(
-                    own.id(),
+                    local, poller::statuses, peers::remove, this::stepDown, why -> restartWithNewId());
+            proxy = new ModelProxy(
+                    localMember.id(), engine, archive, environment.ledger(), process, environment.random());
+            RoleDependencies parts = new RoleDependencies(
+                    localMember.id(),
                     engine,
                     log,
                     this::startLog,
                     archive,
-                    this::connect,
+                    this::connectCapture,
                     () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
-                    new Reseed(poller::statuses, () -> archive.firstSeq() - 1, this::copy),
+                    new SnapshotInstaller(poller::statuses, () -> archive.firstSeq() - 1, this::openSnapshot),
                     store,
                     poller::statuses,
                     proxy,
                     Optional.empty(),
-                    "boot-" + boots);
+                    "boot-" + bootCount);
             role = new NodeRole(
-                    parts, settings(shape.replayLimit()), new SimulatedRoleThread(life, world.time(), world.random()));
-            LeaderAbsence absence = new LeaderAbsence(world.time()::nanos);
+                    parts,
+                    settings(config.replayLimit()),
+                    new SimulatedRoleExecutor(process, environment.time(), environment.random()));
+            LeaderlessTimer absence = new LeaderlessTimer(environment.time()::nanos);
             role.addListener(absence);
             status = new RoleStatus(
                     role,
                     parts,
-                    new StaleReadPolicy(own.id(), absence, Optional.empty(), keeper::members, poller::statuses));
-            storage = new Storage(
-                    own.name(),
+                    new StaleReadPolicy(
+                            localMember.id(), absence, Optional.empty(), membership::members, poller::statuses));
+            storage = new StorageManager(
+                    localMember.name(),
                     () -> new NodeDisk.State(1L << 40, 1L << 40),
-                    new StorageLimits(shape.logBytes(), Duration.ofDays(10_000), 1, 1),
-                    new KeptHistory(log, archive),
+                    new StorageLimits(config.logBytes(), Duration.ofDays(10_000), 1, 1),
+                    new RetainedHistory(log, archive),
                     status::status,
                     poller::statuses,
-                    () -> Instant.ofEpochMilli(world.time().nanos() / 1_000_000));
+                    () -> Instant.ofEpochMilli(environment.time().nanos() / 1_000_000));
         }
 
         private RoleSettings settings(long replayLimit) {
-            RoleSettings usual = RoleSettings.defaults();
+            RoleSettings defaults = RoleSettings.defaults();
             return new RoleSettings(
-                    usual.poll(),
-                    usual.takeover(),
-                    usual.open(),
-                    usual.close(),
-                    usual.drain(),
-                    usual.transfer(),
-                    usual.stop(),
-                    usual.unresponsive(),
-                    usual.silence(),
-                    usual.firstBackOff(),
-                    usual.maxBackOff(),
-                    usual.patience(),
+                    defaults.pollInterval(),
+                    defaults.catchUpTimeout(),
+                    defaults.openTimeout(),
+                    defaults.fenceTimeout(),
+                    defaults.drainTimeout(),
+                    defaults.transferTimeout(),
+                    defaults.stopTimeout(),
+                    defaults.killTimeout(),
+                    defaults.failoverTimeout(),
+                    defaults.firstBackOff(),
+                    defaults.maxBackOff(),
+                    defaults.failureThreshold(),
                     replayLimit);
         }
 
-        boolean joined() {
-            return local.formed().isPresent();
+        boolean hasJoined() {
+            return local.formedCluster().isPresent();
         }
 
-        private void leaveLeadership() {
+        private void stepDown() {
             if (role.view().writable()) {
-                var unused = role.handOver(Optional.empty(), false);
+                var unused = role.transferLeadership(Optional.empty(), false);
             }
         }
 
         /** Restarts the operator process under a new node id. */
-        private void beginAnew() {
-            world.trace().accept(own.id() + " begins anew: its log lacks what nobody keeps");
-            world.time().after(0, () -> {
+        private void restartWithNewId() {
+            environment.trace().accept(localMember.id() + " begins anew: its log lacks what nobody keeps");
+            environment.time().after(0, () -> {
                 if (running == this) {
                     killOperator();
                     start();
@@ -448,214 +468,222 @@ final class ModelNode {
 
         private void startLog() {
             try {
-                if (local.logBegun()) {
-                    log.mustExist();
+                if (local.hasCreatedLog()) {
+                    log.requireExisting();
                 } else {
-                    log.begin();
-                    local.markLogBegun();
+                    log.createIfAbsent();
+                    local.markLogCreated();
                 }
                 log.start(archive);
-                logRuns = true;
+                logStarted = true;
             } catch (IOException e) {
-                broke(e);
+                onLogFailure(e);
                 throw new UncheckedIOException(e);
             } catch (RuntimeException e) {
-                broke(e);
+                onLogFailure(e);
                 throw e;
             }
         }
 
-        private void broke(Throwable cause) {
+        private void onLogFailure(Throwable cause) {
             failed = true;
-            world.ledger().check(isFault(cause), () -> own.id() + " failed: " + cause);
+            environment.ledger().check(isInjectedFault(cause), () -> localMember.id() + " failed: " + cause);
         }
 
         void begin() {
-            ModelRelay relay = new ModelRelay(engine, archive, life, world.random());
-            engine.administeredBy(life, relay::serve);
-            proxy.serve(role);
-            role.addListener(view -> world.trace().accept(own.id() + " " + view));
+            ModelRelay relay = new ModelRelay(engine, archive, process, environment.random());
+            engine.attachOperator(process, relay::serve);
+            proxy.attach(role);
+            role.addListener(view -> environment.trace().accept(localMember.id() + " " + view));
             role.start();
-            life.after(Duration.ZERO, poller::poll);
-            life.every(POLL_PEERS, () -> {
+            process.schedule(Duration.ZERO, poller::poll);
+            process.scheduleRepeatedly(PEER_POLL_INTERVAL, () -> {
                 poller.poll();
-                keeper.tick();
+                membership.tick();
                 replacement.tick();
             });
-            life.every(OBSERVE, this::observe);
-            life.every(LOOK_AT_STORAGE, () -> {
+            process.scheduleRepeatedly(ARCHIVE_POLL_INTERVAL, this::pollArchive);
+            process.scheduleRepeatedly(STORAGE_POLL_INTERVAL, () -> {
                 engine.tick();
-                if (logRuns) {
-                    storage.look();
+                if (logStarted) {
+                    storage.poll();
                 }
             });
         }
 
-        void end() {
-            proxy.die();
-            life.end();
-            transport.die();
+        void terminate() {
+            proxy.terminate();
+            process.terminate();
+            transport.kill();
             archive.close();
         }
 
         /** Reports new transactions in the archive to the ledger. */
-        private void observe() {
-            if (!logRuns || archive.committed().seq() == 0) {
+        private void pollArchive() {
+            if (!logStarted || archive.committed().seq() == 0) {
                 return;
             }
             try {
-                TransactionCursor cursor = observed;
+                TransactionCursor cursor = archiveCursor;
                 if (cursor == null) {
                     cursor = archive.read(
-                            Math.max(archive.firstSeq(), world.ledger().lastSeq() + 1));
-                    observed = cursor;
+                            Math.max(archive.firstSeq(), environment.ledger().lastSeq() + 1));
+                    archiveCursor = cursor;
                 }
                 for (TransactionRecord record = cursor.next(Duration.ZERO);
                         record != null;
                         record = cursor.next(Duration.ZERO)) {
-                    seen(record);
+                    recordInLedger(record);
                 }
             } catch (IllegalStateException e) { // The log starts inside an unfinished transaction.
-                observed = null;
+                archiveCursor = null;
             } catch (InterruptedException e) {
                 throw new IllegalStateException("nobody interrupts", e);
             }
         }
 
         /** Sends join requests until a member accepts this node. */
-        void askToBeTakenIn() {
-            for (Member member : directory.others(own.id())) {
-                if (member.api().equals(own.api())) {
+        void requestJoin() {
+            for (Member member : directory.others(localMember.id())) {
+                if (member.apiAddress().equals(localMember.apiAddress())) {
                     continue; // This member is the node's own former id.
                 }
-                boolean empty = !local.returning();
-                var unused = peers.join(member.api(), new JoinRequest("simulation", own, empty, false))
-                        .thenAccept(this::takenIn);
+                boolean empty = !local.isRejoining();
+                var unused = peers.join(member.apiAddress(), new JoinRequest("simulation", localMember, empty, false))
+                        .thenAccept(this::onJoined);
             }
-            life.after(Duration.ofMillis(700), () -> {
-                if (!joined()) {
-                    askToBeTakenIn();
+            process.schedule(Duration.ofMillis(700), () -> {
+                if (!hasJoined()) {
+                    requestJoin();
                 }
             });
         }
 
-        private void takenIn(JoinResult result) {
-            if (joined()) {
+        private void onJoined(JoinResult result) {
+            if (hasJoined()) {
                 return;
             }
-            world.trace().accept(own.id() + " is taken in");
+            environment.trace().accept(localMember.id() + " is taken in");
             JoinResult.Start start = result.start();
             if (start != null) {
                 try {
                     RaftReplicatedLog.reset(
                             disk,
-                            start.read().position(),
-                            start.read().members(),
-                            start.read().payload());
+                            start.toLogStart().position(),
+                            start.toLogStart().members(),
+                            start.toLogStart().payload());
                 } catch (IOException e) {
-                    throw new IllegalStateException("cannot begin the log of " + own.id(), e);
+                    throw new IllegalStateException("cannot begin the log of " + localMember.id(), e);
                 }
             }
-            MemberDirectory.remember(store, result.members());
+            MemberDirectory.save(store, result.members());
             local.markJoined(result.formation());
-            life.after(
+            process.schedule(
                     Duration.ZERO,
                     () -> { // Restart with the state that is now on disk.
                         if (running == this) {
-                            end();
+                            terminate();
                             running = null;
                             start();
                         }
                     });
         }
 
-        private CaptureSession connect(long epoch, Consumer<Throwable> lost) {
-            Committed committed = archive.committed();
+        private CaptureSession connectCapture(long epoch, Consumer<Throwable> onLost) {
+            CommitPoint committed = archive.committed();
             EnginePosition base = committed.epoch() == 0 ? engine.state().applied() : committed.position();
-            ModelCapture capture =
-                    new ModelCapture(engine, log, archive, life, world.random(), own.id(), epoch, base, lost);
+            ModelCapture capture = new ModelCapture(
+                    engine, log, archive, process, environment.random(), localMember.id(), epoch, base, onLost);
             capture.connect();
             return capture;
         }
 
-        private InputStream copy(Member donor, CopyForm form) throws IOException {
-            ModelNode peer = world.peers().at(donor.api());
-            life.sleep(Duration.ofMillis(1 + world.random().nextInt(50)));
-            if (peer == null || cut(peer) || !peer.isUp() || !peer.role().view().readable()) {
+        private InputStream openSnapshot(Member donor, SnapshotFormat format) throws IOException {
+            ModelNode peer = environment.peers().nodeAt(donor.apiAddress());
+            process.sleep(Duration.ofMillis(1 + environment.random().nextInt(50)));
+            if (peer == null
+                    || isPartitionedFrom(peer)
+                    || !peer.isUp()
+                    || !peer.role().view().readable()) {
                 throw new IOException("no copy from " + donor.name());
             }
-            if (form == CopyForm.FILES && peer.engine.applier() == 0) {
+            if (format == SnapshotFormat.FILES && peer.engine.runningApplierGeneration() == 0) {
                 throw new IOException("the engine of " + donor.name() + " does not follow");
             }
-            Running giving = peer.running();
-            world.trace().accept(own.id() + " gets a copy from " + peer.id());
-            return new CopyStream(
-                    peer.engine.copy(),
-                    life,
-                    () -> !cut(peer) && !giving.life.isOver() && peer.engine.works(),
-                    world.random());
+            OperatorInstance donorOperator = peer.running();
+            environment.trace().accept(localMember.id() + " gets a copy from " + peer.id());
+            return new SimulatedSnapshotStream(
+                    peer.engine.takeSnapshot(),
+                    process,
+                    () -> !isPartitionedFrom(peer)
+                            && !donorOperator.process.isTerminated()
+                            && peer.engine.isResponsive(),
+                    environment.random());
         }
 
-        private boolean cut(ModelNode peer) {
-            return world.network().isCut(own.id(), peer.id()) || world.network().isCut(peer.id(), own.id());
+        private boolean isPartitionedFrom(ModelNode peer) {
+            return environment.network().isCut(localMember.id(), peer.id())
+                    || environment.network().isCut(peer.id(), localMember.id());
         }
 
-        private void seen(TransactionRecord record) {
-            world.ledger().committed(own.id(), record.seq(), record.epoch(), ModelRelay.read(record));
+        private void recordInLedger(TransactionRecord record) {
+            environment
+                    .ledger()
+                    .recordCommitted(localMember.id(), record.seq(), record.epoch(), ModelRelay.read(record));
         }
 
-        private void heard(PeerReport report) {
-            keeper.heard(report);
+        private void onReport(PeerReport report) {
+            membership.onPeerReport(report);
         }
 
         @Override
         public void onLeader(long term) {
-            world.ledger().leader(term, own.id());
-            role.leadership().onLeader(term);
+            environment.ledger().recordLeader(term, localMember.id());
+            role.leadershipListener().onLeader(term);
         }
 
         @Override
         public void onNotLeader(long term) {
-            role.leadership().onNotLeader(term);
+            role.leadershipListener().onNotLeader(term);
         }
 
         @Override
         public void onLeaderChanged(Optional<NodeId> leader, long term) {
-            leader.ifPresent(node -> world.ledger().leader(term, node));
-            role.leadership().onLeaderChanged(leader, term);
+            leader.ifPresent(node -> environment.ledger().recordLeader(term, node));
+            role.leadershipListener().onLeaderChanged(leader, term);
         }
 
         @Override
         public void onReseedRequired(long firstAvailable) {
-            role.leadership().onReseedRequired(firstAvailable);
-            replacement.want("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
+            role.leadershipListener().onReseedRequired(firstAvailable);
+            replacement.request("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
         }
 
         @Override
         public void onFatal(Throwable cause) {
-            world.trace().accept(own.id() + ": " + cause);
-            if (cause instanceof RemovedException && replacement.wanted()) {
-                replacement.removed();
+            environment.trace().accept(localMember.id() + ": " + cause);
+            if (cause instanceof RemovedException && replacement.isRequested()) {
+                replacement.onRemoved();
             } else if (cause instanceof RemovedException) {
                 removed = true;
             } else {
-                broke(cause);
+                onLogFailure(cause);
             }
-            role.leadership().onFatal(cause);
+            role.leadershipListener().onFatal(cause);
         }
     }
 
-    static boolean isFault(@Nullable Throwable cause) {
-        for (Throwable at = cause; at != null; at = at.getCause()) {
-            if (at instanceof MemoryDisk.Fault) {
+    static boolean isInjectedFault(@Nullable Throwable cause) {
+        for (Throwable current = cause; current != null; current = current.getCause()) {
+            if (current instanceof MemoryDisk.Fault) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Exposes the log and the archive to {@link Storage} for retention. */
-    private record KeptHistory(RaftReplicatedLog log, LogArchive archive) implements Storage.History {
+    /** Exposes the log and the archive to {@link StorageManager} for retention. */
+    private record RetainedHistory(RaftReplicatedLog log, LogArchive archive) implements StorageManager.History {
         @Override
         public List<LogSegment> segments() {
             return log.segments();
@@ -668,7 +696,7 @@ final class ModelNode {
 
         @Override
         public void release(long seq, long lastIndex) {
-            archive.release(seq, lastIndex);
+            archive.compact(seq, lastIndex);
         }
 
         @Override

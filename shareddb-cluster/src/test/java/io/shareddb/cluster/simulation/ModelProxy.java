@@ -5,7 +5,7 @@ import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  * first, the log determines the outcome.
  */
 final class ModelProxy implements Clients {
-    private static final Duration LOOK = Duration.ofMillis(20);
-    private static final int LOOKS = 250;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final int MAX_POLLS = 250;
 
     private enum Phase {
         EXECUTING,
         IN_TRANSACTION,
         COMMITTING,
         HELD,
-        OVER
+        FINISHED
     }
 
     /** One write of a session. */
@@ -51,25 +51,31 @@ final class ModelProxy implements Clients {
     private final ModelEngine engine;
     private final LogArchive archive;
     private final Ledger ledger;
-    private final Life life;
+    private final SimulatedProcess process;
     private final Random random;
-    private final Set<Write> open = new LinkedHashSet<>();
+    private final Set<Write> activeWrites = new LinkedHashSet<>();
     private @Nullable NodeRole role;
     private boolean writable;
     private int writers;
 
-    ModelProxy(NodeId node, ModelEngine engine, LogArchive archive, Ledger ledger, Life life, Random random) {
+    ModelProxy(
+            NodeId node,
+            ModelEngine engine,
+            LogArchive archive,
+            Ledger ledger,
+            SimulatedProcess process,
+            Random random) {
         this.node = node;
         this.engine = engine;
         this.archive = archive;
         this.ledger = ledger;
-        this.life = life;
+        this.process = process;
         this.random = random;
     }
 
-    void serve(NodeRole served) {
-        role = served;
-        served.addListener(this::onRole);
+    void attach(NodeRole nodeRole) {
+        role = nodeRole;
+        nodeRole.addListener(this::onRoleChanged);
     }
 
     /**
@@ -77,165 +83,166 @@ final class ModelProxy implements Clients {
      * now.
      */
     boolean write(List<String> keys) {
-        NodeRole now = role;
-        if (now == null || !now.view().writable() || now.view().switching()) {
+        NodeRole current = role;
+        if (current == null || !current.view().writable() || current.view().switching()) {
             return false;
         }
         boolean slow = keys.size() > 1;
         Write write = new Write(keys, random.nextInt(3) == 0);
-        write.epoch = now.view().epoch();
-        open.add(write);
+        write.epoch = current.view().epoch();
+        activeWrites.add(write);
         writers++;
-        life.after(Life.micros(50 + random.nextInt(slow ? 100_000 : 2_000)), () -> executed(write));
+        process.schedule(SimulatedProcess.micros(50 + random.nextInt(slow ? 100_000 : 2_000)), () -> onExecuted(write));
         return true;
     }
 
-    private void executed(Write write) {
+    private void onExecuted(Write write) {
         if (write.phase != Phase.EXECUTING) {
             return;
         }
         if (write.transaction) {
             write.phase = Phase.IN_TRANSACTION;
-            life.after(Duration.ofMillis(random.nextInt(random.nextInt(10) == 0 ? 400 : 10)), () -> commit(write));
+            process.schedule(
+                    Duration.ofMillis(random.nextInt(random.nextInt(10) == 0 ? 400 : 10)), () -> commit(write));
         } else {
             commit(write);
         }
     }
 
     private void commit(Write write) {
-        if (write.phase == Phase.OVER) {
+        if (write.phase == Phase.FINISHED) {
             return;
         }
         write.phase = Phase.COMMITTING;
-        engine.commit(write.keys, result -> answered(write, result));
+        engine.commit(write.keys, result -> onCommitResult(write, result));
     }
 
     /** Handles the engine's response. The session may have been abandoned in the meantime. */
-    private void answered(Write write, ModelEngine.Result result) {
-        if (write.phase == Phase.OVER || life.isOver()) {
+    private void onCommitResult(Write write, ModelEngine.Result result) {
+        if (write.phase == Phase.FINISHED || process.isTerminated()) {
             return;
         }
         if (result instanceof ModelEngine.Result.Refused) {
-            end(write);
-            ledger.rolledBack(write.keys);
+            finish(write);
+            ledger.recordRolledBack(write.keys);
         } else if (result instanceof ModelEngine.Result.Lost) {
-            end(write);
-            ledger.unknown();
+            finish(write);
+            ledger.recordUnknownOutcome();
         } else if (result instanceof ModelEngine.Result.Done done) {
             write.phase = Phase.HELD;
-            life.after(Life.micros(20), () -> gate(write, done.gtid()));
+            process.schedule(SimulatedProcess.micros(20), () -> awaitLogCommit(write, done.gtid()));
         }
     }
 
-    private void gate(Write write, Gtid gtid) {
+    private void awaitLogCommit(Write write, TransactionId gtid) {
         if (archive.isCommitted(gtid)) {
             acknowledge(write, gtid);
             return;
         }
         archive.whenCommitted(gtid)
-                .thenAccept(committed -> life.after(Life.micros(20), () -> {
+                .thenAccept(committed -> process.schedule(SimulatedProcess.micros(20), () -> {
                     if (committed) {
                         acknowledge(write, gtid);
                     } else {
-                        resolve(write, gtid, LOOKS);
+                        resolve(write, gtid, MAX_POLLS);
                     }
                 }));
     }
 
-    private void resolve(Write write, Gtid gtid, int looks) {
-        long reached = decidingEpoch(); // Read the epoch first, so that "not committed" below is final.
+    private void resolve(Write write, TransactionId gtid, int remainingPolls) {
+        long epoch = decidingEpoch(); // Read the epoch first, so that "not committed" below is final.
         if (archive.isCommitted(gtid)) {
             acknowledge(write, gtid);
-        } else if (reached > write.epoch) {
-            end(write);
-            ledger.rolledBack(write.keys);
-        } else if (looks == 0) {
-            end(write);
-            ledger.unknown();
+        } else if (epoch > write.epoch) {
+            finish(write);
+            ledger.recordRolledBack(write.keys);
+        } else if (remainingPolls == 0) {
+            finish(write);
+            ledger.recordUnknownOutcome();
         } else {
-            life.after(LOOK, () -> resolve(write, gtid, looks - 1));
+            process.schedule(POLL_INTERVAL, () -> resolve(write, gtid, remainingPolls - 1));
         }
     }
 
     private long decidingEpoch() {
-        NodeRole now = role;
-        return now == null ? 0 : now.view().decidingEpoch(node, archive);
+        NodeRole current = role;
+        return current == null ? 0 : current.view().decidingEpoch(node, archive);
     }
 
-    private void acknowledge(Write write, Gtid gtid) {
-        if (write.phase != Phase.OVER) {
-            end(write);
-            ledger.acknowledged(node, write.epoch, gtid.text(), write.keys);
+    private void acknowledge(Write write, TransactionId gtid) {
+        if (write.phase != Phase.FINISHED) {
+            finish(write);
+            ledger.recordAcknowledged(node, write.epoch, gtid.text(), write.keys);
         }
     }
 
-    private void end(Write write) {
-        write.phase = Phase.OVER;
-        open.remove(write);
+    private void finish(Write write) {
+        write.phase = Phase.FINISHED;
+        activeWrites.remove(write);
     }
 
     /** Abandons the engine connections and their uncommitted writes when the node stops being writable. */
-    private void onRole(RoleView view) {
+    private void onRoleChanged(RoleView view) {
         boolean fenced = writable && !view.writable();
         writable = view.writable();
         if (!fenced) {
             return;
         }
-        for (Write write : List.copyOf(open)) {
+        for (Write write : List.copyOf(activeWrites)) {
             if (write.phase != Phase.HELD) { // The log determines the outcome of held writes.
-                giveUp(write);
+                abandon(write);
             }
         }
     }
 
     /** Abandons a write. It may still commit, because the engine may detect the closed connection too late. */
-    private void giveUp(Write write) {
+    private void abandon(Write write) {
         boolean mayCommit = write.phase == Phase.COMMITTING || (write.phase == Phase.EXECUTING && !write.transaction);
-        boolean goesOn = write.phase == Phase.EXECUTING && mayCommit && random.nextBoolean();
-        end(write);
-        if (goesOn) {
+        boolean stillCommits = write.phase == Phase.EXECUTING && mayCommit && random.nextBoolean();
+        finish(write);
+        if (stillCommits) {
             engine.commit(write.keys, result -> {});
         }
         if (mayCommit) {
-            ledger.unknown();
+            ledger.recordUnknownOutcome();
         } else {
-            ledger.rolledBack(write.keys);
+            ledger.recordRolledBack(write.keys);
         }
     }
 
     /** Simulates the termination of the operator process, which closes all engine connections. */
-    void die() {
-        for (Write write : List.copyOf(open)) {
+    void terminate() {
+        for (Write write : List.copyOf(activeWrites)) {
             if (write.phase == Phase.HELD) {
-                end(write);
-                ledger.unknown();
+                finish(write);
+                ledger.recordUnknownOutcome();
             } else {
-                giveUp(write);
+                abandon(write);
             }
         }
     }
 
     @Override
-    public int lostStatements() {
+    public int pollLostStatementCount() {
         return 0;
     }
 
     @Override
-    public int writers() {
-        int now = writers;
+    public int pollWriterCount() {
+        int current = writers;
         writers = 0;
-        return now;
+        return current;
     }
 
     @Override
     public CompletionStage<Work> work() {
-        CompletableFuture<Work> answer = new CompletableFuture<>();
-        life.after(Life.micros(100), () -> {
-            int idle = (int) open.stream()
+        CompletableFuture<Work> result = new CompletableFuture<>();
+        process.schedule(SimulatedProcess.micros(100), () -> {
+            int idle = (int) activeWrites.stream()
                     .filter(write -> write.phase == Phase.IN_TRANSACTION)
                     .count();
-            answer.complete(new Work(open.size() - idle, idle));
+            result.complete(new Work(activeWrites.size() - idle, idle));
         });
-        return answer;
+        return result;
     }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.simulation;
 
 import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
 import java.io.UncheckedIOException;
@@ -14,68 +14,69 @@ import org.jspecify.annotations.Nullable;
 
 /** A simulated relay and applier that read from the real archive. */
 final class ModelRelay {
-    private static final int DOUBTS = 10;
+    private static final int MAX_RESOLVE_RETRIES = 10;
 
     private final ModelEngine engine;
     private final LogArchive archive;
-    private final Life life;
+    private final SimulatedProcess process;
     private final Random random;
 
-    ModelRelay(ModelEngine engine, LogArchive archive, Life life, Random random) {
+    ModelRelay(ModelEngine engine, LogArchive archive, SimulatedProcess process, Random random) {
         this.engine = engine;
         this.archive = archive;
-        this.life = life;
+        this.process = process;
         this.random = random;
     }
 
     /** Starts to feed the engine after it was set to follow. */
     void serve() {
-        int applier = engine.applier();
-        life.after(Duration.ofMillis(random.nextInt(20)), () -> find(applier, DOUBTS));
+        int applierGeneration = engine.runningApplierGeneration();
+        process.schedule(
+                Duration.ofMillis(random.nextInt(20)), () -> openCursor(applierGeneration, MAX_RESOLVE_RETRIES));
     }
 
-    private boolean over(int applier) {
-        return engine.applier() != applier || applier == 0;
+    private boolean isApplierStopped(int applierGeneration) {
+        return engine.runningApplierGeneration() != applierGeneration || applierGeneration == 0;
     }
 
-    private void find(int applier, int doubts) {
-        if (over(applier)) {
+    private void openCursor(int applierGeneration, int retriesLeft) {
+        if (isApplierStopped(applierGeneration)) {
             return;
         }
         TransactionCursor cursor;
         try {
-            Resolution place =
-                    archive.resolve(engine.family().position(engine.disk().position()));
-            if (place.diverged() && doubts > 0) { // The engine may only be ahead of this node's commit point.
-                life.after(Duration.ofMillis(100), () -> find(applier, doubts - 1));
+            PositionResolution resolution =
+                    archive.resolve(engine.family().parsePosition(engine.disk().position()));
+            if (resolution.diverged() && retriesLeft > 0) { // The engine may only be ahead of this node's commit point.
+                process.schedule(Duration.ofMillis(100), () -> openCursor(applierGeneration, retriesLeft - 1));
                 return;
             }
-            if (place.diverged() || place.dropped()) {
-                engine.fail("error 1236: no place for " + engine.disk().position());
+            if (resolution.diverged() || resolution.dropped()) {
+                engine.failApplier("error 1236: no place for " + engine.disk().position());
                 return;
             }
-            cursor = archive.read(place.nextSeq());
+            cursor = archive.read(resolution.nextSeq());
         } catch (IllegalStateException e) { // Retention has just dropped the transaction.
-            life.after(Duration.ofMillis(200), () -> find(applier, doubts));
+            process.schedule(Duration.ofMillis(200), () -> openCursor(applierGeneration, retriesLeft));
             return;
         }
-        feed(applier, cursor);
+        feed(applierGeneration, cursor);
     }
 
-    private void feed(int applier, TransactionCursor cursor) {
-        if (over(applier)) {
+    private void feed(int applierGeneration, TransactionCursor cursor) {
+        if (isApplierStopped(applierGeneration)) {
             cursor.close();
             return;
         }
-        if (!engine.works()) {
-            life.after(Duration.ofMillis(20), () -> feed(applier, cursor));
+        if (!engine.isResponsive()) {
+            process.schedule(Duration.ofMillis(20), () -> feed(applierGeneration, cursor));
             return;
         }
         @Nullable TransactionRecord record;
         try {
             record = cursor.next(Duration.ZERO);
         } catch (IllegalStateException | UncheckedIOException e) { // Retention has just dropped the transaction.
-            life.after(Duration.ofMillis(200), () -> find(applier, DOUBTS));
+            process.schedule(Duration.ofMillis(200), () -> openCursor(applierGeneration, MAX_RESOLVE_RETRIES));
             return;
         } catch (InterruptedException e) {
             throw new IllegalStateException("nobody interrupts", e);
@@ -84,8 +85,9 @@ final class ModelRelay {
             cursor.close();
             return;
         }
-        int wait = record == null ? 4_000 : random.nextInt(50) == 0 ? 200_000 : 500;
-        life.after(Life.micros(100 + random.nextInt(wait)), () -> feed(applier, cursor));
+        int maxDelayMicros = record == null ? 4_000 : random.nextInt(50) == 0 ? 200_000 : 500;
+        process.schedule(
+                SimulatedProcess.micros(100 + random.nextInt(maxDelayMicros)), () -> feed(applierGeneration, cursor));
     }
 
     static ModelTransaction read(TransactionRecord record) {

@@ -20,67 +20,67 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster API over the simulated network. A request times out if it gets no response. */
 final class SimulatedPeers implements PeerClient {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     /** Finds the node that currently runs at an address. */
     interface Directory {
         @Nullable
-        ModelNode at(PeerAddress address);
+        ModelNode nodeAt(PeerAddress address);
     }
 
-    private final NodeId own;
-    private final Life life;
+    private final NodeId localId;
+    private final SimulatedProcess process;
     private final SimulatedNetwork network;
     private final Directory directory;
 
-    SimulatedPeers(NodeId own, Life life, SimulatedNetwork network, Directory directory) {
-        this.own = own;
-        this.life = life;
+    SimulatedPeers(NodeId localId, SimulatedProcess process, SimulatedNetwork network, Directory directory) {
+        this.localId = localId;
+        this.process = process;
         this.network = network;
         this.directory = directory;
     }
 
-    private <T> CompletionStage<T> ask(PeerAddress address, Function<ModelNode, CompletionStage<T>> question) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        life.after(
-                LIMIT,
-                () -> answer.completeExceptionally(
+    private <T> CompletionStage<T> send(PeerAddress address, Function<ModelNode, CompletionStage<T>> handler) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        process.schedule(
+                REQUEST_TIMEOUT,
+                () -> response.completeExceptionally(
                         new PeerException(PeerException.Reason.UNREACHABLE, address + " does not answer")));
-        ModelNode peer = directory.at(address);
+        ModelNode peer = directory.nodeAt(address);
         if (peer == null) {
-            life.after(
+            process.schedule(
                     Duration.ofMillis(1),
-                    () -> answer.completeExceptionally(
+                    () -> response.completeExceptionally(
                             new PeerException(PeerException.Reason.UNREACHABLE, "nobody is at " + address)));
-            return answer;
+            return response;
         }
-        network.carry(own, peer.id(), () -> {
-            peer.run(() -> question.apply(peer)
-                    .whenComplete((result, failure) -> network.carry(
+        network.transmit(localId, peer.id(), () -> {
+            peer.run(() -> handler.apply(peer)
+                    .whenComplete((result, failure) -> network.transmit(
                             peer.id(),
-                            own,
-                            () -> life.run(() -> {
+                            localId,
+                            () -> process.run(() -> {
                                 if (failure == null) {
-                                    answer.complete(result);
+                                    response.complete(result);
                                 } else {
-                                    answer.completeExceptionally(failure);
+                                    response.completeExceptionally(failure);
                                 }
                             }))));
         });
-        return answer;
+        return response;
     }
 
     @Override
-    public CompletionStage<PeerReport> report(PeerAddress address) {
-        return ask(address, peer -> CompletableFuture.completedFuture(peer.report()));
+    public CompletionStage<PeerReport> fetchReport(PeerAddress address) {
+        return send(address, peer -> CompletableFuture.completedFuture(peer.report()));
     }
 
     CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
-        return ask(address, peer -> peer.join(request));
+        return send(address, peer -> peer.join(request));
     }
 
     CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request) {
-        return ask(leader, peer -> peer.keeper()
+        return send(leader, peer -> peer.membership()
                 .replace(new NodeId(request.node()), Objects.requireNonNull(request.replacing()))
                 .thenApply(members -> request));
     }
@@ -92,8 +92,8 @@ final class SimulatedPeers implements PeerClient {
 
     @Override
     public CompletionStage<Member> announce(PeerAddress address, Member member) {
-        return ask(address, peer -> {
-            peer.announced(member);
+        return send(address, peer -> {
+            peer.onAnnounced(member);
             return CompletableFuture.completedFuture(peer.member());
         });
     }

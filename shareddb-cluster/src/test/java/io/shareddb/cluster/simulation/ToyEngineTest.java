@@ -24,19 +24,19 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Shows that the cluster works with an engine family other than MySQL. Three nodes run the real role, Raft log and
  * archive in virtual time. Each engine is a {@link ModelEngine}: a map from keys to the transactions that wrote them,
- * with {@link ModelCopy} as its snapshot format.
+ * with {@link ModelSnapshot} as its snapshot format.
  */
 class ToyEngineTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1); // Measured in virtual time.
-    private static final Duration POLL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** An empty engine that lacks more transactions than this gets a snapshot instead of a replay. */
     private static final long REPLAY_LIMIT = 2;
 
     private final Random random = new Random(1);
     private final VirtualTime time = new VirtualTime();
-    private final Stage stage = new Stage(time);
-    private final Ledger ledger = new Ledger(stage);
+    private final DeterministicScheduler scheduler = new DeterministicScheduler(time);
+    private final Ledger ledger = new Ledger(scheduler);
     private final List<ModelNode> nodes = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
 
@@ -45,7 +45,7 @@ class ToyEngineTest {
 
     @Test
     void capturesFailsOverAndReseeds() {
-        stage.perform(() -> {
+        scheduler.run(() -> {
             startThreeNodes();
 
             // Capture: the leader's writes reach the followers through the log.
@@ -57,7 +57,7 @@ class ToyEngineTest {
             // Failover: another node accepts writes in a later epoch.
             long firstEpoch = first.role().view().epoch();
             first.killOperator();
-            first.engine().die();
+            first.engine().crash();
             ModelNode second = awaitLeader();
             assertThat(second.role().view().epoch()).isGreaterThan(firstEpoch);
             write(second, "c");
@@ -68,7 +68,7 @@ class ToyEngineTest {
             assertThat(trace).noneMatch(line -> line.startsWith(snapshot));
             first.engine().loseFiles();
             first.start();
-            await("the reseeded node serves", first::serves);
+            await("the reseeded node serves", first::isServing);
             assertThat(trace).anyMatch(line -> line.startsWith(snapshot));
             write(awaitLeader(), "d");
             awaitKeysOnRunningNodes("a", "b", "c", "d");
@@ -83,8 +83,8 @@ class ToyEngineTest {
     private void startThreeNodes() {
         List<Member> founders =
                 IntStream.rangeClosed(1, 3).mapToObj(ToyEngineTest::member).toList();
-        ModelNode.World world = new ModelNode.World(
-                stage,
+        ModelNode.Environment environment = new ModelNode.Environment(
+                scheduler,
                 time,
                 new SimulatedNetwork(time, random),
                 random,
@@ -93,10 +93,11 @@ class ToyEngineTest {
                 new Membership("toy", "toy", founders),
                 this::runningNodeAt,
                 trace::add,
-                new ModelNode.Shape(8192, 50, 1L << 30, REPLAY_LIMIT, Optional.empty(), ModelEngine.Kind.PLAIN));
-        founders.forEach(member -> nodes.add(new ModelNode(world, member, true)));
+                new ModelNode.ScheduleConfig(
+                        8192, 50, 1L << 30, REPLAY_LIMIT, Optional.empty(), ModelEngine.Features.NONE));
+        founders.forEach(member -> nodes.add(new ModelNode(environment, member, true)));
         nodes.forEach(ModelNode::start);
-        await("every node serves", () -> nodes.stream().allMatch(ModelNode::serves));
+        await("every node serves", () -> nodes.stream().allMatch(ModelNode::isServing));
     }
 
     private static Member member(int number) {
@@ -106,14 +107,14 @@ class ToyEngineTest {
 
     private @Nullable ModelNode runningNodeAt(PeerAddress address) {
         return nodes.stream()
-                .filter(node -> node.isUp() && node.member().api().equals(address))
+                .filter(node -> node.isUp() && node.member().apiAddress().equals(address))
                 .findFirst()
                 .orElse(null);
     }
 
     private Optional<ModelNode> leader() {
         return nodes.stream()
-                .filter(node -> node.serves() && node.role().view().writable())
+                .filter(node -> node.isServing() && node.role().view().writable())
                 .findFirst();
     }
 
@@ -136,7 +137,7 @@ class ToyEngineTest {
     }
 
     private void await(String description, BooleanSupplier condition) {
-        assertThat(stage.await(condition, TIMEOUT, POLL))
+        assertThat(scheduler.await(condition, TIMEOUT, POLL_INTERVAL))
                 .as("%s; trace: %s", description, trace)
                 .isTrue();
     }

@@ -13,38 +13,38 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProbedDiskTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private Path directory;
 
     @Test
-    void tellsOfAFileThatCannotBeWrittenUntilItCan() throws Exception {
+    void reportsFailureUntilProbeFileIsWritable() throws Exception {
         Path file = directory.resolve("probe");
         Files.createDirectory(file);
         try (ProbedDisk disk = new ProbedDisk(directory, file, "disk", () -> {})) {
             awaitFailure(disk, true);
-            assertThat(disk.look().failure())
-                    .hasValueSatisfying(why -> assertThat(why).contains("probe"));
-            assertThat(disk.look().totalBytes()).isPositive();
+            assertThat(disk.poll().failure())
+                    .hasValueSatisfying(reason -> assertThat(reason).contains("probe"));
+            assertThat(disk.poll().totalBytes()).isPositive();
             Files.delete(file);
             awaitFailure(disk, false);
             assertThat(Files.readString(file)).startsWith("20").endsWith(System.lineSeparator());
         }
     }
 
-    private static void awaitFailure(ProbedDisk disk, boolean wanted) throws IOException, InterruptedException {
-        long end = System.nanoTime() + LIMIT.toNanos();
-        while (disk.look().failure().isPresent() != wanted) {
-            assertThat(System.nanoTime()).isLessThan(end);
+    private static void awaitFailure(ProbedDisk disk, boolean expectFailure) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (disk.poll().failure().isPresent() != expectFailure) {
+            assertThat(System.nanoTime()).isLessThan(deadlineNanos);
             boolean unused = new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS);
         }
     }
 
     @Test
-    void aDirectoryThatIsThereFailsNot() throws Exception {
+    void existingDirectoryReportsNoFailure() throws Exception {
         try (ProbedDisk disk = new ProbedDisk(directory, directory.resolve("probe"), "disk", () -> {})) {
-            assertThat(disk.look().failure()).isEqualTo(Optional.empty());
+            assertThat(disk.poll().failure()).isEqualTo(Optional.empty());
         }
     }
 }

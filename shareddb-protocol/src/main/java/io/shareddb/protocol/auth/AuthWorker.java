@@ -22,7 +22,7 @@ public final class AuthWorker {
 
     private final Executor executor;
     // Guarded by this, so that concurrent event loops generate it only once.
-    private @Nullable CompletableFuture<KeyPair> keys;
+    private @Nullable CompletableFuture<KeyPair> keyPair;
 
     /**
      * Creates a worker.
@@ -35,13 +35,15 @@ public final class AuthWorker {
 
     /** Returns the public key in PEM format, as sent to clients. */
     CompletionStage<Bytes> publicKey() {
-        return keys().thenApply(pair ->
-                Bytes.of(PasswordEncryption.writePublicKey(pair.getPublic()).getBytes(StandardCharsets.US_ASCII)));
+        return keyPair()
+                .thenApply(pair -> Bytes.of(
+                        PasswordEncryption.writePublicKey(pair.getPublic()).getBytes(StandardCharsets.US_ASCII)));
     }
 
     /** Decrypts a client's password. The result is empty if the client did not use this worker's key. */
     CompletionStage<Optional<String>> decrypt(Bytes encrypted, Nonce nonce) {
-        return keys().thenApplyAsync(pair -> PasswordEncryption.decrypt(encrypted, nonce, pair.getPrivate()), executor);
+        return keyPair()
+                .thenApplyAsync(pair -> PasswordEncryption.decrypt(encrypted, nonce, pair.getPrivate()), executor);
     }
 
     /** Checks whether {@code password} matches {@code hash}. */
@@ -49,16 +51,16 @@ public final class AuthWorker {
         return CompletableFuture.supplyAsync(() -> hash.verify(password), executor);
     }
 
-    private synchronized CompletableFuture<KeyPair> keys() {
-        CompletableFuture<KeyPair> known = keys;
-        if (known == null || known.isCompletedExceptionally()) {
-            known = CompletableFuture.supplyAsync(AuthWorker::generate, executor);
-            keys = known;
+    private synchronized CompletableFuture<KeyPair> keyPair() {
+        CompletableFuture<KeyPair> future = keyPair;
+        if (future == null || future.isCompletedExceptionally()) {
+            future = CompletableFuture.supplyAsync(AuthWorker::generateKeyPair, executor);
+            keyPair = future;
         }
-        return known;
+        return future;
     }
 
-    private static KeyPair generate() {
+    private static KeyPair generateKeyPair() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
             generator.initialize(KEY_BITS);

@@ -29,8 +29,8 @@ final class CachingSha2Client implements ClientExchange {
     }
 
     @Override
-    public Bytes answer() {
-        return CachingSha2Password.answer(password, nonce);
+    public Bytes initialResponse() {
+        return CachingSha2Password.computeResponse(password, nonce);
     }
 
     @Override
@@ -39,7 +39,7 @@ final class CachingSha2Client implements ClientExchange {
             keyRequested = false;
             return Optional.of(PasswordEncryption.encrypt(password, nonce, data.toString(StandardCharsets.US_ASCII)));
         }
-        int step = data.length() == 1 ? data.at(0) : -1;
+        int step = data.length() == 1 ? data.unsignedByteAt(0) : -1;
         if (step == FAST_SUCCESS) {
             return Optional.empty();
         }
@@ -47,7 +47,7 @@ final class CachingSha2Client implements ClientExchange {
             throw new AuthenticationException(CachingSha2Password.NAME + ": unexpected data from the server");
         }
         if (encrypted) {
-            return Optional.of(Bytes.of(CachingSha2Password.terminated(password)));
+            return Optional.of(Bytes.of(CachingSha2Password.nullTerminated(password)));
         }
         if (!requestPublicKey) {
             throw new AuthenticationException(CachingSha2Password.NAME

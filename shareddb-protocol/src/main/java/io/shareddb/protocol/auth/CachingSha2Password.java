@@ -48,36 +48,38 @@ public final class CachingSha2Password {
     }
 
     /** Computes the client's response to {@code nonce}. */
-    public static Bytes answer(String password, Nonce nonce) {
+    public static Bytes computeResponse(String password, Nonce nonce) {
         if (password.isEmpty()) {
             return Bytes.EMPTY;
         }
-        byte[] once = sha256(password.getBytes(StandardCharsets.UTF_8));
-        return Bytes.of(xor(once, sha256(sha256(once), nonce.bytes().toByteArray())));
+        byte[] passwordHash = sha256(password.getBytes(StandardCharsets.UTF_8));
+        return Bytes.of(
+                xor(passwordHash, sha256(sha256(passwordHash), nonce.bytes().toByteArray())));
     }
 
-    /** Returns whether {@code answer} denotes the empty password. */
-    public static boolean isEmptyPassword(Bytes answer) {
-        return answer.isEmpty() || (answer.length() == 1 && answer.at(0) == 0);
+    /** Returns whether {@code response} denotes the empty password. */
+    public static boolean isEmptyPassword(Bytes response) {
+        return response.isEmpty() || (response.length() == 1 && response.unsignedByteAt(0) == 0);
     }
 
-    /** Returns whether {@code answer} proves knowledge of the password behind {@code cacheEntry}. */
-    public static boolean verify(Bytes answer, Nonce nonce, Bytes cacheEntry) {
-        if (isEmptyPassword(answer)) {
+    /** Returns whether {@code response} proves knowledge of the password behind {@code cacheEntry}. */
+    public static boolean verify(Bytes response, Nonce nonce, Bytes cacheEntry) {
+        if (isEmptyPassword(response)) {
             return cacheEntry.equalsInConstantTime(cacheEntry(""));
         }
-        if (answer.length() != HASH_BYTES || cacheEntry.length() != HASH_BYTES) {
+        if (response.length() != HASH_BYTES || cacheEntry.length() != HASH_BYTES) {
             return false;
         }
         byte[] expected = cacheEntry.toByteArray();
-        byte[] once = xor(answer.toByteArray(), sha256(expected, nonce.bytes().toByteArray()));
-        return MessageDigest.isEqual(sha256(once), expected);
+        byte[] passwordHash =
+                xor(response.toByteArray(), sha256(expected, nonce.bytes().toByteArray()));
+        return MessageDigest.isEqual(sha256(passwordHash), expected);
     }
 
     /**
      * Returns the password followed by a zero byte. The full exchange sends this form, over TLS or encrypted with RSA.
      */
-    static byte[] terminated(String password) {
+    static byte[] nullTerminated(String password) {
         byte[] text = password.getBytes(StandardCharsets.UTF_8);
         byte[] result = new byte[text.length + 1];
         System.arraycopy(text, 0, result, 0, text.length);

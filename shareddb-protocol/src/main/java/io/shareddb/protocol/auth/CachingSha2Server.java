@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 final class CachingSha2Server implements ServerExchange {
     /** The kind of response that the server expects next. */
     private enum Expected {
-        ANSWER_TO_NONCE,
+        NONCE_RESPONSE,
         PASSWORD_OR_KEY_REQUEST,
         ENCRYPTED_PASSWORD
     }
@@ -26,7 +26,7 @@ final class CachingSha2Server implements ServerExchange {
     private final Nonce nonce;
     private final boolean encrypted;
     private final AuthWorker worker;
-    private Expected expected = Expected.ANSWER_TO_NONCE;
+    private Expected expected = Expected.NONCE_RESPONSE;
 
     CachingSha2Server(Credential credential, Nonce nonce, boolean encrypted, AuthWorker worker) {
         this.credential = credential;
@@ -36,63 +36,63 @@ final class CachingSha2Server implements ServerExchange {
     }
 
     @Override
-    public CompletionStage<AuthStep> onAnswer(Bytes answer) {
+    public CompletionStage<AuthStep> onResponse(Bytes response) {
         return switch (expected) {
-            case ANSWER_TO_NONCE -> onAnswerToNonce(answer);
-            case PASSWORD_OR_KEY_REQUEST -> onPasswordOrKeyRequest(answer);
-            case ENCRYPTED_PASSWORD -> worker.decrypt(answer, nonce).thenCompose(this::check);
+            case NONCE_RESPONSE -> onNonceResponse(response);
+            case PASSWORD_OR_KEY_REQUEST -> onPasswordOrKeyRequest(response);
+            case ENCRYPTED_PASSWORD -> worker.decrypt(response, nonce).thenCompose(this::verifyPassword);
         };
     }
 
-    private CompletionStage<AuthStep> onAnswerToNonce(Bytes answer) {
+    private CompletionStage<AuthStep> onNonceResponse(Bytes response) {
         if (credential instanceof Credential.Hash) {
-            if (CachingSha2Password.isEmptyPassword(answer)) {
+            if (CachingSha2Password.isEmptyPassword(response)) {
                 // An account with an empty password has no stored hash.
                 return CompletableFuture.completedFuture(AuthStep.REJECT);
             }
             expected = Expected.PASSWORD_OR_KEY_REQUEST;
-            return CompletableFuture.completedFuture(AuthStep.ask(step(FULL_AUTHENTICATION)));
+            return CompletableFuture.completedFuture(AuthStep.challenge(statusByte(FULL_AUTHENTICATION)));
         }
-        if (!CachingSha2Password.verify(answer, nonce, entry())) {
+        if (!CachingSha2Password.verify(response, nonce, cacheEntry())) {
             return CompletableFuture.completedFuture(AuthStep.REJECT);
         }
         // Like MySQL, send no fast-success packet for the empty password.
-        Bytes data = CachingSha2Password.isEmptyPassword(answer) ? Bytes.EMPTY : step(FAST_SUCCESS);
-        Optional<LoginSecret> shown = credential instanceof Credential.PlainPassword known
-                ? Optional.of(new LoginSecret.Password(known.password()))
+        Bytes data = CachingSha2Password.isEmptyPassword(response) ? Bytes.EMPTY : statusByte(FAST_SUCCESS);
+        Optional<LoginSecret> presentedSecret = credential instanceof Credential.PlainPassword stored
+                ? Optional.of(new LoginSecret.Password(stored.password()))
                 : Optional.empty();
-        return CompletableFuture.completedFuture(new AuthStep(AuthStep.Verdict.ACCEPT, data, shown));
+        return CompletableFuture.completedFuture(new AuthStep(AuthStep.Verdict.ACCEPT, data, presentedSecret));
     }
 
-    private Bytes entry() {
-        if (credential instanceof Credential.CacheEntry known) {
-            return known.entry();
+    private Bytes cacheEntry() {
+        if (credential instanceof Credential.CacheEntry stored) {
+            return stored.entry();
         }
         return CachingSha2Password.cacheEntry(((Credential.PlainPassword) credential).password());
     }
 
-    private CompletionStage<AuthStep> onPasswordOrKeyRequest(Bytes answer) {
+    private CompletionStage<AuthStep> onPasswordOrKeyRequest(Bytes response) {
         if (encrypted) {
-            return check(PasswordEncryption.readTerminated(answer));
+            return verifyPassword(PasswordEncryption.readNullTerminated(response));
         }
-        if (answer.length() != 1 || answer.at(0) != REQUEST_PUBLIC_KEY) {
+        if (response.length() != 1 || response.unsignedByteAt(0) != REQUEST_PUBLIC_KEY) {
             expected = Expected.ENCRYPTED_PASSWORD; // The client already has the public key.
-            return onAnswer(answer);
+            return onResponse(response);
         }
         expected = Expected.ENCRYPTED_PASSWORD;
-        return worker.publicKey().thenApply(AuthStep::ask);
+        return worker.publicKey().thenApply(AuthStep::challenge);
     }
 
-    private CompletionStage<AuthStep> check(Optional<String> password) {
+    private CompletionStage<AuthStep> verifyPassword(Optional<String> password) {
         if (password.isEmpty() || password.get().getBytes(StandardCharsets.UTF_8).length > MAX_PASSWORD_BYTES) {
             return CompletableFuture.completedFuture(AuthStep.REJECT);
         }
-        LoginSecret shown = new LoginSecret.Password(password.get());
+        LoginSecret presentedSecret = new LoginSecret.Password(password.get());
         return worker.verify((Credential.Hash) credential, password.get())
-                .thenApply(proven -> proven ? AuthStep.accept(shown) : AuthStep.REJECT);
+                .thenApply(matches -> matches ? AuthStep.accept(presentedSecret) : AuthStep.REJECT);
     }
 
-    private static Bytes step(int step) {
-        return Bytes.of(new byte[] {(byte) step});
+    private static Bytes statusByte(int status) {
+        return Bytes.of(new byte[] {(byte) status});
     }
 }

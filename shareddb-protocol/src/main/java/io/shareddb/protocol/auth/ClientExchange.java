@@ -9,7 +9,7 @@ public interface ClientExchange {
     String method();
 
     /** Returns the response to the nonce. */
-    Bytes answer();
+    Bytes initialResponse();
 
     /**
      * Handles one {@code AuthMoreData} packet.

@@ -14,7 +14,7 @@ public sealed interface Credential {
      * Returns further methods for clients that support none of {@link #methods}. They can also verify this credential,
      * but demand more of the client.
      */
-    default List<String> fallbacks() {
+    default List<String> fallbackMethods() {
         return List.of();
     }
 
@@ -48,7 +48,7 @@ public sealed interface Credential {
      * longer support this method, such as those of MySQL 9.0 and newer, send their password in the full exchange of
      * {@code caching_sha2_password}.
      *
-     * @param stored the 20-byte hash, see {@link NativePassword#stored}
+     * @param stored the 20-byte hash, see {@link NativePassword#storedHash}
      */
     record NativeHash(Bytes stored) implements Hash {
         /** Parses the engine's format: an asterisk followed by 40 hexadecimal digits. */
@@ -61,7 +61,7 @@ public sealed interface Credential {
 
         @Override
         public boolean verify(String password) {
-            return stored.equalsInConstantTime(NativePassword.stored(password));
+            return stored.equalsInConstantTime(NativePassword.storedHash(password));
         }
 
         @Override
@@ -70,7 +70,7 @@ public sealed interface Credential {
         }
 
         @Override
-        public List<String> fallbacks() {
+        public List<String> fallbackMethods() {
             return List.of(CachingSha2Password.NAME);
         }
     }
@@ -116,8 +116,8 @@ public sealed interface Credential {
         @Override
         public boolean verify(String password) {
             byte[] expected = hash.getBytes(StandardCharsets.ISO_8859_1);
-            byte[] found = Sha256Crypt.hash(password, salt, rounds).getBytes(StandardCharsets.ISO_8859_1);
-            return MessageDigest.isEqual(expected, found);
+            byte[] actual = Sha256Crypt.hash(password, salt, rounds).getBytes(StandardCharsets.ISO_8859_1);
+            return MessageDigest.isEqual(expected, actual);
         }
 
         @Override

@@ -16,12 +16,12 @@ public sealed interface LoginSecret {
      * The hash {@code SHA1(password)}, which works only with {@code mysql_native_password}. A server can derive it from
      * a correct response.
      *
-     * @param once the 20-byte hash
+     * @param passwordHash the 20-byte hash
      */
-    record NativeKey(Bytes once) implements LoginSecret {
+    record NativeKey(Bytes passwordHash) implements LoginSecret {
         public NativeKey {
-            if (once.length() != NativePassword.HASH_BYTES) {
-                throw new IllegalArgumentException("once: " + once.length() + " bytes (expected: 20)");
+            if (passwordHash.length() != NativePassword.HASH_BYTES) {
+                throw new IllegalArgumentException("once: " + passwordHash.length() + " bytes (expected: 20)");
             }
         }
 

@@ -32,40 +32,40 @@ public final class NativePassword {
      * Returns the 20-byte hash that a server stores for {@code password}. Engines display it as an asterisk followed by
      * 40 hexadecimal digits.
      */
-    public static Bytes stored(String password) {
+    public static Bytes storedHash(String password) {
         return Bytes.of(sha1(sha1(password.getBytes(StandardCharsets.UTF_8))));
     }
 
     /** Computes the client's response to {@code nonce}. */
-    public static Bytes answer(String password, Nonce nonce) {
+    public static Bytes computeResponse(String password, Nonce nonce) {
         if (password.isEmpty()) {
             return Bytes.EMPTY;
         }
-        byte[] once = sha1(password.getBytes(StandardCharsets.UTF_8));
-        return Bytes.of(xor(once, sha1(nonce.bytes().toByteArray(), sha1(once))));
+        byte[] passwordHash = sha1(password.getBytes(StandardCharsets.UTF_8));
+        return Bytes.of(xor(passwordHash, sha1(nonce.bytes().toByteArray(), sha1(passwordHash))));
     }
 
     /** Computes the client's response to {@code nonce} from {@code SHA1(password)}. The password must not be empty. */
-    static Bytes answer(LoginSecret.NativeKey key, Nonce nonce) {
-        byte[] once = key.once().toByteArray();
-        return Bytes.of(xor(once, sha1(nonce.bytes().toByteArray(), sha1(once))));
+    static Bytes computeResponse(LoginSecret.NativeKey key, Nonce nonce) {
+        byte[] passwordHash = key.passwordHash().toByteArray();
+        return Bytes.of(xor(passwordHash, sha1(nonce.bytes().toByteArray(), sha1(passwordHash))));
     }
 
-    /** Returns whether {@code answer} proves knowledge of the password behind {@code stored}. */
-    public static boolean verify(Bytes answer, Nonce nonce, Bytes stored) {
-        return prove(answer, nonce, stored).isPresent();
+    /** Returns whether {@code response} proves knowledge of the password behind {@code stored}. */
+    public static boolean verify(Bytes response, Nonce nonce, Bytes stored) {
+        return recoverSecret(response, nonce, stored).isPresent();
     }
 
-    /** Returns the secret that {@code answer} reveals, or empty if the response does not match {@code stored}. */
-    static Optional<LoginSecret> prove(Bytes answer, Nonce nonce, Bytes stored) {
-        if (answer.length() != HASH_BYTES || stored.length() != HASH_BYTES) {
-            boolean empty = answer.isEmpty() && stored.equalsInConstantTime(NativePassword.stored(""));
-            return empty ? Optional.of(new LoginSecret.Password("")) : Optional.empty();
+    /** Returns the secret that {@code response} reveals, or empty if the response does not match {@code stored}. */
+    static Optional<LoginSecret> recoverSecret(Bytes response, Nonce nonce, Bytes stored) {
+        if (response.length() != HASH_BYTES || stored.length() != HASH_BYTES) {
+            boolean isEmptyPassword = response.isEmpty() && stored.equalsInConstantTime(NativePassword.storedHash(""));
+            return isEmptyPassword ? Optional.of(new LoginSecret.Password("")) : Optional.empty();
         }
         byte[] expected = stored.toByteArray();
-        byte[] once = xor(answer.toByteArray(), sha1(nonce.bytes().toByteArray(), expected));
-        return MessageDigest.isEqual(sha1(once), expected)
-                ? Optional.of(new LoginSecret.NativeKey(Bytes.of(once)))
+        byte[] passwordHash = xor(response.toByteArray(), sha1(nonce.bytes().toByteArray(), expected));
+        return MessageDigest.isEqual(sha1(passwordHash), expected)
+                ? Optional.of(new LoginSecret.NativeKey(Bytes.of(passwordHash)))
                 : Optional.empty();
     }
 }

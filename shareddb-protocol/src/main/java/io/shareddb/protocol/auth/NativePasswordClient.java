@@ -11,10 +11,10 @@ record NativePasswordClient(LoginSecret secret, Nonce nonce) implements ClientEx
     }
 
     @Override
-    public Bytes answer() {
+    public Bytes initialResponse() {
         return secret instanceof LoginSecret.NativeKey key
-                ? NativePassword.answer(key, nonce)
-                : NativePassword.answer(((LoginSecret.Password) secret).text(), nonce);
+                ? NativePassword.computeResponse(key, nonce)
+                : NativePassword.computeResponse(((LoginSecret.Password) secret).text(), nonce);
     }
 
     @Override

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletionStage;
 /** The server side of {@link NativePassword}. */
 record NativePasswordServer(Credential credential, Nonce nonce) implements ServerExchange {
     @Override
-    public CompletionStage<AuthStep> onAnswer(Bytes answer) {
-        return CompletableFuture.completedFuture(NativePassword.prove(answer, nonce, stored())
-                .map(shown -> credential instanceof Credential.PlainPassword known
-                        ? AuthStep.accept(new LoginSecret.Password(known.password()))
-                        : AuthStep.accept(shown))
+    public CompletionStage<AuthStep> onResponse(Bytes response) {
+        return CompletableFuture.completedFuture(NativePassword.recoverSecret(response, nonce, storedHash())
+                .map(presentedSecret -> credential instanceof Credential.PlainPassword plain
+                        ? AuthStep.accept(new LoginSecret.Password(plain.password()))
+                        : AuthStep.accept(presentedSecret))
                 .orElse(AuthStep.REJECT));
     }
 
@@ -23,14 +23,14 @@ record NativePasswordServer(Credential credential, Nonce nonce) implements Serve
     @Override
     public String certificateProof(Bytes certificate) {
         byte[] fingerprint = Digests.sha256(certificate.toByteArray());
-        byte[] proof = Digests.sha256(stored().toByteArray(), nonce.bytes().toByteArray(), fingerprint);
+        byte[] proof = Digests.sha256(storedHash().toByteArray(), nonce.bytes().toByteArray(), fingerprint);
         return "\1" + HexFormat.of().withUpperCase().formatHex(proof);
     }
 
-    private Bytes stored() {
+    private Bytes storedHash() {
         if (credential instanceof Credential.NativeHash hash) {
             return hash.stored();
         }
-        return NativePassword.stored(((Credential.PlainPassword) credential).password());
+        return NativePassword.storedHash(((Credential.PlainPassword) credential).password());
     }
 }

@@ -19,8 +19,8 @@ import javax.crypto.Cipher;
  */
 final class PasswordEncryption {
     private static final String TRANSFORMATION = "RSA/ECB/OAEPWithSHA-1AndMGF1Padding";
-    private static final String BEGIN = "-----BEGIN PUBLIC KEY-----";
-    private static final String END = "-----END PUBLIC KEY-----";
+    private static final String PEM_HEADER = "-----BEGIN PUBLIC KEY-----";
+    private static final String PEM_FOOTER = "-----END PUBLIC KEY-----";
 
     private PasswordEncryption() {}
 
@@ -29,9 +29,9 @@ final class PasswordEncryption {
         try {
             Cipher cipher = Cipher.getInstance(TRANSFORMATION);
             cipher.init(Cipher.ENCRYPT_MODE, readPublicKey(pem));
-            byte[] hidden = Digests.xor(
-                    CachingSha2Password.terminated(password), nonce.bytes().toByteArray());
-            return Bytes.of(cipher.doFinal(hidden));
+            byte[] masked = Digests.xor(
+                    CachingSha2Password.nullTerminated(password), nonce.bytes().toByteArray());
+            return Bytes.of(cipher.doFinal(masked));
         } catch (GeneralSecurityException e) {
             throw new AuthenticationException("the server's public key cannot be used: " + e.getMessage(), e);
         }
@@ -39,21 +39,21 @@ final class PasswordEncryption {
 
     /** Decrypts the password, or returns empty if it was not encrypted for this key. */
     static Optional<String> decrypt(Bytes encrypted, Nonce nonce, PrivateKey key) {
-        byte[] hidden;
+        byte[] masked;
         try {
             Cipher cipher = Cipher.getInstance(TRANSFORMATION);
             cipher.init(Cipher.DECRYPT_MODE, key);
-            hidden = cipher.doFinal(encrypted.toByteArray());
+            masked = cipher.doFinal(encrypted.toByteArray());
         } catch (GeneralSecurityException e) {
             return Optional.empty();
         }
-        return readTerminated(Bytes.of(Digests.xor(hidden, nonce.bytes().toByteArray())));
+        return readNullTerminated(Bytes.of(Digests.xor(masked, nonce.bytes().toByteArray())));
     }
 
     /** Decodes a null-terminated password, or returns empty if the terminator is missing. */
-    static Optional<String> readTerminated(Bytes password) {
+    static Optional<String> readNullTerminated(Bytes password) {
         int length = password.length() - 1;
-        if (length < 0 || password.at(length) != 0) {
+        if (length < 0 || password.unsignedByteAt(length) != 0) {
             return Optional.empty();
         }
         return Optional.of(password.slice(0, length).toString(StandardCharsets.UTF_8));
@@ -61,17 +61,17 @@ final class PasswordEncryption {
 
     static String writePublicKey(PublicKey key) {
         String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(key.getEncoded());
-        return BEGIN + "\n" + base64 + "\n" + END + "\n";
+        return PEM_HEADER + "\n" + base64 + "\n" + PEM_FOOTER + "\n";
     }
 
     private static PublicKey readPublicKey(String pem) throws GeneralSecurityException {
-        int begin = pem.indexOf(BEGIN);
-        int end = pem.indexOf(END);
+        int begin = pem.indexOf(PEM_HEADER);
+        int end = pem.indexOf(PEM_FOOTER);
         if (begin < 0 || end < begin) {
             throw new AuthenticationException("the server's public key is not in PEM");
         }
         try {
-            byte[] der = Base64.getMimeDecoder().decode(pem.substring(begin + BEGIN.length(), end));
+            byte[] der = Base64.getMimeDecoder().decode(pem.substring(begin + PEM_HEADER.length(), end));
             return KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(der));
         } catch (IllegalArgumentException e) {
             throw new AuthenticationException("the server's public key is not in PEM", e);

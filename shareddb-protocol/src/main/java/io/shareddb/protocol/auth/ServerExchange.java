@@ -10,17 +10,18 @@ public interface ServerExchange {
      *
      * @return the next step; may complete on any thread
      */
-    CompletionStage<AuthStep> onAnswer(Bytes answer);
+    CompletionStage<AuthStep> onResponse(Bytes response);
 
     /**
      * Creates the server side of {@code method}.
      *
      * @param credential a credential that {@code method} can verify, see {@link Credential#methods} and
-     *     {@link Credential#fallbacks}
+     *     {@link Credential#fallbackMethods}
      * @param encrypted whether the connection uses TLS, so that the client may send the password itself
      */
     static ServerExchange of(String method, Credential credential, Nonce nonce, boolean encrypted, AuthWorker worker) {
-        if (!credential.methods().contains(method) && !credential.fallbacks().contains(method)) {
+        if (!credential.methods().contains(method)
+                && !credential.fallbackMethods().contains(method)) {
             throw new IllegalArgumentException(
                     "method: " + method + " (expected: one of " + credential.methods() + ")");
         }

@@ -20,25 +20,29 @@ final class Sha256Crypt {
     static String hash(String passwordText, Bytes saltBytes, int rounds) {
         byte[] password = passwordText.getBytes(StandardCharsets.UTF_8);
         byte[] salt = saltBytes.toByteArray();
-        byte[] digest = first(password, salt);
-        byte[] p = repeat(Digests.sha256(times(password, password.length)), password.length);
-        byte[] s = repeat(Digests.sha256(times(salt, 16 + (digest[0] & 0xff))), salt.length);
-        byte[] none = {};
+        byte[] digest = initialDigest(password, salt);
+        byte[] passwordSequence =
+                repeatToLength(Digests.sha256(repeatTimes(password, password.length)), password.length);
+        byte[] saltSequence = repeatToLength(Digests.sha256(repeatTimes(salt, 16 + (digest[0] & 0xff))), salt.length);
+        byte[] empty = {};
         for (int round = 0; round < rounds; round++) {
             boolean odd = round % 2 == 1;
             digest = Digests.sha256(
-                    odd ? p : digest, round % 3 == 0 ? none : s, round % 7 == 0 ? none : p, odd ? digest : p);
+                    odd ? passwordSequence : digest,
+                    round % 3 == 0 ? empty : saltSequence,
+                    round % 7 == 0 ? empty : passwordSequence,
+                    odd ? digest : passwordSequence);
         }
         return encode(digest);
     }
 
     /** Computes the digest from which the rounds start (steps 1 to 12 of the specification). */
-    private static byte[] first(byte[] password, byte[] salt) {
+    private static byte[] initialDigest(byte[] password, byte[] salt) {
         byte[] alternate = Digests.sha256(password, salt, password);
         ByteArrayOutputStream input = new ByteArrayOutputStream();
         input.writeBytes(password);
         input.writeBytes(salt);
-        input.writeBytes(repeat(alternate, password.length));
+        input.writeBytes(repeatToLength(alternate, password.length));
         for (int bits = password.length; bits > 0; bits >>= 1) {
             input.writeBytes((bits & 1) == 1 ? alternate : password);
         }
@@ -46,15 +50,15 @@ final class Sha256Crypt {
     }
 
     /** Repeats {@code unit} {@code count} times. */
-    private static byte[] times(byte[] unit, int count) {
-        return repeat(unit, unit.length * count);
+    private static byte[] repeatTimes(byte[] unit, int count) {
+        return repeatToLength(unit, unit.length * count);
     }
 
     /** Repeats {@code unit} to fill exactly {@code length} bytes. */
-    private static byte[] repeat(byte[] unit, int length) {
+    private static byte[] repeatToLength(byte[] unit, int length) {
         byte[] result = new byte[length];
-        for (int at = 0; at < length; at += unit.length) {
-            System.arraycopy(unit, 0, result, at, Math.min(unit.length, length - at));
+        for (int offset = 0; offset < length; offset += unit.length) {
+            System.arraycopy(unit, 0, result, offset, Math.min(unit.length, length - offset));
         }
         return result;
     }

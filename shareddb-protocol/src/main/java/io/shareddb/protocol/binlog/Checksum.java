@@ -51,18 +51,18 @@ public enum Checksum {
         if (this == NONE) {
             return true;
         }
-        int covered = event.readableBytes() - bytes;
-        return covered >= 0 && event.getIntLE(event.readerIndex() + covered) == compute(event, covered);
+        int coveredBytes = event.readableBytes() - bytes;
+        return coveredBytes >= 0 && event.getIntLE(event.readerIndex() + coveredBytes) == compute(event, coveredBytes);
     }
 
     /**
      * Recomputes the checksum and overwrites the last bytes of {@code event} with it. The caller keeps ownership of the
      * buffer, which must not be shared.
      */
-    public void fix(ByteBuf event) {
+    public void recompute(ByteBuf event) {
         if (this == CRC32) {
-            int covered = event.readableBytes() - bytes;
-            event.setIntLE(event.readerIndex() + covered, compute(event, covered));
+            int coveredBytes = event.readableBytes() - bytes;
+            event.setIntLE(event.readerIndex() + coveredBytes, compute(event, coveredBytes));
         }
     }
 

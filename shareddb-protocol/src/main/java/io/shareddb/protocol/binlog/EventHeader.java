@@ -34,11 +34,11 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
     /** Flag: replicas may ignore the event. */
     public static final int IGNORABLE = 0x0080;
 
-    private static final int TYPE = 4;
-    private static final int SERVER_ID = 5;
-    private static final int LENGTH = 9;
-    private static final int NEXT_POSITION = 13;
-    private static final int FLAGS = 17;
+    private static final int TYPE_OFFSET = 4;
+    private static final int SERVER_ID_OFFSET = 5;
+    private static final int LENGTH_OFFSET = 9;
+    private static final int NEXT_POSITION_OFFSET = 13;
+    private static final int FLAGS_OFFSET = 17;
 
     /**
      * Reads the header of {@code event} and advances the reader index past it. The caller keeps ownership of the
@@ -56,18 +56,13 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
     }
 
     /**
-     * Reads the header from the {@code beginning} of an event that may be incomplete. The buffer is not released and
+     * Reads the header from the {@code prefix} of an event that may be incomplete. The buffer is not released and
      * its reader index does not change.
      */
-    public static EventHeader peek(ByteBuf beginning) {
-        Fields.require(beginning, BYTES);
+    public static EventHeader peek(ByteBuf prefix) {
+        Fields.require(prefix, BYTES);
         return new EventHeader(
-                timestamp(beginning),
-                type(beginning),
-                serverId(beginning),
-                length(beginning),
-                nextPosition(beginning),
-                flags(beginning));
+                timestamp(prefix), type(prefix), serverId(prefix), length(prefix), nextPosition(prefix), flags(prefix));
     }
 
     /**
@@ -96,7 +91,7 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
     }
 
     public static int type(ByteBuf event) {
-        return event.getUnsignedByte(event.readerIndex() + TYPE);
+        return event.getUnsignedByte(event.readerIndex() + TYPE_OFFSET);
     }
 
     public static long timestamp(ByteBuf event) {
@@ -104,19 +99,19 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
     }
 
     public static long serverId(ByteBuf event) {
-        return event.getUnsignedIntLE(event.readerIndex() + SERVER_ID);
+        return event.getUnsignedIntLE(event.readerIndex() + SERVER_ID_OFFSET);
     }
 
     public static long length(ByteBuf event) {
-        return event.getUnsignedIntLE(event.readerIndex() + LENGTH);
+        return event.getUnsignedIntLE(event.readerIndex() + LENGTH_OFFSET);
     }
 
     public static long nextPosition(ByteBuf event) {
-        return event.getUnsignedIntLE(event.readerIndex() + NEXT_POSITION);
+        return event.getUnsignedIntLE(event.readerIndex() + NEXT_POSITION_OFFSET);
     }
 
     public static int flags(ByteBuf event) {
-        return event.getUnsignedShortLE(event.readerIndex() + FLAGS);
+        return event.getUnsignedShortLE(event.readerIndex() + FLAGS_OFFSET);
     }
 
     /** Returns whether the sender generated {@code event} instead of reading it from a file. */
@@ -124,25 +119,25 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
         return (flags(event) & ARTIFICIAL) != 0;
     }
 
-    /** Sets the server id in place. The buffer must not be shared. Call {@link Checksum#fix} after the last change. */
+    /** Sets the server id in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change. */
     public static void setServerId(ByteBuf event, long serverId) {
-        event.setIntLE(event.readerIndex() + SERVER_ID, (int) serverId);
+        event.setIntLE(event.readerIndex() + SERVER_ID_OFFSET, (int) serverId);
     }
 
     /**
-     * Sets the next position in place. The buffer must not be shared. Call {@link Checksum#fix} after the last change.
+     * Sets the next position in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change.
      */
     public static void setNextPosition(ByteBuf event, long nextPosition) {
-        event.setIntLE(event.readerIndex() + NEXT_POSITION, (int) nextPosition);
+        event.setIntLE(event.readerIndex() + NEXT_POSITION_OFFSET, (int) nextPosition);
     }
 
-    /** Sets the timestamp in place. The buffer must not be shared. Call {@link Checksum#fix} after the last change. */
+    /** Sets the timestamp in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change. */
     public static void setTimestamp(ByteBuf event, long timestamp) {
         event.setIntLE(event.readerIndex(), (int) timestamp);
     }
 
     static void setLength(ByteBuf event, int length) {
-        event.setIntLE(event.readerIndex() + LENGTH, length);
+        event.setIntLE(event.readerIndex() + LENGTH_OFFSET, length);
     }
 
     /** Returns a view of the bytes between the header and the checksum. */

@@ -37,25 +37,25 @@ public final class EventPacket {
      * @return whether the server requests an acknowledgement
      * @throws SqlException if the payload is an error packet
      */
-    public static boolean ackWanted(ByteBuf payload, boolean semiSync) {
+    public static boolean readAckRequest(ByteBuf payload, boolean semiSync) {
         if (ErrPacket.matches(payload)) {
             throw new SqlException(ErrPacket.read(payload));
         }
-        int first = Fields.readInt1(payload);
-        if (first != 0) {
-            throw new MalformedPacketException("binlog stream: packet starts with 0x" + Integer.toHexString(first));
+        int marker = Fields.readInt1(payload);
+        if (marker != 0) {
+            throw new MalformedPacketException("binlog stream: packet starts with 0x" + Integer.toHexString(marker));
         }
-        boolean wanted = false;
+        boolean ackRequested = false;
         if (semiSync) {
             int magic = Fields.readInt1(payload);
             if (magic != SemiSyncAck.MAGIC) {
                 throw new MalformedPacketException(
                         "binlog stream without semi-sync flags: 0x" + Integer.toHexString(magic) + " (expected: 0xef)");
             }
-            wanted = Fields.readInt1(payload) != 0;
+            ackRequested = Fields.readInt1(payload) != 0;
         }
         EventHeader.check(payload);
-        return wanted;
+        return ackRequested;
     }
 
     /**

@@ -28,6 +28,6 @@ final class EventWriter {
         int length = out.writerIndex() - start;
         ByteBuf event = out.slice(start, length);
         EventHeader.setLength(event, length);
-        checksum.fix(event);
+        checksum.recompute(event);
     }
 }

@@ -22,7 +22,7 @@ import java.nio.charset.StandardCharsets;
 public record FormatDescriptionEvent(String serverVersion, long created, Bytes fixedPartLengths, Checksum checksum) {
     private static final int BINLOG_VERSION = 4;
     private static final int VERSION_BYTES = 50;
-    private static final int CREATED = EventHeader.BYTES + 2 + VERSION_BYTES;
+    private static final int CREATED_OFFSET = EventHeader.BYTES + 2 + VERSION_BYTES;
 
     /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static FormatDescriptionEvent read(ByteBuf event) {
@@ -51,10 +51,10 @@ public record FormatDescriptionEvent(String serverVersion, long created, Bytes f
      */
     public static void detach(ByteBuf event) {
         EventHeader.check(event);
-        Fields.require(event, CREATED + 4L + 1 + 4);
+        Fields.require(event, CREATED_OFFSET + 4L + 1 + 4);
         EventHeader.setNextPosition(event, 0);
-        event.setIntLE(event.readerIndex() + CREATED, 0);
-        Checksum.CRC32.fix(event);
+        event.setIntLE(event.readerIndex() + CREATED_OFFSET, 0);
+        Checksum.CRC32.recompute(event);
     }
 
     /** Appends this event as an artificial event for the start of a stream. */

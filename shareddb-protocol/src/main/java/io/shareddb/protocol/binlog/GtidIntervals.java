@@ -50,8 +50,8 @@ public record GtidIntervals(List<Range> ranges) {
         for (Range range : sorted) {
             int last = merged.size() - 1;
             if (last >= 0 && range.start() <= merged.get(last).end()) {
-                Range before = merged.get(last);
-                merged.set(last, new Range(before.start(), Math.max(before.end(), range.end())));
+                Range previous = merged.get(last);
+                merged.set(last, new Range(previous.start(), Math.max(previous.end(), range.end())));
             } else {
                 merged.add(range);
             }
@@ -89,7 +89,7 @@ public record GtidIntervals(List<Range> ranges) {
 
     /** Returns the numbers of this set that are not in {@code other}. */
     public GtidIntervals minus(GtidIntervals other) {
-        List<Range> rest = new ArrayList<>();
+        List<Range> remaining = new ArrayList<>();
         int i = 0;
         for (Range range : ranges) {
             long start = range.start();
@@ -97,19 +97,19 @@ public record GtidIntervals(List<Range> ranges) {
                 i++;
             }
             for (int j = i; j < other.ranges.size() && start < range.end(); j++) {
-                Range hole = other.ranges.get(j);
-                if (hole.start() >= range.end()) {
+                Range excluded = other.ranges.get(j);
+                if (excluded.start() >= range.end()) {
                     break;
                 }
-                if (hole.start() > start) {
-                    rest.add(new Range(start, hole.start()));
+                if (excluded.start() > start) {
+                    remaining.add(new Range(start, excluded.start()));
                 }
-                start = Math.max(start, hole.end());
+                start = Math.max(start, excluded.end());
             }
             if (start < range.end()) {
-                rest.add(new Range(start, range.end()));
+                remaining.add(new Range(start, range.end()));
             }
         }
-        return new GtidIntervals(rest);
+        return new GtidIntervals(remaining);
     }
 }

@@ -29,12 +29,12 @@ public final class GtidSetCodec {
 
     /** Reads a set in either format. The caller keeps ownership of the buffer. */
     public static MySqlGtidSet read(ByteBuf in) {
-        long head = Fields.readInt8(in);
-        boolean tagged = head >>> 56 == 1;
-        if (!tagged && head >>> 56 != 0) {
-            throw new MalformedPacketException("GTID set of unknown format " + (head >>> 56) + " (expected: 0 or 1)");
+        long header = Fields.readInt8(in);
+        boolean tagged = header >>> 56 == 1;
+        if (!tagged && header >>> 56 != 0) {
+            throw new MalformedPacketException("GTID set of unknown format " + (header >>> 56) + " (expected: 0 or 1)");
         }
-        long count = tagged ? head << 8 >>> 16 : head;
+        long count = tagged ? header << 8 >>> 16 : header;
         TreeMap<GtidSource, GtidIntervals> sources = new TreeMap<>();
         for (long i = 0; i < count; i++) { // Each iteration consumes at least 24 bytes or throws.
             UUID uuid = GtidSource.readUuid(in);
@@ -54,7 +54,7 @@ public final class GtidSetCodec {
 
     private static String readTag(ByteBuf in) {
         int length = Fields.readInt1(in);
-        if (length % 2 != 0 || length / 2 > GtidSource.MAX_TAG) {
+        if (length % 2 != 0 || length / 2 > GtidSource.MAX_TAG_LENGTH) {
             throw new MalformedPacketException("GTID set: tag length 0x" + Integer.toHexString(length));
         }
         return Fields.readSlice(in, length / 2).toString(StandardCharsets.US_ASCII);

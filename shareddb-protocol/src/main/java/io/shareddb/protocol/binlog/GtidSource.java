@@ -13,10 +13,10 @@ import java.util.UUID;
  * @param tag up to 32 lower-case letters, digits and underscores; empty if there is no tag
  */
 public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource> {
-    static final int MAX_TAG = 32;
+    static final int MAX_TAG_LENGTH = 32;
 
     public GtidSource {
-        if (!isTag(tag)) {
+        if (!isValidTag(tag)) {
             throw new IllegalArgumentException(
                     "tag: '" + tag + "' (expected: up to 32 of a-z, 0-9 and _, not a digit first)");
         }
@@ -28,15 +28,15 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
      * @throws IllegalArgumentException if either is malformed
      */
     public static GtidSource of(String uuid, String tag) {
-        String plain = uuid.trim();
-        if (plain.length() != 36) { // UUID.fromString also accepts shorter strings.
+        String trimmed = uuid.trim();
+        if (trimmed.length() != 36) { // UUID.fromString also accepts shorter strings.
             throw new IllegalArgumentException("uuid: '" + uuid + "' (expected: 36 characters)");
         }
-        return new GtidSource(UUID.fromString(plain), tag.trim().toLowerCase(Locale.ROOT));
+        return new GtidSource(UUID.fromString(trimmed), tag.trim().toLowerCase(Locale.ROOT));
     }
 
-    static boolean isTag(String text) {
-        if (text.length() > MAX_TAG || (!text.isEmpty() && Character.isDigit(text.charAt(0)))) {
+    static boolean isValidTag(String text) {
+        if (text.length() > MAX_TAG_LENGTH || (!text.isEmpty() && Character.isDigit(text.charAt(0)))) {
             return false;
         }
         return text.chars().allMatch(c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_');

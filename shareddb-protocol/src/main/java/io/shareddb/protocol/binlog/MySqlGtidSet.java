@@ -35,7 +35,7 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
      * @throws IllegalArgumentException if {@code text} is malformed
      */
     public static MySqlGtidSet parse(String text) {
-        return GtidSetText.parse(text);
+        return GtidSetParser.parse(text);
     }
 
     public boolean isEmpty() {
@@ -71,27 +71,27 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
     }
 
     public MySqlGtidSet plus(MySqlGtidSet other) {
-        TreeMap<GtidSource, GtidIntervals> all = new TreeMap<>(sources);
-        other.sources.forEach((source, numbers) -> all.merge(source, numbers, GtidIntervals::plus));
-        return new MySqlGtidSet(all);
+        TreeMap<GtidSource, GtidIntervals> union = new TreeMap<>(sources);
+        other.sources.forEach((source, numbers) -> union.merge(source, numbers, GtidIntervals::plus));
+        return new MySqlGtidSet(union);
     }
 
     public MySqlGtidSet minus(MySqlGtidSet other) {
-        TreeMap<GtidSource, GtidIntervals> rest = new TreeMap<>();
-        sources.forEach((source, numbers) -> rest.put(source, numbers.minus(other.numbers(source))));
-        return new MySqlGtidSet(rest);
+        TreeMap<GtidSource, GtidIntervals> remaining = new TreeMap<>();
+        sources.forEach((source, numbers) -> remaining.put(source, numbers.minus(other.numbers(source))));
+        return new MySqlGtidSet(remaining);
     }
 
     /** Returns MySQL's text format without its line breaks, for example {@code uuid:1-3:7:tag:1-2,uuid:1}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        @Nullable UUID last = null;
+        @Nullable UUID previousUuid = null;
         for (Map.Entry<GtidSource, GtidIntervals> entry : sources.entrySet()) {
             GtidSource source = entry.getKey();
-            if (!source.uuid().equals(last)) {
-                text.append(last == null ? "" : ",").append(source.uuid());
-                last = source.uuid();
+            if (!source.uuid().equals(previousUuid)) {
+                text.append(previousUuid == null ? "" : ",").append(source.uuid());
+                previousUuid = source.uuid();
             }
             if (!source.tag().isEmpty()) {
                 text.append(':').append(source.tag());
@@ -102,23 +102,23 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
     }
 
     /** Parses the text format of GTID sets. */
-    private static final class GtidSetText {
-        private GtidSetText() {}
+    private static final class GtidSetParser {
+        private GtidSetParser() {}
 
         static MySqlGtidSet parse(String text) {
-            TreeMap<GtidSource, List<Range>> found = new TreeMap<>();
+            TreeMap<GtidSource, List<Range>> rangesBySource = new TreeMap<>();
             for (String part : text.split(",", -1)) {
                 if (!part.isBlank()) {
-                    parseSource(part, found);
+                    parseSource(part, rangesBySource);
                 }
             }
             TreeMap<GtidSource, GtidIntervals> sources = new TreeMap<>();
-            found.forEach((source, ranges) -> sources.put(source, GtidIntervals.of(ranges)));
+            rangesBySource.forEach((source, ranges) -> sources.put(source, GtidIntervals.of(ranges)));
             return new MySqlGtidSet(sources);
         }
 
         /** Parses one {@code uuid:range:range:tag:range}. Ignores empty ranges such as {@code 5-4}, as MySQL does. */
-        private static void parseSource(String text, Map<GtidSource, List<Range>> found) {
+        private static void parseSource(String text, Map<GtidSource, List<Range>> rangesBySource) {
             String[] parts = text.split(":", -1);
             GtidSource source = GtidSource.of(parts[0], "");
             for (int i = 1; i < parts.length; i++) {
@@ -131,18 +131,20 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
                     continue;
                 }
                 int dash = part.indexOf('-');
-                long start = number(dash < 0 ? part : part.substring(0, dash));
-                long end = dash < 0 ? start : number(part.substring(dash + 1));
+                long start = parseNumber(dash < 0 ? part : part.substring(0, dash));
+                long end = dash < 0 ? start : parseNumber(part.substring(dash + 1));
                 if (start < 1 || end == Long.MAX_VALUE) {
                     throw new IllegalArgumentException("gtid set: '" + part + "' (expected: numbers of 1 to 2^63 - 2)");
                 }
                 if (end >= start) {
-                    found.computeIfAbsent(source, key -> new ArrayList<>()).add(new Range(start, end + 1));
+                    rangesBySource
+                            .computeIfAbsent(source, key -> new ArrayList<>())
+                            .add(new Range(start, end + 1));
                 }
             }
         }
 
-        private static long number(String text) {
+        private static long parseNumber(String text) {
             try {
                 return Long.parseLong(text.trim());
             } catch (NumberFormatException e) {

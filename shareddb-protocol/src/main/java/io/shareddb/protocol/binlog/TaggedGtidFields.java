@@ -21,7 +21,7 @@ import java.util.UUID;
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/PageLibsMysqlSerialization.html">manual</a>
  */
 final class TaggedGtidFields {
-    private static final int LAST_FIELD = 8;
+    private static final int LAST_FIELD_ID = 8;
 
     private int flags;
     private UUID uuid = new UUID(0, 0);
@@ -41,16 +41,16 @@ final class TaggedGtidFields {
         readInt(body); // size
         readInt(body); // last field that must be understood
         TaggedGtidFields fields = new TaggedGtidFields();
-        long previous = -1;
+        long previousId = -1;
         while (body.isReadable()) {
             long id = readInt(body);
-            if (id > LAST_FIELD) {
+            if (id > LAST_FIELD_ID) {
                 break;
             }
-            if (id <= previous) {
-                throw new MalformedPacketException("tagged GTID event: field " + id + " after field " + previous);
+            if (id <= previousId) {
+                throw new MalformedPacketException("tagged GTID event: field " + id + " after field " + previousId);
             }
-            previous = id;
+            previousId = id;
             fields.readField((int) id, body);
         }
         return fields;
@@ -83,15 +83,15 @@ final class TaggedGtidFields {
     }
 
     private static long readInt(ByteBuf body) {
-        int first = Fields.readInt1(body);
-        int more = Integer.numberOfTrailingZeros(~first); // 0 to 8
-        if (more == 8) {
+        int firstByte = Fields.readInt1(body);
+        int extraBytes = Integer.numberOfTrailingZeros(~firstByte); // 0 to 8
+        if (extraBytes == 8) {
             return Fields.readInt8(body);
         }
-        Fields.require(body, more);
-        long value = (long) first >>> (more + 1);
-        for (int i = 0; i < more; i++) {
-            value |= (long) body.readUnsignedByte() << (8 * i + 7 - more);
+        Fields.require(body, extraBytes);
+        long value = (long) firstByte >>> (extraBytes + 1);
+        for (int i = 0; i < extraBytes; i++) {
+            value |= (long) body.readUnsignedByte() << (8 * i + 7 - extraBytes);
         }
         return value;
     }

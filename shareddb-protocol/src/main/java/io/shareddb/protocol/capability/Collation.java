@@ -30,31 +30,31 @@ public final class Collation {
     public static Charset charset(int id) {
         return switch (id) {
             case 63 -> StandardCharsets.ISO_8859_1; // Binary: one character per byte, so that no data is lost.
-            case 5, 8, 15, 31, 47, 48, 49, 94 -> platform("windows-1252"); // MySQL calls this latin1.
+            case 5, 8, 15, 31, 47, 48, 49, 94 -> charsetOrLatin1("windows-1252"); // MySQL calls this latin1.
             case 11, 65 -> StandardCharsets.US_ASCII;
-            case 9, 2, 21, 27, 77 -> platform("ISO-8859-2");
-            case 30, 78 -> platform("ISO-8859-9");
-            case 20, 41, 42, 79 -> platform("ISO-8859-13");
-            case 25, 70 -> platform("ISO-8859-7");
-            case 16, 71 -> platform("ISO-8859-8");
-            case 14, 23, 50, 51, 52 -> platform("windows-1251");
-            case 26, 34, 44, 66, 99 -> platform("windows-1250");
-            case 29, 58, 59 -> platform("windows-1257");
-            case 57, 67 -> platform("windows-1256");
-            case 7, 74 -> platform("KOI8-R");
-            case 22, 75 -> platform("KOI8-U");
-            case 36, 68 -> platform("IBM866");
-            case 40, 81 -> platform("IBM852");
-            case 4, 80 -> platform("IBM850");
-            case 13, 88 -> platform("Shift_JIS");
-            case 95, 96 -> platform("windows-31j");
-            case 12, 91, 97, 98 -> platform("EUC-JP");
-            case 19, 85 -> platform("EUC-KR");
-            case 24, 86 -> platform("GB2312");
-            case 28, 87 -> platform("GBK");
-            case 248, 249, 250 -> platform("GB18030");
-            case 1, 84 -> platform("Big5");
-            case 18, 89 -> platform("TIS-620");
+            case 9, 2, 21, 27, 77 -> charsetOrLatin1("ISO-8859-2");
+            case 30, 78 -> charsetOrLatin1("ISO-8859-9");
+            case 20, 41, 42, 79 -> charsetOrLatin1("ISO-8859-13");
+            case 25, 70 -> charsetOrLatin1("ISO-8859-7");
+            case 16, 71 -> charsetOrLatin1("ISO-8859-8");
+            case 14, 23, 50, 51, 52 -> charsetOrLatin1("windows-1251");
+            case 26, 34, 44, 66, 99 -> charsetOrLatin1("windows-1250");
+            case 29, 58, 59 -> charsetOrLatin1("windows-1257");
+            case 57, 67 -> charsetOrLatin1("windows-1256");
+            case 7, 74 -> charsetOrLatin1("KOI8-R");
+            case 22, 75 -> charsetOrLatin1("KOI8-U");
+            case 36, 68 -> charsetOrLatin1("IBM866");
+            case 40, 81 -> charsetOrLatin1("IBM852");
+            case 4, 80 -> charsetOrLatin1("IBM850");
+            case 13, 88 -> charsetOrLatin1("Shift_JIS");
+            case 95, 96 -> charsetOrLatin1("windows-31j");
+            case 12, 91, 97, 98 -> charsetOrLatin1("EUC-JP");
+            case 19, 85 -> charsetOrLatin1("EUC-KR");
+            case 24, 86 -> charsetOrLatin1("GB2312");
+            case 28, 87 -> charsetOrLatin1("GBK");
+            case 248, 249, 250 -> charsetOrLatin1("GB18030");
+            case 1, 84 -> charsetOrLatin1("Big5");
+            case 18, 89 -> charsetOrLatin1("TIS-620");
             default -> StandardCharsets.UTF_8;
         };
     }
@@ -64,26 +64,28 @@ public final class Collation {
      * that a connection cannot use.
      */
     public static Charset columnCharset(int collation) {
-        int id = within(collation, 1024, 2047) ? collation - 1024 : collation; // MariaDB's NO PAD variants
+        int id = inRange(collation, 1024, 2047) ? collation - 1024 : collation; // MariaDB's NO PAD variants
         if (id == 56 || id == 62) {
             return StandardCharsets.UTF_16LE;
         }
-        if (within(id, 60, 61) || within(id, 160, 183) || within(id, 736, 738) || within(id, 3072, 3327)) {
-            return platform("UTF-32BE");
+        if (inRange(id, 60, 61) || inRange(id, 160, 183) || inRange(id, 736, 738) || inRange(id, 3072, 3327)) {
+            return charsetOrLatin1("UTF-32BE");
         }
-        boolean ucs2 = id == 35 || id == 90 || within(id, 128, 159) || within(id, 640, 642) || within(id, 2560, 2815);
-        boolean utf16 = within(id, 54, 55) || within(id, 101, 124) || within(id, 672, 674) || within(id, 2816, 3071);
+        boolean ucs2 =
+                id == 35 || id == 90 || inRange(id, 128, 159) || inRange(id, 640, 642) || inRange(id, 2560, 2815);
+        boolean utf16 =
+                inRange(id, 54, 55) || inRange(id, 101, 124) || inRange(id, 672, 674) || inRange(id, 2816, 3071);
         return ucs2 || utf16 ? StandardCharsets.UTF_16BE : charset(id);
     }
 
-    private static boolean within(int id, int first, int last) {
+    private static boolean inRange(int id, int first, int last) {
         return id >= first && id <= last;
     }
 
     /**
      * Returns the named character set. If the Java platform lacks it, returns ISO-8859-1, which preserves the bytes.
      */
-    private static Charset platform(String name) {
+    private static Charset charsetOrLatin1(String name) {
         return Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.ISO_8859_1;
     }
 }

@@ -30,7 +30,7 @@ public record ServerStatus(int bits) {
      * Returns only the flags that outlast a single response: the transaction state, autocommit and the SQL parsing
      * modes.
      */
-    public ServerStatus ofSession() {
+    public ServerStatus sessionFlags() {
         int mask = StatusFlag.IN_TRANSACTION.mask()
                 | StatusFlag.AUTOCOMMIT.mask()
                 | StatusFlag.IN_READ_ONLY_TRANSACTION.mask()

@@ -22,10 +22,10 @@ import java.nio.charset.StandardCharsets;
  *
  * @param flags a combination of the flag constants
  * @param serverId the replica's server id, unsigned 32 bits
- * @param have the transactions that the replica already has
+ * @param executedGtids the transactions that the replica already has
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_binlog_dump_gtid.html">manual</a>
  */
-public record ComBinlogDumpGtid(int flags, long serverId, String file, long position, MySqlGtidSet have)
+public record ComBinlogDumpGtid(int flags, long serverId, String file, long position, MySqlGtidSet executedGtids)
         implements Command {
     /** Flag: send an EOF packet instead of waiting for more events. */
     public static final int NON_BLOCK = 0x0001;
@@ -37,9 +37,9 @@ public record ComBinlogDumpGtid(int flags, long serverId, String file, long posi
 
     private static final long FILE_START = 4;
 
-    /** Returns the command for a replica that already has the transactions in {@code have}. */
-    public static ComBinlogDumpGtid of(long serverId, MySqlGtidSet have) {
-        return new ComBinlogDumpGtid(0, serverId, "", FILE_START, have);
+    /** Returns the command for a replica that already has the transactions in {@code executedGtids}. */
+    public static ComBinlogDumpGtid of(long serverId, MySqlGtidSet executedGtids) {
+        return new ComBinlogDumpGtid(0, serverId, "", FILE_START, executedGtids);
     }
 
     static ComBinlogDumpGtid read(ByteBuf payload) {
@@ -59,7 +59,7 @@ public record ComBinlogDumpGtid(int flags, long serverId, String file, long posi
         out.writeLongLE(position);
         int lengthIndex = out.writerIndex();
         out.writeIntLE(0);
-        GtidSetCodec.write(have, out);
+        GtidSetCodec.write(executedGtids, out);
         out.setIntLE(lengthIndex, out.writerIndex() - lengthIndex - 4);
     }
 

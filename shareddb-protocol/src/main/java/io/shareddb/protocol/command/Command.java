@@ -162,17 +162,17 @@ public sealed interface Command extends Payload
      * int&lt;1&gt; 0x07 | int&lt;1&gt; flags
      * </pre>
      *
-     * @param what selects the state to flush: 01 privileges, 02 logs, 04 tables and so on
+     * @param flags selects the state to flush: 01 privileges, 02 logs, 04 tables and so on
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_refresh.html">manual</a>
      */
-    record ComRefresh(int what) implements Command {
+    record ComRefresh(int flags) implements Command {
         static ComRefresh read(ByteBuf payload) {
             return new ComRefresh(Fields.readInt1(payload));
         }
 
         @Override
         public void write(ByteBuf out) {
-            out.writeByte(code()).writeByte(what);
+            out.writeByte(code()).writeByte(flags);
         }
 
         @Override
@@ -188,7 +188,7 @@ public sealed interface Command extends Payload
      * int&lt;1&gt; 0x08 | rest: shutdown type, usually empty or a zero byte
      * </pre>
      */
-    record ComShutdown(Bytes how) implements Command {
+    record ComShutdown(Bytes shutdownType) implements Command {
         static ComShutdown read(ByteBuf payload) {
             return new ComShutdown(Fields.readRest(payload));
         }
@@ -196,7 +196,7 @@ public sealed interface Command extends Payload
         @Override
         public void write(ByteBuf out) {
             out.writeByte(code());
-            how.write(out);
+            shutdownType.write(out);
         }
 
         @Override
@@ -255,17 +255,17 @@ public sealed interface Command extends Payload
      * int&lt;1&gt; 0x0C | int&lt;4&gt; connection
      * </pre>
      *
-     * @param connection the connection id, unsigned 32 bits
+     * @param connectionId the connection id, unsigned 32 bits
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_kill.html">manual</a>
      */
-    record ComProcessKill(long connection) implements Command {
+    record ComProcessKill(long connectionId) implements Command {
         static ComProcessKill read(ByteBuf payload) {
             return new ComProcessKill(Fields.readInt4(payload));
         }
 
         @Override
         public void write(ByteBuf out) {
-            out.writeByte(code()).writeIntLE((int) connection);
+            out.writeByte(code()).writeIntLE((int) connectionId);
         }
 
         @Override

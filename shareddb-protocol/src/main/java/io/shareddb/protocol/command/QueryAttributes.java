@@ -39,9 +39,9 @@ public record QueryAttributes(List<QueryAttribute> attributes) {
 
     static QueryAttributes read(ByteBuf payload) {
         long count = Fields.readLengthEncodedInt(payload);
-        long sets = Fields.readLengthEncodedInt(payload);
-        if (sets != 1) {
-            throw new MalformedPacketException("query attributes: " + sets + " sets (expected: 1)");
+        long setCount = Fields.readLengthEncodedInt(payload);
+        if (setCount != 1) {
+            throw new MalformedPacketException("query attributes: " + setCount + " sets (expected: 1)");
         }
         if (count == 0) {
             return NONE;
@@ -49,19 +49,19 @@ public record QueryAttributes(List<QueryAttribute> attributes) {
         if (count < 0 || count > payload.readableBytes()) {
             throw new MalformedPacketException("query attributes: count " + Long.toUnsignedString(count));
         }
-        ByteBuf nulls = Fields.readSlice(payload, (count + 7) / 8);
+        ByteBuf nullBitmap = Fields.readSlice(payload, (count + 7) / 8);
         if (Fields.readInt1(payload) != 1) {
             throw new MalformedPacketException("query attributes without their types");
         }
-        List<QueryAttribute> untyped = new ArrayList<>();
+        List<QueryAttribute> withoutValues = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int type = Fields.readInt2(payload);
-            untyped.add(new QueryAttribute(Fields.readLengthEncodedString(payload), type, null));
+            withoutValues.add(new QueryAttribute(Fields.readLengthEncodedString(payload), type, null));
         }
-        List<QueryAttribute> attributes = new ArrayList<>(untyped.size());
+        List<QueryAttribute> attributes = new ArrayList<>(withoutValues.size());
         for (int i = 0; i < count; i++) {
-            boolean isNull = (nulls.getByte(nulls.readerIndex() + i / 8) >> i % 8 & 1) == 1;
-            QueryAttribute attribute = untyped.get(i);
+            boolean isNull = (nullBitmap.getByte(nullBitmap.readerIndex() + i / 8) >> i % 8 & 1) == 1;
+            QueryAttribute attribute = withoutValues.get(i);
             Bytes value = isNull ? null : readValue(payload, attribute.type());
             attributes.add(new QueryAttribute(attribute.name(), attribute.type(), value));
         }
@@ -78,13 +78,13 @@ public record QueryAttributes(List<QueryAttribute> attributes) {
         if (attributes.isEmpty()) {
             return;
         }
-        byte[] nulls = new byte[(attributes.size() + 7) / 8];
+        byte[] nullBitmap = new byte[(attributes.size() + 7) / 8];
         for (int i = 0; i < attributes.size(); i++) {
             if (attributes.get(i).value() == null) {
-                nulls[i / 8] |= (byte) (1 << i % 8);
+                nullBitmap[i / 8] |= (byte) (1 << i % 8);
             }
         }
-        out.writeBytes(nulls).writeByte(1);
+        out.writeBytes(nullBitmap).writeByte(1);
         for (QueryAttribute attribute : attributes) {
             out.writeShortLE(attribute.type());
             Fields.writeLengthEncodedString(out, attribute.name());

@@ -47,13 +47,13 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
     private static final int MAX_HANDSHAKE_BYTES = 1 << 20; // Greetings, keys and errors are far smaller.
 
     /** The login phase, which determines how the next payload from the server is interpreted. */
-    private sealed interface Phase permits AwaitGreeting, StartTls, AwaitVerdict {}
+    private sealed interface Phase permits AwaitGreeting, StartTls, AwaitAuthResult {}
 
     private record AwaitGreeting() implements Phase {}
 
     private record StartTls() implements Phase {}
 
-    private record AwaitVerdict(Greeting greeting, Capabilities capabilities, ClientExchange exchange)
+    private record AwaitAuthResult(Greeting greeting, Capabilities capabilities, ClientExchange exchange)
             implements Phase {}
 
     private final ClientLoginConfig config;
@@ -111,8 +111,8 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
             }
             if (phase instanceof AwaitGreeting) {
                 onGreeting(ctx, payload);
-            } else if (phase instanceof AwaitVerdict verdict) {
-                onVerdict(ctx, payload, verdict);
+            } else if (phase instanceof AwaitAuthResult authPhase) {
+                onAuthResult(ctx, payload, authPhase);
             } else {
                 throw new MalformedPacketException("the server spoke before the client logged in");
             }
@@ -142,11 +142,11 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
         ctx.writeAndFlush(new SslRequest(capabilities, config.maxPacketBytes(), config.collation()));
         SslHandler handler = tls.newHandler(ctx.alloc());
         ctx.pipeline().addFirst(handler);
-        handler.handshakeFuture().addListener(done -> {
-            if (done.isSuccess()) {
+        handler.handshakeFuture().addListener(future -> {
+            if (future.isSuccess()) {
                 logIn(ctx, greeting, capabilities);
             } else {
-                fail(ctx, done.cause());
+                fail(ctx, future.cause());
             }
         });
     }
@@ -156,35 +156,36 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
         // If the server's method is unsupported, offer a supported one. The server then switches to the account's
         // method.
         ClientExchange exchange = ClientExchange.of(
-                        method, config.secret(), greeting.nonce(), isPrivate(ctx), config.requestPublicKey())
-                .orElseGet(() -> exchange(ctx, NativePassword.NAME, greeting.nonce()));
-        phase = new AwaitVerdict(greeting, capabilities, exchange);
+                        method, config.secret(), greeting.nonce(), isSecureTransport(ctx), config.requestPublicKey())
+                .orElseGet(() -> newExchange(ctx, NativePassword.NAME, greeting.nonce()));
+        phase = new AwaitAuthResult(greeting, capabilities, exchange);
         ctx.writeAndFlush(new LoginPacket(
                 capabilities,
                 config.maxPacketBytes(),
                 config.collation(),
                 config.user(),
-                exchange.answer(),
+                exchange.initialResponse(),
                 config.database(),
                 capabilities.has(PLUGIN_AUTH) ? exchange.method() : null,
                 config.attributes(),
                 0));
     }
 
-    private void onVerdict(ChannelHandlerContext ctx, ByteBuf payload, AwaitVerdict verdict) {
+    private void onAuthResult(ChannelHandlerContext ctx, ByteBuf payload, AwaitAuthResult authPhase) {
         Fields.require(payload, 1);
         int header = payload.getUnsignedByte(payload.readerIndex());
         switch (header) {
-            case OkPacket.HEADER -> succeed(ctx, OkPacket.read(payload, verdict.capabilities()), verdict);
+            case OkPacket.HEADER -> succeed(ctx, OkPacket.read(payload, authPhase.capabilities()), authPhase);
             case ErrPacket.HEADER -> throw new SqlException(ErrPacket.read(payload));
             case AuthSwitchRequest.HEADER -> {
                 AuthSwitchRequest request = AuthSwitchRequest.read(payload);
-                ClientExchange exchange = exchange(ctx, request.method(), nonceOf(request));
-                phase = new AwaitVerdict(verdict.greeting(), verdict.capabilities(), exchange);
-                ctx.writeAndFlush(exchange.answer().toByteBuf());
+                ClientExchange exchange = newExchange(ctx, request.method(), nonceOf(request));
+                phase = new AwaitAuthResult(authPhase.greeting(), authPhase.capabilities(), exchange);
+                ctx.writeAndFlush(exchange.initialResponse().toByteBuf());
             }
             case AuthMoreData.HEADER ->
-                verdict.exchange()
+                authPhase
+                        .exchange()
                         .onMoreData(AuthMoreData.read(payload).data())
                         .ifPresent(answer -> ctx.writeAndFlush(answer.toByteBuf()));
             default ->
@@ -197,12 +198,12 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
      * Returns whether the password may be sent in clear text. This is safe over TLS and over a Unix socket, where
      * servers also expect clear text.
      */
-    private boolean isPrivate(ChannelHandlerContext ctx) {
-        return config.tls() != null || EventLoops.isDomain(ctx.channel());
+    private boolean isSecureTransport(ChannelHandlerContext ctx) {
+        return config.tls() != null || EventLoops.isDomainSocket(ctx.channel());
     }
 
-    private ClientExchange exchange(ChannelHandlerContext ctx, String method, Nonce nonce) {
-        return ClientExchange.of(method, config.secret(), nonce, isPrivate(ctx), config.requestPublicKey())
+    private ClientExchange newExchange(ChannelHandlerContext ctx, String method, Nonce nonce) {
+        return ClientExchange.of(method, config.secret(), nonce, isSecureTransport(ctx), config.requestPublicKey())
                 .orElseThrow(() -> new AuthenticationException("the server wants method " + method
                         + " for this account (expected: mysql_native_password or caching_sha2_password)"));
     }
@@ -216,11 +217,11 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
         return new Nonce(data.slice(0, Nonce.LENGTH));
     }
 
-    private void succeed(ChannelHandlerContext ctx, OkPacket ok, AwaitVerdict verdict) {
+    private void succeed(ChannelHandlerContext ctx, OkPacket ok, AwaitAuthResult authPhase) {
         cancelTimeout();
         decoder.setMaxPayloadBytes(config.maxPacketBytes());
         ctx.pipeline().remove(this);
-        session.complete(new ClientSession(verdict.greeting(), verdict.capabilities(), ok, config.tls() != null));
+        session.complete(new ClientSession(authPhase.greeting(), authPhase.capabilities(), ok, config.tls() != null));
     }
 
     private void fail(ChannelHandlerContext ctx, Throwable cause) {
@@ -230,9 +231,9 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
     }
 
     private void cancelTimeout() {
-        ScheduledFuture<?> running = timeout;
-        if (running != null) {
-            running.cancel(false);
+        ScheduledFuture<?> timer = timeout;
+        if (timer != null) {
+            timer.cancel(false);
             timeout = null;
         }
     }

@@ -44,7 +44,7 @@ public record Greeting(
     /** The first byte of the payload. */
     public static final int PROTOCOL_VERSION = 10;
 
-    private static final int FIRST_PART = 8;
+    private static final int NONCE_PREFIX_BYTES = 8;
 
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static Greeting read(ByteBuf payload) {
@@ -55,7 +55,7 @@ public record Greeting(
         }
         String version = Fields.readTerminatedString(payload);
         long threadId = Fields.readInt4(payload);
-        Bytes first = Fields.readBytes(payload, FIRST_PART);
+        Bytes noncePrefix = Fields.readBytes(payload, NONCE_PREFIX_BYTES);
         Fields.skip(payload, 1);
         long bits = Fields.readInt2(payload);
         int collation = Fields.readInt1(payload);
@@ -67,7 +67,7 @@ public record Greeting(
         if (capabilities.isMariaDb()) {
             capabilities = new Capabilities(bits | extended << 32);
         }
-        Nonce nonce = new Nonce(first.plus(Fields.readBytes(payload, Nonce.LENGTH - FIRST_PART)));
+        Nonce nonce = new Nonce(noncePrefix.concat(Fields.readBytes(payload, Nonce.LENGTH - NONCE_PREFIX_BYTES)));
         Fields.skip(payload, 1);
         @Nullable String method = null;
         if (capabilities.has(Capability.PLUGIN_AUTH)) {
@@ -88,13 +88,13 @@ public record Greeting(
         out.writeByte(PROTOCOL_VERSION);
         Fields.writeTerminatedString(out, serverVersion);
         out.writeIntLE((int) threadId);
-        nonce.bytes().slice(0, FIRST_PART).write(out);
+        nonce.bytes().slice(0, NONCE_PREFIX_BYTES).write(out);
         out.writeByte(0);
         out.writeShortLE(capabilities.lower()).writeByte(collation).writeShortLE(status.bits());
         out.writeShortLE(capabilities.lower() >>> 16);
         out.writeByte(authMethod == null ? 0 : Nonce.LENGTH + 1).writeZero(6);
         out.writeIntLE(capabilities.isMariaDb() ? capabilities.upper() : 0);
-        nonce.bytes().slice(FIRST_PART, Nonce.LENGTH).write(out);
+        nonce.bytes().slice(NONCE_PREFIX_BYTES, Nonce.LENGTH).write(out);
         out.writeByte(0);
         if (authMethod != null) {
             out.writeCharSequence(authMethod, StandardCharsets.UTF_8);

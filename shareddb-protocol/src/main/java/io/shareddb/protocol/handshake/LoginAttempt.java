@@ -27,8 +27,8 @@ public record LoginAttempt(
         return new LoginAttempt(login, capabilities, peer, encrypted, given, nonce);
     }
 
-    LoginAttempt with(Nonce next) {
-        return new LoginAttempt(login, capabilities, peer, encrypted, passwordGiven, next);
+    LoginAttempt withNonce(Nonce newNonce) {
+        return new LoginAttempt(login, capabilities, peer, encrypted, passwordGiven, newNonce);
     }
 
     public String user() {

@@ -57,9 +57,9 @@ public record LoginPacket(
         implements Payload {
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static LoginPacket read(ByteBuf payload) {
-        LoginHead head = LoginHead.read(payload);
-        Capabilities capabilities = head.capabilities();
-        Charset charset = charset(head.collation());
+        LoginHeader header = LoginHeader.read(payload);
+        Capabilities capabilities = header.capabilities();
+        Charset charset = charset(header.collation());
         String user = Fields.readTerminatedString(payload, charset);
         Bytes response = readAuthResponse(payload, capabilities);
         @Nullable String database = null;
@@ -80,8 +80,8 @@ public record LoginPacket(
         }
         return new LoginPacket(
                 capabilities,
-                head.maxPacketBytes(),
-                head.collation(),
+                header.maxPacketBytes(),
+                header.collation(),
                 user,
                 response,
                 database,
@@ -110,7 +110,7 @@ public record LoginPacket(
 
     @Override
     public void write(ByteBuf out) {
-        new LoginHead(capabilities, maxPacketBytes, collation).write(out);
+        new LoginHeader(capabilities, maxPacketBytes, collation).write(out);
         Fields.writeTerminatedString(out, user, charset(collation));
         if (capabilities.has(PLUGIN_AUTH_LENENC_CLIENT_DATA)) {
             Fields.writeLengthEncodedBytes(out, authResponse);

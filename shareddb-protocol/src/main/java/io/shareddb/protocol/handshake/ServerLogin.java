@@ -62,17 +62,17 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     /**
      * Extends the timeout while the server verifies credentials, so that a busy server does not time the client out.
      */
-    private static final int JUDGING_FACTOR = 6;
+    private static final int VERIFICATION_TIMEOUT_FACTOR = 6;
 
     /** The login phase, which determines how the next payload from the client is interpreted. */
-    private sealed interface Phase permits AwaitLogin, AwaitAnswer, Judging, Done {}
+    private sealed interface Phase permits AwaitLogin, AwaitAuthResponse, Verifying, Done {}
 
     private record AwaitLogin(Nonce nonce, boolean encrypted) implements Phase {}
 
-    private record AwaitAnswer(LoginAttempt attempt, ServerExchange exchange) implements Phase {}
+    private record AwaitAuthResponse(LoginAttempt attempt, ServerExchange exchange) implements Phase {}
 
     /** Credentials are being verified. A client packet is a protocol error in this phase. */
-    private record Judging() implements Phase {}
+    private record Verifying() implements Phase {}
 
     private record Done() implements Phase {}
 
@@ -82,7 +82,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     private final SecureRandom random;
     private final SequenceCounter sequence;
     private final CompletableFuture<LoginAttempt> session = new CompletableFuture<>();
-    private Phase phase = new Judging();
+    private Phase phase = new Verifying();
     private @Nullable ScheduledFuture<?> timeout;
 
     private ServerLogin(
@@ -132,17 +132,17 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         if (ctx.channel().isActive()) {
-            greet(ctx);
+            sendGreeting(ctx);
         }
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        greet(ctx);
+        sendGreeting(ctx);
         ctx.fireChannelActive();
     }
 
-    private void greet(ChannelHandlerContext ctx) {
+    private void sendGreeting(ChannelHandlerContext ctx) {
         if (timeout != null || session.isDone()) {
             return; // The greeting has already been sent.
         }
@@ -152,13 +152,13 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
                 config.serverVersion(),
                 config.threadId(),
                 nonce,
-                offered(),
+                offeredCapabilities(),
                 config.collation(),
                 config.status(),
-                offered().has(PLUGIN_AUTH) ? config.defaultMethod() : null));
+                offeredCapabilities().has(PLUGIN_AUTH) ? config.defaultMethod() : null));
     }
 
-    private Capabilities offered() {
+    private Capabilities offeredCapabilities() {
         return config.tls() == null
                 ? config.capabilities().without(SSL)
                 : config.capabilities().with(SSL);
@@ -168,7 +168,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     private void enter(ChannelHandlerContext ctx, Phase next) {
         cancelTimeout();
         phase = next;
-        long millis = config.timeout().toMillis() * (next instanceof Judging ? JUDGING_FACTOR : 1);
+        long millis = config.timeout().toMillis() * (next instanceof Verifying ? VERIFICATION_TIMEOUT_FACTOR : 1);
         timeout = ctx.executor().schedule(() -> onTimeout(ctx, millis), millis, TimeUnit.MILLISECONDS);
     }
 
@@ -183,13 +183,13 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf payload = (ByteBuf) message;
         try {
-            if (phase instanceof AwaitLogin awaited) {
-                onLogin(ctx, payload, awaited);
-            } else if (phase instanceof AwaitAnswer awaited) {
-                Bytes answer = Bytes.of(payload);
-                boolean given = !CachingSha2Password.isEmptyPassword(answer);
-                judge(ctx, awaited.attempt().withPasswordGiven(given), awaited.exchange(), answer);
-            } else if (phase instanceof Judging) {
+            if (phase instanceof AwaitLogin currentPhase) {
+                onLogin(ctx, payload, currentPhase);
+            } else if (phase instanceof AwaitAuthResponse awaited) {
+                Bytes response = Bytes.of(payload);
+                boolean passwordGiven = !CachingSha2Password.isEmptyPassword(response);
+                verify(ctx, awaited.attempt().withPasswordGiven(passwordGiven), awaited.exchange(), response);
+            } else if (phase instanceof Verifying) {
                 throw new MalformedPacketException("the client spoke out of turn while it logged in");
             }
         } catch (MalformedPacketException e) {
@@ -199,47 +199,53 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void onLogin(ChannelHandlerContext ctx, ByteBuf payload, AwaitLogin awaited) {
+    private void onLogin(ChannelHandlerContext ctx, ByteBuf payload, AwaitLogin currentPhase) {
         SslContext tls = config.tls();
-        if (tls != null && !awaited.encrypted() && SslRequest.matches(payload)) {
-            phase = new AwaitLogin(awaited.nonce(), true);
+        if (tls != null && !currentPhase.encrypted() && SslRequest.matches(payload)) {
+            phase = new AwaitLogin(currentPhase.nonce(), true);
             startTls(ctx, tls);
             return;
         }
         LoginPacket login = LoginPacket.read(payload);
         LoginAttempt attempt = new LoginAttempt(
                 login,
-                offered().and(login.capabilities()),
+                offeredCapabilities().and(login.capabilities()),
                 ctx.channel().remoteAddress(),
-                awaited.encrypted(),
+                currentPhase.encrypted(),
                 !CachingSha2Password.isEmptyPassword(login.authResponse()),
-                awaited.nonce());
-        enter(ctx, new Judging());
-        then(ctx, authenticator.credential(attempt), found -> {
-            Credential credential = found.orElseGet(this::decoy);
+                currentPhase.nonce());
+        enter(ctx, new Verifying());
+        continueWith(ctx, authenticator.credential(attempt), found -> {
+            Credential credential = found.orElseGet(this::decoyCredential);
             String method = login.authMethod() == null ? NativePassword.NAME : login.authMethod();
-            boolean known = credential.methods().contains(method);
+            boolean methodSupported = credential.methods().contains(method);
             // A client that does not support the greeting's method names another one. Some clients then omit the
             // response.
-            if (known
+            if (methodSupported
                     && (method.equals(config.defaultMethod())
                             || !attempt.capabilities().has(PLUGIN_AUTH))) {
-                judge(ctx, attempt, exchange(method, credential, awaited.nonce(), attempt), login.authResponse());
+                verify(
+                        ctx,
+                        attempt,
+                        newExchange(method, credential, currentPhase.nonce(), attempt),
+                        login.authResponse());
             } else {
                 String preferred = credential.methods().get(0);
-                boolean lacksIt = !known && preferred.equals(config.defaultMethod()) && !method.equals(preferred);
-                boolean own = known || (lacksIt && credential.fallbacks().contains(method));
-                switchMethod(ctx, attempt, credential, own ? method : preferred);
+                boolean lacksPreferredMethod =
+                        !methodSupported && preferred.equals(config.defaultMethod()) && !method.equals(preferred);
+                boolean useClientMethod = methodSupported
+                        || (lacksPreferredMethod && credential.fallbackMethods().contains(method));
+                switchMethod(ctx, attempt, credential, useClientMethod ? method : preferred);
             }
         });
     }
 
     /** Returns a random password, so that a login of an unknown user fails exactly like one with a wrong password. */
-    private Credential decoy() {
+    private Credential decoyCredential() {
         return new Credential.PlainPassword(Nonce.random(random).bytes().toHex());
     }
 
-    private ServerExchange exchange(String method, Credential credential, Nonce nonce, LoginAttempt attempt) {
+    private ServerExchange newExchange(String method, Credential credential, Nonce nonce, LoginAttempt attempt) {
         return ServerExchange.of(method, credential, nonce, attempt.encrypted(), worker);
     }
 
@@ -251,13 +257,13 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
             return;
         }
         Nonce nonce = Nonce.random(random);
-        enter(ctx, new AwaitAnswer(attempt.with(nonce), exchange(method, credential, nonce, attempt)));
-        ctx.writeAndFlush(new AuthSwitchRequest(method, nonce.bytes().plus(Bytes.of(new byte[1]))));
+        enter(ctx, new AwaitAuthResponse(attempt.withNonce(nonce), newExchange(method, credential, nonce, attempt)));
+        ctx.writeAndFlush(new AuthSwitchRequest(method, nonce.bytes().concat(Bytes.of(new byte[1]))));
     }
 
-    private void judge(ChannelHandlerContext ctx, LoginAttempt attempt, ServerExchange exchange, Bytes answer) {
-        enter(ctx, new Judging());
-        then(ctx, exchange.onAnswer(answer), step -> onStep(ctx, attempt, exchange, step));
+    private void verify(ChannelHandlerContext ctx, LoginAttempt attempt, ServerExchange exchange, Bytes response) {
+        enter(ctx, new Verifying());
+        continueWith(ctx, exchange.onResponse(response), step -> onStep(ctx, attempt, exchange, step));
     }
 
     private void onStep(ChannelHandlerContext ctx, LoginAttempt attempt, ServerExchange exchange, AuthStep step) {
@@ -265,21 +271,21 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
             ctx.write(new AuthMoreData(step.data()));
         }
         switch (step.verdict()) {
-            case ASK -> {
-                enter(ctx, new AwaitAnswer(attempt, exchange));
+            case CONTINUE -> {
+                enter(ctx, new AwaitAuthResponse(attempt, exchange));
                 ctx.flush();
             }
             case REJECT ->
-                then(ctx, authenticator.reject(attempt), error -> refuse(ctx, error, new SqlException(error)));
+                continueWith(ctx, authenticator.reject(attempt), error -> refuse(ctx, error, new SqlException(error)));
             case ACCEPT ->
-                then(
+                continueWith(
                         ctx,
-                        authenticator.accept(attempt, step.shown()),
-                        ok -> succeed(ctx, attempt, withProof(ctx, exchange, ok)));
+                        authenticator.accept(attempt, step.presentedSecret()),
+                        ok -> succeed(ctx, attempt, withCertificateProof(ctx, exchange, ok)));
         }
     }
 
-    private static OkPacket withProof(ChannelHandlerContext ctx, ServerExchange exchange, OkPacket ok) {
+    private static OkPacket withCertificateProof(ChannelHandlerContext ctx, ServerExchange exchange, OkPacket ok) {
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         Certificate[] chain = tls == null ? null : tls.engine().getSession().getLocalCertificates();
         try {
@@ -297,7 +303,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
         PayloadDecoder decoder = ctx.pipeline().get(PayloadDecoder.class);
         config.compression().apply(attempt).ifPresent(chosen -> {
             CompressedPackets.addTo(ctx.pipeline(), ctx.pipeline().context(decoder), chosen);
-            decoder.takeAnySequence();
+            decoder.acceptAnySequence();
         });
         decoder.setMaxPayloadBytes(config.maxPacketBytes());
         ctx.pipeline().remove(this);
@@ -310,20 +316,20 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
      */
     private void startTls(ChannelHandlerContext ctx, SslContext tls) {
         ChannelPipeline pipeline = ctx.pipeline();
-        ChannelHandlerContext clear = pipeline.context(PayloadDecoder.class);
+        ChannelHandlerContext plaintextDecoder = pipeline.context(PayloadDecoder.class);
         SslHandler handler = tls.newHandler(ctx.alloc());
-        pipeline.addAfter(clear.name(), null, handler);
+        pipeline.addAfter(plaintextDecoder.name(), null, handler);
         pipeline.addAfter(pipeline.context(handler).name(), null, new PayloadDecoder(sequence, MAX_LOGIN_BYTES));
-        pipeline.remove(clear.handler());
-        handler.handshakeFuture().addListener(done -> {
-            if (!done.isSuccess()) {
-                fail(ctx, done.cause());
+        pipeline.remove(plaintextDecoder.handler());
+        handler.handshakeFuture().addListener(future -> {
+            if (!future.isSuccess()) {
+                fail(ctx, future.cause());
             }
         });
     }
 
     /** Passes the value of {@code stage} to {@code next} on the event loop, unless the login has already finished. */
-    private <T> void then(ChannelHandlerContext ctx, CompletionStage<T> stage, Consumer<T> next) {
+    private <T> void continueWith(ChannelHandlerContext ctx, CompletionStage<T> stage, Consumer<T> next) {
         stage.whenComplete((value, failure) -> {
             if (ctx.executor().inEventLoop()) {
                 proceed(ctx, value, failure, next);
@@ -371,9 +377,9 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
     }
 
     private void cancelTimeout() {
-        ScheduledFuture<?> running = timeout;
-        if (running != null) {
-            running.cancel(false);
+        ScheduledFuture<?> timer = timeout;
+        if (timer != null) {
+            timer.cancel(false);
             timeout = null;
         }
     }

@@ -95,11 +95,11 @@ public record ServerLoginConfig(
                 null,
                 Duration.ofSeconds(10),
                 MAX_PACKET_BYTES,
-                ServerLoginConfig::zlibIfAsked);
+                ServerLoginConfig::zlibIfRequested);
     }
 
     /** Returns zlib compression if the client negotiated COMPRESS, and empty otherwise. */
-    public static Optional<Compression> zlibIfAsked(LoginAttempt attempt) {
+    public static Optional<Compression> zlibIfRequested(LoginAttempt attempt) {
         return attempt.capabilities().has(COMPRESS) ? Optional.of(Compression.zlib()) : Optional.empty();
     }
 

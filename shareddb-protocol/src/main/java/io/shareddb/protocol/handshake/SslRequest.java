@@ -34,12 +34,12 @@ public record SslRequest(Capabilities capabilities, long maxPacketBytes, int col
 
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static SslRequest read(ByteBuf payload) {
-        LoginHead head = LoginHead.read(payload);
-        return new SslRequest(head.capabilities(), head.maxPacketBytes(), head.collation());
+        LoginHeader header = LoginHeader.read(payload);
+        return new SslRequest(header.capabilities(), header.maxPacketBytes(), header.collation());
     }
 
     @Override
     public void write(ByteBuf out) {
-        new LoginHead(capabilities, maxPacketBytes, collation).write(out);
+        new LoginHeader(capabilities, maxPacketBytes, collation).write(out);
     }
 }

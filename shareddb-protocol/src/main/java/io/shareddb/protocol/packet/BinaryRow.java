@@ -37,11 +37,11 @@ public record BinaryRow(List<@Nullable Bytes> values) implements Payload {
         if (header != 0) {
             throw new MalformedPacketException("not a binary row: starts with 0x" + Integer.toHexString(header));
         }
-        ByteBuf nulls = Fields.readSlice(payload, bitmapBytes(columns.size()));
+        ByteBuf nullBitmap = Fields.readSlice(payload, bitmapBytes(columns.size()));
         List<@Nullable Bytes> row = new ArrayList<>(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             int bit = i + BITMAP_OFFSET;
-            boolean isNull = (nulls.getByte(nulls.readerIndex() + bit / 8) >> bit % 8 & 1) == 1;
+            boolean isNull = (nullBitmap.getByte(nullBitmap.readerIndex() + bit / 8) >> bit % 8 & 1) == 1;
             row.add(
                     isNull
                             ? null
@@ -54,14 +54,14 @@ public record BinaryRow(List<@Nullable Bytes> values) implements Payload {
     @Override
     public void write(ByteBuf out) {
         out.writeByte(0);
-        byte[] nulls = new byte[bitmapBytes(values.size())];
+        byte[] nullBitmap = new byte[bitmapBytes(values.size())];
         for (int i = 0; i < values.size(); i++) {
             if (values.get(i) == null) {
                 int bit = i + BITMAP_OFFSET;
-                nulls[bit / 8] |= (byte) (1 << bit % 8);
+                nullBitmap[bit / 8] |= (byte) (1 << bit % 8);
             }
         }
-        out.writeBytes(nulls);
+        out.writeBytes(nullBitmap);
         for (Bytes value : values) {
             if (value != null) {
                 value.write(out);

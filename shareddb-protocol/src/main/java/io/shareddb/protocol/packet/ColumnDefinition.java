@@ -67,8 +67,9 @@ public record ColumnDefinition(
 
     /** Returns the definition of a computed column of signed 64-bit integers. */
     public static ColumnDefinition number(String name) {
-        int binary = 128;
-        return new ColumnDefinition("", "", "", name, "", null, Collation.BINARY, 21, ColumnType.LONGLONG, binary, 0);
+        int binaryFlag = 128;
+        return new ColumnDefinition(
+                "", "", "", name, "", null, Collation.BINARY, 21, ColumnType.LONGLONG, binaryFlag, 0);
     }
 
     /**
@@ -83,10 +84,10 @@ public record ColumnDefinition(
         String originalName = Fields.readLengthEncodedString(payload);
         Bytes extended =
                 capabilities.has(Capability.MARIADB_EXTENDED_METADATA) ? Fields.readLengthEncodedBytes(payload) : null;
-        long fixed = Fields.readLengthEncodedInt(payload);
-        if (fixed != FIXED_BYTES) {
+        long fixedBytes = Fields.readLengthEncodedInt(payload);
+        if (fixedBytes != FIXED_BYTES) {
             throw new MalformedPacketException(
-                    "column definition with " + fixed + " bytes of fixed fields (expected: " + FIXED_BYTES + ")");
+                    "column definition with " + fixedBytes + " bytes of fixed fields (expected: " + FIXED_BYTES + ")");
         }
         ColumnDefinition column = new ColumnDefinition(
                 schema,
@@ -109,8 +110,8 @@ public record ColumnDefinition(
      * requires the field, and removes the metadata if the connection does not support it.
      */
     public ColumnDefinition forCapabilities(Capabilities capabilities) {
-        boolean wanted = capabilities.has(Capability.MARIADB_EXTENDED_METADATA);
-        if (wanted == (extended != null)) {
+        boolean needsExtendedMetadata = capabilities.has(Capability.MARIADB_EXTENDED_METADATA);
+        if (needsExtendedMetadata == (extended != null)) {
             return this;
         }
         return new ColumnDefinition(
@@ -119,7 +120,7 @@ public record ColumnDefinition(
                 originalTable,
                 name,
                 originalName,
-                wanted ? Bytes.EMPTY : null,
+                needsExtendedMetadata ? Bytes.EMPTY : null,
                 collation,
                 length,
                 type,

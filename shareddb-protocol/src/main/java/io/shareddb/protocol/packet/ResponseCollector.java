@@ -34,8 +34,8 @@ public final class ResponseCollector {
     private final List<ColumnDefinition> columns = new ArrayList<>();
     private final List<TextRow> rows = new ArrayList<>();
     private Expected expected = Expected.NOTHING;
-    private int definitions;
-    private long bytes;
+    private int definitionCount;
+    private long rowBytes;
 
     /**
      * Creates a collector for one connection.
@@ -73,7 +73,7 @@ public final class ResponseCollector {
         results.clear();
         columns.clear();
         rows.clear();
-        bytes = 0;
+        rowBytes = 0;
     }
 
     /**
@@ -87,21 +87,21 @@ public final class ResponseCollector {
         if (!payload.isReadable()) {
             throw new MalformedPacketException("empty packet in a response");
         }
-        int first = payload.getUnsignedByte(payload.readerIndex());
-        if (first == ErrPacket.HEADER && expected != Expected.NOTHING) {
+        int firstByte = payload.getUnsignedByte(payload.readerIndex());
+        if (firstByte == ErrPacket.HEADER && expected != Expected.NOTHING) {
             expected = Expected.NOTHING;
             return Optional.of(new Response(results, Optional.of(ErrPacket.read(payload))));
         }
         expected = switch (expected) {
             case NOTHING ->
-                throw new MalformedPacketException(
-                        "the server sent a packet that nobody asked for: starts with 0x" + Integer.toHexString(first));
+                throw new MalformedPacketException("the server sent a packet that nobody asked for: starts with 0x"
+                        + Integer.toHexString(firstByte));
             case STATUS -> {
                 addResult(payload);
                 yield Expected.NOTHING;
             }
-            case FIELDS -> isEnd(payload, first) ? addResult(payload) : addField(payload);
-            case RESULT -> beginResult(payload, first);
+            case FIELDS -> isEnd(payload, firstByte) ? addResult(payload) : addField(payload);
+            case RESULT -> beginResult(payload, firstByte);
             case DEFINITIONS -> {
                 columns.add(ColumnDefinition.read(payload, capabilities));
                 yield nextDefinition();
@@ -110,32 +110,32 @@ public final class ResponseCollector {
                 EofPacket.read(payload);
                 yield Expected.ROWS;
             }
-            case ROWS -> isEnd(payload, first) ? addResult(payload) : addRow(payload);
+            case ROWS -> isEnd(payload, firstByte) ? addResult(payload) : addRow(payload);
         };
         return expected == Expected.NOTHING ? Optional.of(new Response(results, Optional.empty())) : Optional.empty();
     }
 
-    private Expected beginResult(ByteBuf payload, int first) {
-        if (first == OkPacket.HEADER || first == EofPacket.HEADER) {
+    private Expected beginResult(ByteBuf payload, int firstByte) {
+        if (firstByte == OkPacket.HEADER || firstByte == EofPacket.HEADER) {
             return addResult(payload);
         }
-        if (first == LocalFileRequest.HEADER) {
+        if (firstByte == LocalFileRequest.HEADER) {
             throw new MalformedPacketException("cannot collect a response that requests a local file");
         }
-        definitions = ResultSetHeader.read(payload, capabilities).definitions();
+        definitionCount = ResultSetHeader.read(payload, capabilities).definitionCount();
         return nextDefinition();
     }
 
     private Expected nextDefinition() {
-        if (columns.size() < definitions) {
+        if (columns.size() < definitionCount) {
             return Expected.DEFINITIONS;
         }
         return capabilities.has(Capability.DEPRECATE_EOF) ? Expected.ROWS : Expected.DEFINITIONS_EOF;
     }
 
     /** A row can also start with 0xFE, but then it is at least 16 MB long. */
-    private static boolean isEnd(ByteBuf payload, int first) {
-        return first == EofPacket.HEADER && payload.readableBytes() < Packets.MAX_BODY_BYTES;
+    private static boolean isEnd(ByteBuf payload, int firstByte) {
+        return firstByte == EofPacket.HEADER && payload.readableBytes() < Packets.MAX_BODY_BYTES;
     }
 
     private Expected addField(ByteBuf payload) {
@@ -144,8 +144,8 @@ public final class ResponseCollector {
     }
 
     private Expected addRow(ByteBuf payload) {
-        bytes += payload.readableBytes();
-        if (bytes > maxBytes) {
+        rowBytes += payload.readableBytes();
+        if (rowBytes > maxBytes) {
             throw new MalformedPacketException(
                     MalformedPacketException.Reason.TOO_LARGE, "response of more than " + maxBytes + " bytes");
         }

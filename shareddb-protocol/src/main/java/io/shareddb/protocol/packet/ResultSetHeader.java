@@ -46,7 +46,7 @@ public record ResultSetHeader(int columns, @Nullable Boolean definitionsFollow) 
     }
 
     /** Returns the number of column definitions that follow. */
-    public int definitions() {
+    public int definitionCount() {
         return definitionsFollow == null || definitionsFollow ? columns : 0;
     }
 

@@ -22,10 +22,10 @@ public record TextResult(List<ColumnDefinition> columns, List<TextRow> rows) {
     /** Returns the payloads of the response, in order, for a connection with {@code capabilities}. */
     public List<Payload> payloads(Capabilities capabilities, ServerStatus status) {
         boolean deprecateEof = capabilities.has(Capability.DEPRECATE_EOF);
-        boolean flag = capabilities.has(Capability.OPTIONAL_RESULTSET_METADATA)
+        boolean hasMetadataFlag = capabilities.has(Capability.OPTIONAL_RESULTSET_METADATA)
                 || capabilities.has(Capability.MARIADB_CACHE_METADATA);
         List<Payload> payloads = new ArrayList<>(columns.size() + rows.size() + 3);
-        payloads.add(new ResultSetHeader(columns.size(), flag ? Boolean.TRUE : null));
+        payloads.add(new ResultSetHeader(columns.size(), hasMetadataFlag ? Boolean.TRUE : null));
         columns.forEach(column -> payloads.add(column.forCapabilities(capabilities)));
         if (!deprecateEof) {
             payloads.add(new EofPacket(0, status));

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 // A failed write closes the channel; the channel's handler sees channelInactive.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class ClientWriter {
-    private static final int SMALL_BYTES = 512;
+    private static final int MAX_COALESCED_WRITE_BYTES = 512;
     private static final int BLOCK_BYTES = 2048;
 
     private final Channel channel;
     private @Nullable ByteBuf pending; // Small buffers that have not been written yet.
-    private boolean block; // True if pending was allocated here and has spare capacity.
+    private boolean pendingIsBlock; // True if pending was allocated here and has spare capacity.
     private boolean closed;
 
     public ClientWriter(Channel channel) {
@@ -33,27 +33,28 @@ public final class ClientWriter {
             return;
         }
         int length = bytes.readableBytes();
-        ByteBuf before = pending;
-        if (length > SMALL_BYTES || (before != null && before.readableBytes() + length > BLOCK_BYTES)) {
-            passPending();
+        ByteBuf previous = pending;
+        if (length > MAX_COALESCED_WRITE_BYTES
+                || (previous != null && previous.readableBytes() + length > BLOCK_BYTES)) {
+            writePending();
             channel.write(bytes, channel.voidPromise());
-        } else if (before == null) {
+        } else if (previous == null) {
             pending = bytes;
-            block = false;
+            pendingIsBlock = false;
         } else {
-            ByteBuf joined = before;
-            if (!block) {
-                joined = channel.alloc().buffer(BLOCK_BYTES, BLOCK_BYTES).writeBytes(before);
-                before.release();
+            ByteBuf joined = previous;
+            if (!pendingIsBlock) {
+                joined = channel.alloc().buffer(BLOCK_BYTES, BLOCK_BYTES).writeBytes(previous);
+                previous.release();
                 pending = joined;
-                block = true;
+                pendingIsBlock = true;
             }
             joined.writeBytes(bytes);
             bytes.release();
         }
     }
 
-    private void passPending() {
+    private void writePending() {
         ByteBuf bytes = pending;
         if (bytes != null) {
             pending = null;
@@ -62,13 +63,13 @@ public final class ClientWriter {
     }
 
     public void flush() {
-        passPending();
+        writePending();
         channel.flush();
     }
 
     /** Flushes the pending bytes and then closes the channel. */
     public void close() {
-        passPending();
+        writePending();
         channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
         discard();
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Splits the bytes from an authenticated client into commands. Event loop only.
  *
  * <p>The stream delivers one command at a time and holds the following one until {@link #next} is called. A command of
- * up to {@value #WHOLE_BYTES} bytes is delivered in full. For a larger command, the listener first receives only the
+ * up to {@value #MAX_BUFFERED_BYTES} bytes is delivered in full. For a larger command, the listener first receives only the
  * head, and the command is then forwarded in chunks.
  *
  * <pre>
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandStream {
     /** The maximum size of a command that is buffered in full. */
-    public static final int WHOLE_BYTES = 1 << 20;
+    public static final int MAX_BUFFERED_BYTES = 1 << 20;
 
     /** The number of leading bytes of a large command that the listener can inspect. */
     static final int HEAD_BYTES = 64 << 10;
@@ -38,15 +38,15 @@ public final class CommandStream {
         BUSY,
         /** The head of a large command has been delivered. */
         LARGE_WAITING,
-        PASSING,
+        FORWARDING,
         FILE,
         /** The next payload is an authentication response rather than a command. */
-        ANSWER,
+        AUTH_RESPONSE,
         CLOSED
     }
 
     /** Receives the client's commands and data. */
-    public interface Sink {
+    public interface Listener {
         /**
          * Returns whether a command may be buffered. If not, the stream waits for {@link CommandStream#resume}.
          *
@@ -57,7 +57,7 @@ public final class CommandStream {
         }
 
         /** Handles a complete command, including its header. Takes ownership of {@code packet}. */
-        void command(ByteBuf packet);
+        void onCommand(ByteBuf packet);
 
         /**
          * Handles the start of a large command.
@@ -65,50 +65,50 @@ public final class CommandStream {
          * @param head the first {@value #HEAD_BYTES} bytes of the command, without the header; the caller retains
          *     ownership
          */
-        void largeCommand(ByteBuf head);
+        void onLargeCommand(ByteBuf head);
 
         /** Forwards complete or partial packets of a large command or a file. Takes ownership of {@code bytes}. */
-        void pass(ByteBuf bytes);
+        void onData(ByteBuf bytes);
 
         /** Called when the large command or the file is complete. The client now waits for the response. */
-        void passed();
+        void onDataComplete();
 
         /**
          * Handles the client's response in an authentication exchange. The caller retains ownership of {@code body}.
          */
-        void answer(ByteBuf body);
+        void onAuthResponse(ByteBuf body);
 
         /**
          * Handles a protocol violation by the client. The listener must send {@code error} and close the connection.
          */
-        void broken(ErrPacket error);
+        void onProtocolError(ErrPacket error);
     }
 
     private final PacketBuffer buffer;
     private final long maxPayloadBytes;
-    private final Sink sink;
+    private final Listener listener;
     private Mode mode = Mode.IDLE;
-    private int bodyLeft;
-    private boolean lastBody;
+    private int remainingBodyBytes;
+    private boolean lastPacket;
     private boolean headerSeen;
     private boolean continued; // True if the next packet continues the current payload.
     private long payloadBytes;
     private int lastSequence;
-    private int shift;
-    private boolean running;
+    private int sequenceOffset;
+    private boolean processing;
     private boolean anySequence;
 
-    public CommandStream(ByteBufAllocator allocator, long maxPayloadBytes, Sink sink) {
+    public CommandStream(ByteBufAllocator allocator, long maxPayloadBytes, Listener listener) {
         this.buffer = new PacketBuffer(allocator);
         this.maxPayloadBytes = maxPayloadBytes;
-        this.sink = sink;
+        this.listener = listener;
     }
 
     /**
      * Accepts any sequence number from now on, and forwards the correct one. Engines do not check the numbers inside
      * compressed packets, and some clients send wrong ones.
      */
-    public void takeAnySequence() {
+    public void acceptAnySequence() {
         anySequence = true;
     }
 
@@ -118,8 +118,8 @@ public final class CommandStream {
     }
 
     /** Returns whether the client is in the middle of a large command or a file. */
-    public boolean passing() {
-        return mode == Mode.PASSING || mode == Mode.FILE || mode == Mode.LARGE_WAITING;
+    public boolean isForwarding() {
+        return mode == Mode.FORWARDING || mode == Mode.FILE || mode == Mode.LARGE_WAITING;
     }
 
     /**
@@ -134,7 +134,7 @@ public final class CommandStream {
     /** Returns whether a delivered or deferred command still awaits its response. */
     public boolean isBusy() {
         // A client may never send its authentication response.
-        return mode != Mode.IDLE && mode != Mode.CLOSED && mode != Mode.ANSWER;
+        return mode != Mode.IDLE && mode != Mode.CLOSED && mode != Mode.AUTH_RESPONSE;
     }
 
     /** Offers a deferred command to the listener again. */
@@ -151,14 +151,14 @@ public final class CommandStream {
             return;
         }
         buffer.append(chunk);
-        run();
+        processInput();
     }
 
     /** Continues with the next command. Call this when the current command has received its response. */
     public void next() {
         if (mode != Mode.CLOSED) {
             mode = Mode.IDLE;
-            run();
+            processInput();
         }
     }
 
@@ -166,7 +166,7 @@ public final class CommandStream {
      * Returns the length of the waiting large command, or empty if it spans several packets and its length is not known
      * yet.
      */
-    public OptionalInt largeBytes() {
+    public OptionalInt largeCommandBytes() {
         int length = buffer.bodyLength();
         return length < MAX_BODY_BYTES ? OptionalInt.of(length) : OptionalInt.empty();
     }
@@ -182,22 +182,22 @@ public final class CommandStream {
     }
 
     /** Starts to forward the waiting large command. */
-    public void passLarge() {
-        mode = Mode.PASSING;
-        bodyLeft = 0;
-        lastBody = false;
+    public void forwardLargeCommand() {
+        mode = Mode.FORWARDING;
+        remainingBodyBytes = 0;
+        lastPacket = false;
         headerSeen = false;
         continued = false;
         payloadBytes = 0;
-        shift = 0;
+        sequenceOffset = 0;
         lastSequence = 0xff;
-        run();
+        processInput();
     }
 
     /** Consumes the waiting large command, if any. The listener is expected to drop the forwarded bytes. */
-    public void discardLarge() {
+    public void discardLargeCommand() {
         if (mode == Mode.LARGE_WAITING) {
-            passLarge();
+            forwardLargeCommand();
         }
     }
 
@@ -205,24 +205,24 @@ public final class CommandStream {
      * Starts to forward the file that the client sends next.
      *
      * @param lastServerSequence the sequence number of the file request, as the client received it
-     * @param shift the amount by which the engine's sequence numbers are lower than the client's
+     * @param sequenceOffset the amount by which the engine's sequence numbers are lower than the client's
      */
-    public void passFile(int lastServerSequence, int shift) {
+    public void forwardFile(int lastServerSequence, int sequenceOffset) {
         mode = Mode.FILE;
-        bodyLeft = 0;
-        lastBody = false;
+        remainingBodyBytes = 0;
+        lastPacket = false;
         headerSeen = false;
         continued = false;
-        this.shift = shift;
+        this.sequenceOffset = sequenceOffset;
         lastSequence = lastServerSequence;
-        run();
+        processInput();
     }
 
     /** Treats the next payload as the authentication response to the packet with number {@code lastServerSequence}. */
-    public void expectAnswer(int lastServerSequence) {
-        mode = Mode.ANSWER;
+    public void expectAuthResponse(int lastServerSequence) {
+        mode = Mode.AUTH_RESPONSE;
         lastSequence = lastServerSequence;
-        run();
+        processInput();
     }
 
     /** Discards all buffered and future input. */
@@ -231,56 +231,56 @@ public final class CommandStream {
         buffer.clear();
     }
 
-    private void run() {
-        if (running) {
+    private void processInput() {
+        if (processing) {
             return;
         }
-        running = true;
+        processing = true;
         try {
             boolean progress = true;
             while (progress) {
                 progress = switch (mode) {
-                    case IDLE -> command();
-                    case PASSING, FILE -> pass();
-                    case ANSWER -> answer();
+                    case IDLE -> readCommand();
+                    case FORWARDING, FILE -> forwardPacket();
+                    case AUTH_RESPONSE -> readAuthResponse();
                     case DEFERRED, BUSY, LARGE_WAITING, CLOSED -> false;
                 };
             }
         } catch (MalformedPacketException e) { // The caller of next() may be a handler of another channel.
-            broken(ProtocolErrors.malformed(String.valueOf(e.getMessage())));
+            fail(ProtocolErrors.malformed(String.valueOf(e.getMessage())));
         } finally {
-            running = false;
+            processing = false;
         }
-        passOn();
+        emitForwarded();
     }
 
-    private boolean command() {
+    private boolean readCommand() {
         if (buffer.available() < HEADER_BYTES) {
             return false;
         }
         int length = buffer.bodyLength();
         if (buffer.sequence() != 0) {
             if (!anySequence) {
-                return broken(ProtocolErrors.outOfOrder(buffer.sequence()));
+                return fail(ProtocolErrors.outOfOrder(buffer.sequence()));
             }
             buffer.setSequence(0);
         }
         if (length == 0) {
-            return broken(ProtocolErrors.malformed("empty command"));
+            return fail(ProtocolErrors.malformed("empty command"));
         }
         if (length > maxPayloadBytes) {
-            return broken(ProtocolErrors.tooLarge(maxPayloadBytes));
+            return fail(ProtocolErrors.tooLarge(maxPayloadBytes));
         }
-        if (!sink.admits(length > WHOLE_BYTES ? HEAD_BYTES : length)) {
+        if (!listener.admits(length > MAX_BUFFERED_BYTES ? HEAD_BYTES : length)) {
             mode = Mode.DEFERRED;
             return false;
         }
-        if (length > WHOLE_BYTES) {
+        if (length > MAX_BUFFERED_BYTES) {
             if (buffer.available() < HEADER_BYTES + HEAD_BYTES) {
                 return false;
             }
             mode = Mode.LARGE_WAITING;
-            sink.largeCommand(buffer.view(HEADER_BYTES, HEAD_BYTES));
+            listener.onLargeCommand(buffer.view(HEADER_BYTES, HEAD_BYTES));
             return true;
         }
         if (buffer.available() < HEADER_BYTES + length) {
@@ -291,61 +291,61 @@ public final class CommandStream {
         mode = Mode.BUSY;
         ByteBuf packet = buffer.take();
         if (packet != null) {
-            sink.command(packet);
+            listener.onCommand(packet);
         }
         return true;
     }
 
-    private boolean pass() {
-        if (bodyLeft > 0) {
-            int count = Math.min(bodyLeft, buffer.available());
+    private boolean forwardPacket() {
+        if (remainingBodyBytes > 0) {
+            int count = Math.min(remainingBodyBytes, buffer.available());
             buffer.advance(count);
-            bodyLeft -= count;
-            return bodyLeft == 0;
+            remainingBodyBytes -= count;
+            return remainingBodyBytes == 0;
         }
-        if (headerSeen && lastBody) {
-            passOn();
+        if (headerSeen && lastPacket) {
+            emitForwarded();
             mode = Mode.BUSY;
-            sink.passed();
+            listener.onDataComplete();
             return true;
         }
         if (buffer.available() < HEADER_BYTES) {
             return false;
         }
         int expected = (lastSequence + 1) & 0xff;
-        boolean right = buffer.sequence() == expected;
-        if (!right && !anySequence) {
-            return broken(
+        boolean inSequence = buffer.sequence() == expected;
+        if (!inSequence && !anySequence) {
+            return fail(
                     ProtocolErrors.malformed("sequence number " + buffer.sequence() + " (expected: " + expected + ")"));
         }
         int length = buffer.bodyLength();
         payloadBytes += length;
-        if (mode == Mode.PASSING && payloadBytes > maxPayloadBytes) {
-            return broken(ProtocolErrors.tooLarge(maxPayloadBytes));
+        if (mode == Mode.FORWARDING && payloadBytes > maxPayloadBytes) {
+            return fail(ProtocolErrors.tooLarge(maxPayloadBytes));
         }
         lastSequence = expected;
-        if (shift != 0 || !right) {
-            buffer.setSequence((expected - shift) & 0xff);
+        if (sequenceOffset != 0 || !inSequence) {
+            buffer.setSequence((expected - sequenceOffset) & 0xff);
         }
         headerSeen = true;
-        boolean packetEnds = length < MAX_BODY_BYTES;
+        boolean endsPayload = length < MAX_BODY_BYTES;
         boolean empty = length == 0 && !continued;
         // An empty packet terminates a file, unless it continues a full packet.
-        lastBody = packetEnds && (mode == Mode.PASSING || empty);
-        continued = !packetEnds;
-        bodyLeft = length;
+        lastPacket = endsPayload && (mode == Mode.FORWARDING || empty);
+        continued = !endsPayload;
+        remainingBodyBytes = length;
         buffer.advance(HEADER_BYTES);
         return true;
     }
 
-    private boolean answer() {
+    private boolean readAuthResponse() {
         if (buffer.available() < HEADER_BYTES) {
             return false;
         }
         int length = buffer.bodyLength();
         int expected = (lastSequence + 1) & 0xff;
         if ((buffer.sequence() != expected && !anySequence) || length > HEAD_BYTES) {
-            return broken(ProtocolErrors.malformed("no answer to the authentication"));
+            return fail(ProtocolErrors.malformed("no answer to the authentication"));
         }
         if (buffer.available() < HEADER_BYTES + length) {
             return false;
@@ -355,24 +355,24 @@ public final class CommandStream {
         ByteBuf body = buffer.view(HEADER_BYTES, length).retain();
         try {
             buffer.skip(HEADER_BYTES + length);
-            sink.answer(body);
+            listener.onAuthResponse(body);
         } finally {
             body.release();
         }
         return true;
     }
 
-    private boolean broken(ErrPacket error) {
+    private boolean fail(ErrPacket error) {
         close();
-        sink.broken(error);
+        listener.onProtocolError(error);
         return false;
     }
 
-    private void passOn() {
-        if (mode == Mode.PASSING || mode == Mode.FILE) {
+    private void emitForwarded() {
+        if (mode == Mode.FORWARDING || mode == Mode.FILE) {
             @Nullable ByteBuf bytes = buffer.take();
             if (bytes != null) {
-                sink.pass(bytes);
+                listener.onData(bytes);
             }
         }
     }

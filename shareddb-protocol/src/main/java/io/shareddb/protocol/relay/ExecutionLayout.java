@@ -18,13 +18,14 @@ import java.util.Optional;
  * bulk:   header | fa | int&lt;4&gt; id | int&lt;2&gt; flags | types | values
  * </pre>
  *
- * @param count the number of parameters, including query attributes
- * @param bound the offset of the flag that announces the types
- * @param types the offset at which the types start, or would start
- * @param brings whether the packet contains types
- * @param end the offset after the types; -1 if they are absent or incomplete
+ * @param parameterCount the number of parameters, including query attributes
+ * @param typesFlagOffset the offset of the flag that announces the types
+ * @param typesOffset the offset at which the types start, or would start
+ * @param hasTypes whether the packet contains types
+ * @param typesEndOffset the offset after the types; -1 if they are absent or incomplete
  */
-public record ExecutionLayout(int count, int bound, int types, boolean brings, int end) {
+public record ExecutionLayout(
+        int parameterCount, int typesFlagOffset, int typesOffset, boolean hasTypes, int typesEndOffset) {
     private static final int FLAGS_OFFSET = Packets.HEADER_BYTES + 1 + 4;
     private static final int PARAMETERS_OFFSET = FLAGS_OFFSET + 1 + 4;
     private static final int BULK_TYPES_OFFSET = FLAGS_OFFSET + 2;
@@ -35,48 +36,52 @@ public record ExecutionLayout(int count, int bound, int types, boolean brings, i
      *
      * @param packet the complete packet or a prefix of it; the caller retains ownership
      * @param start the index in {@code packet} at which the header starts, or would start
-     * @param attributes whether the connection uses query attributes
+     * @param queryAttributes whether the connection uses query attributes
      * @return the layout, or empty if the statement has no parameters or the packet is too short
      */
     public static Optional<ExecutionLayout> of(
-            int command, ByteBuf packet, int start, int parameters, boolean attributes) {
+            int command, ByteBuf packet, int start, int parameters, boolean queryAttributes) {
         ByteBuf rest = packet.duplicate();
         try {
             return command == CommandCode.STMT_BULK_EXECUTE
-                    ? bulk(rest, start, parameters)
-                    : one(rest, start, parameters, attributes);
+                    ? parseBulk(rest, start, parameters)
+                    : parseSingle(rest, start, parameters, queryAttributes);
         } catch (MalformedPacketException e) {
             return Optional.empty(); // The engine will report the malformed packet.
         }
     }
 
-    private static Optional<ExecutionLayout> bulk(ByteBuf packet, int start, int parameters) {
+    private static Optional<ExecutionLayout> parseBulk(ByteBuf packet, int start, int parameters) {
         if (parameters == 0) {
             return Optional.empty();
         }
         packet.readerIndex(Math.min(start + FLAGS_OFFSET, packet.writerIndex()));
-        boolean brings = (Fields.readInt2(packet) & BULK_SENDS_TYPES) != 0;
+        boolean hasTypes = (Fields.readInt2(packet) & BULK_SENDS_TYPES) != 0;
         int end = BULK_TYPES_OFFSET + 2 * parameters;
-        boolean whole = brings && packet.writerIndex() >= start + end;
-        return Optional.of(new ExecutionLayout(parameters, FLAGS_OFFSET, BULK_TYPES_OFFSET, brings, whole ? end : -1));
+        boolean complete = hasTypes && packet.writerIndex() >= start + end;
+        return Optional.of(
+                new ExecutionLayout(parameters, FLAGS_OFFSET, BULK_TYPES_OFFSET, hasTypes, complete ? end : -1));
     }
 
-    private static Optional<ExecutionLayout> one(ByteBuf packet, int start, int parameters, boolean attributes) {
+    private static Optional<ExecutionLayout> parseSingle(
+            ByteBuf packet, int start, int parameters, boolean queryAttributes) {
         packet.readerIndex(Math.min(start + FLAGS_OFFSET, packet.writerIndex()));
-        boolean counted = attributes && (Fields.readInt1(packet) & ComStmtExecute.PARAMETER_COUNT_AVAILABLE) != 0;
-        if (parameters == 0 && !counted) {
+        boolean hasParameterCount =
+                queryAttributes && (Fields.readInt1(packet) & ComStmtExecute.PARAMETER_COUNT_AVAILABLE) != 0;
+        if (parameters == 0 && !hasParameterCount) {
             return Optional.empty();
         }
         packet.readerIndex(Math.min(start + PARAMETERS_OFFSET, packet.writerIndex()));
-        long count = attributes ? Fields.readLengthEncodedInt(packet) : parameters;
+        long count = queryAttributes ? Fields.readLengthEncodedInt(packet) : parameters;
         if (count <= 0 || count > packet.readableBytes() * 8L) {
             return Optional.empty();
         }
         Fields.skip(packet, (count + 7) / 8);
-        int bound = packet.readerIndex() - start;
-        boolean brings = Fields.readInt1(packet) == 1;
-        int end = brings ? endOfTypes(packet, (int) count, attributes) - start : -1;
-        return Optional.of(new ExecutionLayout((int) count, bound, bound + 1, brings, Math.max(end, -1)));
+        int typesFlagOffset = packet.readerIndex() - start;
+        boolean hasTypes = Fields.readInt1(packet) == 1;
+        int end = hasTypes ? endOfTypes(packet, (int) count, queryAttributes) - start : -1;
+        return Optional.of(
+                new ExecutionLayout((int) count, typesFlagOffset, typesFlagOffset + 1, hasTypes, Math.max(end, -1)));
     }
 
     /** Returns the index after the types, or a negative value if they are incomplete. */

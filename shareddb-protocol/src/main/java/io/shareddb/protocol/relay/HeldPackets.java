@@ -92,9 +92,9 @@ public final class HeldPackets {
 
         @Override
         public char charAt(int index) {
-            int inPayload = offset + Objects.checkIndex(index, length);
-            int onWire = inPayload + (inPayload / MAX_BODY_BYTES + 1) * HEADER_BYTES;
-            return (char) (buffers[onWire >> CHUNK_SHIFT].get(onWire & (CHUNK_BYTES - 1)) & 0xff);
+            int payloadIndex = offset + Objects.checkIndex(index, length);
+            int wireIndex = payloadIndex + (payloadIndex / MAX_BODY_BYTES + 1) * HEADER_BYTES;
+            return (char) (buffers[wireIndex >> CHUNK_SHIFT].get(wireIndex & (CHUNK_BYTES - 1)) & 0xff);
         }
 
         @Override

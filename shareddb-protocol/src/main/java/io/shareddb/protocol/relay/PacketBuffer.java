@@ -23,23 +23,23 @@ final class PacketBuffer {
 
     /** Appends {@code chunk} and takes ownership of it. */
     void append(ByteBuf chunk) {
-        ByteBuf before = bytes;
-        if (before == null) {
+        ByteBuf current = bytes;
+        if (current == null) {
             bytes = chunk;
             mark = chunk.readerIndex();
             return;
         }
-        int looked = mark - before.readerIndex();
-        if (before.refCnt() > 1 || before.isReadOnly() || before.maxWritableBytes() < chunk.readableBytes()) {
-            ByteBuf joined = allocator.buffer(before.readableBytes() + chunk.readableBytes());
-            joined.writeBytes(before, before.readerIndex(), before.readableBytes());
-            before.release();
-            before = joined;
+        int markOffset = mark - current.readerIndex();
+        if (current.refCnt() > 1 || current.isReadOnly() || current.maxWritableBytes() < chunk.readableBytes()) {
+            ByteBuf joined = allocator.buffer(current.readableBytes() + chunk.readableBytes());
+            joined.writeBytes(current, current.readerIndex(), current.readableBytes());
+            current.release();
+            current = joined;
             bytes = joined;
-            mark = joined.readerIndex() + looked;
+            mark = joined.readerIndex() + markOffset;
         }
         try {
-            before.writeBytes(chunk);
+            current.writeBytes(chunk);
         } finally {
             chunk.release();
         }
@@ -52,26 +52,26 @@ final class PacketBuffer {
 
     /** Returns the unsigned byte at {@code offset} from the mark. */
     int byteAt(int offset) {
-        return held().getUnsignedByte(mark + offset);
+        return requireBytes().getUnsignedByte(mark + offset);
     }
 
     /** Returns the body length from the packet header at the mark. */
     int bodyLength() {
-        return held().getUnsignedMediumLE(mark);
+        return requireBytes().getUnsignedMediumLE(mark);
     }
 
     /** Returns the sequence number from the packet header at the mark. */
     int sequence() {
-        return held().getUnsignedByte(mark + 3);
+        return requireBytes().getUnsignedByte(mark + 3);
     }
 
     void setSequence(int sequence) {
-        held().setByte(mark + 3, sequence);
+        requireBytes().setByte(mark + 3, sequence);
     }
 
     /** Overwrites four bytes at {@code offset} from the mark. */
     void setInt(int offset, int value) {
-        held().setIntLE(mark + offset, value);
+        requireBytes().setIntLE(mark + offset, value);
     }
 
     /**
@@ -79,7 +79,7 @@ final class PacketBuffer {
      * called.
      */
     ByteBuf view(int offset, int length) {
-        return held().slice(mark + offset, length);
+        return requireBytes().slice(mark + offset, length);
     }
 
     /** Moves the mark past bytes that will be forwarded. */
@@ -90,45 +90,45 @@ final class PacketBuffer {
     /** Discards bytes after the mark. All bytes before the mark must already have been taken. */
     void skip(int count) {
         mark += count;
-        held().readerIndex(mark);
-        trim();
+        requireBytes().readerIndex(mark);
+        releaseIfEmpty();
     }
 
     /** Removes and returns the bytes before the mark, or null if there are none. The caller owns the result. */
     @Nullable
     ByteBuf take() {
-        ByteBuf held = bytes;
-        if (held == null || mark == held.readerIndex()) {
+        ByteBuf current = bytes;
+        if (current == null || mark == current.readerIndex()) {
             return null;
         }
-        if (mark == held.writerIndex()) {
+        if (mark == current.writerIndex()) {
             bytes = null;
-            return held;
+            return current;
         }
-        return held.readRetainedSlice(mark - held.readerIndex());
+        return current.readRetainedSlice(mark - current.readerIndex());
     }
 
     /** Releases all buffered bytes. */
     void clear() {
-        ByteBuf held = bytes;
-        if (held != null) {
+        ByteBuf current = bytes;
+        if (current != null) {
             bytes = null;
-            held.release();
+            current.release();
         }
     }
 
-    private void trim() {
-        ByteBuf held = bytes;
-        if (held != null && !held.isReadable()) {
+    private void releaseIfEmpty() {
+        ByteBuf current = bytes;
+        if (current != null && !current.isReadable()) {
             clear();
         }
     }
 
-    private ByteBuf held() {
-        ByteBuf held = bytes;
-        if (held == null) {
+    private ByteBuf requireBytes() {
+        ByteBuf current = bytes;
+        if (current == null) {
             throw new IndexOutOfBoundsException("nothing held");
         }
-        return held;
+        return current;
     }
 }

@@ -7,8 +7,8 @@ public final class ProtocolErrors {
     private ProtocolErrors() {}
 
     /** Returns error 1835, for a payload that the protocol does not allow at this point. */
-    public static ErrPacket malformed(String what) {
-        return new ErrPacket(1835, "HY000", "Malformed communication packet: " + what);
+    public static ErrPacket malformed(String detail) {
+        return new ErrPacket(1835, "HY000", "Malformed communication packet: " + detail);
     }
 
     /** Returns error 1156, for a command that does not start with sequence number 0. */

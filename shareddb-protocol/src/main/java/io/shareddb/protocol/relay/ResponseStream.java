@@ -39,7 +39,7 @@ public final class ResponseStream {
     private static final int MAX_CONTROL_BYTES = 1 << 20;
 
     /** The type of response that a command produces. */
-    public enum Form {
+    public enum ResponseType {
         /** One or more results, each an OK packet or a result set. */
         RESULTS,
         /** Results, or a cursor whose rows are fetched later. */
@@ -52,7 +52,7 @@ public final class ResponseStream {
         TEXT
     }
 
-    private enum Expect {
+    private enum State {
         FIRST,
         DEFINITIONS,
         ROWS,
@@ -64,20 +64,20 @@ public final class ResponseStream {
     }
 
     /** Receives the bytes and the events of a response. */
-    public interface Sink {
+    public interface Listener {
         /** Forwards complete or partial packets to the client. Takes ownership of {@code packets}. */
-        void bytes(ByteBuf packets);
+        void onData(ByteBuf packets);
 
         /**
          * Handles the end of a result.
          *
          * @return false to hold {@code ok} and all later packets until {@link ResponseStream#release} is called
          */
-        boolean result(OkPacket ok);
+        boolean onResult(OkPacket ok);
 
         /**
          * Returns the packet that the client receives instead of {@code ok}, or empty to forward {@code ok} unchanged.
-         * The stream calls this only for a result that {@link #result} has allowed.
+         * The stream calls this only for a result that {@link #onResult} has allowed.
          */
         default Optional<OkPacket> replacement(OkPacket ok) {
             return Optional.empty();
@@ -87,12 +87,12 @@ public final class ResponseStream {
          * Handles an error that terminates the response.
          *
          * @param untouched whether nothing of this response has been forwarded to the client
-         * @return false to withhold the error from the client, in which case {@link #done} is not called
+         * @return false to withhold the error from the client, in which case {@link #onComplete} is not called
          */
-        boolean error(ErrPacket error, boolean untouched);
+        boolean onError(ErrPacket error, boolean untouched);
 
         /** Called when the engine requests a local file from the client. */
-        void localInfile();
+        void onLocalInfile();
 
         /**
          * Called when the engine has prepared a statement.
@@ -101,74 +101,74 @@ public final class ResponseStream {
          * @param parameters the number of parameters
          * @return the statement id to report to the client
          */
-        long prepared(long statementId, int parameters);
+        long onPrepared(long statementId, int parameters);
 
         /** Called when the response is complete. */
-        void done();
+        void onComplete();
 
         /** Called when the response will not complete, because the connection was lost or abandoned. */
-        void cancelled();
+        void onCancelled();
     }
 
-    private final Form form;
-    private final Capabilities engine;
+    private final ResponseType type;
+    private final Capabilities engineCapabilities;
     private final boolean clientDeprecatesEof;
-    private final Capabilities client;
-    private final ServerStatus before;
-    private final Sink sink;
+    private final Capabilities clientCapabilities;
+    private final ServerStatus initialStatus;
+    private final Listener listener;
     private final ByteBufAllocator allocator;
     private final PacketBuffer buffer;
 
-    private Expect expect;
-    private long definitions;
+    private State state;
+    private long remainingDefinitions;
     private int preparedColumns;
-    private int bodyLeft;
+    private int remainingBodyBytes;
     private boolean continued;
-    private boolean groupEnds;
+    private boolean groupComplete;
     private boolean eofPending;
     private long rows;
     private boolean held;
-    private boolean cleared;
+    private boolean resultReleased;
     private boolean untouched = true;
-    private boolean infile;
-    private boolean running;
-    private int shift;
+    private boolean awaitingFile;
+    private boolean processing;
+    private int sequenceOffset;
     private int lastSequence;
 
     /**
      * Creates a stream for one response.
      *
-     * @param engine the capabilities negotiated with the engine
-     * @param client the capabilities negotiated with the client
-     * @param before the session status before the command, which the inserted EOF packets carry
+     * @param engineCapabilities the capabilities negotiated with the engine
+     * @param clientCapabilities the capabilities negotiated with the client
+     * @param initialStatus the session status before the command, which the inserted EOF packets carry
      */
     public ResponseStream(
-            Form form,
-            Capabilities engine,
-            Capabilities client,
-            ServerStatus before,
+            ResponseType type,
+            Capabilities engineCapabilities,
+            Capabilities clientCapabilities,
+            ServerStatus initialStatus,
             ByteBufAllocator allocator,
-            Sink sink) {
-        this.form = form;
-        this.engine = engine;
-        this.client = client;
-        this.clientDeprecatesEof = client.has(DEPRECATE_EOF);
-        this.before = before.ofSession();
+            Listener listener) {
+        this.type = type;
+        this.engineCapabilities = engineCapabilities;
+        this.clientCapabilities = clientCapabilities;
+        this.clientDeprecatesEof = clientCapabilities.has(DEPRECATE_EOF);
+        this.initialStatus = initialStatus.sessionFlags();
         this.allocator = allocator;
-        this.sink = sink;
+        this.listener = listener;
         this.buffer = new PacketBuffer(allocator);
-        this.expect = form == Form.ROWS ? Expect.ROWS : Expect.FIRST;
+        this.state = type == ResponseType.ROWS ? State.ROWS : State.FIRST;
     }
 
     /** Records the sequence number of the last packet of the client's request. */
-    public void requestEndedWith(int sequence) {
+    public void setRequestSequence(int sequence) {
         lastSequence = sequence;
-        infile = false;
+        awaitingFile = false;
     }
 
     /** Returns the amount by which the client's sequence numbers are higher than the engine's. */
-    public int shift() {
-        return shift;
+    public int sequenceOffset() {
+        return sequenceOffset;
     }
 
     /** Returns the sequence number of the last packet exchanged with the client. */
@@ -182,79 +182,79 @@ public final class ResponseStream {
     }
 
     /** Returns whether nothing of the response has been forwarded to the client. */
-    public boolean untouched() {
+    public boolean isUntouched() {
         return untouched;
     }
 
     /** Returns whether the protocol allows an error packet at this point of the response. */
-    public boolean takesError() {
-        boolean boundary = bodyLeft == 0 && !continued && !infile;
-        return boundary && (expect == Expect.FIRST || (expect == Expect.ROWS && form != Form.PREPARED));
+    public boolean canSendError() {
+        boolean boundary = remainingBodyBytes == 0 && !continued && !awaitingFile;
+        return boundary && (state == State.FIRST || (state == State.ROWS && type != ResponseType.PREPARED));
     }
 
     /** Processes {@code chunk} and takes ownership of it. */
     public void feed(ByteBuf chunk) {
-        if (expect == Expect.DONE) {
+        if (state == State.DONE) {
             chunk.release(); // An engine may send unsolicited bytes before it disconnects.
             return;
         }
         buffer.append(chunk);
-        run();
+        processInput();
     }
 
     /** Resumes forwarding after a result was held. */
     public void release() {
         if (held) {
             held = false;
-            cleared = true;
-            run();
+            resultReleased = true;
+            processInput();
         }
     }
 
     /** Discards the rest of the response and notifies the listener. */
     public void cancel() {
-        if (expect != Expect.DONE) {
-            expect = Expect.DONE;
+        if (state != State.DONE) {
+            state = State.DONE;
             buffer.clear();
-            sink.cancelled();
+            listener.onCancelled();
         }
     }
 
-    private void run() {
-        if (running) {
+    private void processInput() {
+        if (processing) {
             return;
         }
-        running = true;
+        processing = true;
         try {
             boolean progress = true;
-            while (progress && !held && expect != Expect.DONE) {
+            while (progress && !held && state != State.DONE) {
                 progress = step();
             }
         } finally {
-            running = false;
+            processing = false;
         }
-        passOn();
-        if (expect == Expect.DONE) {
+        emitForwarded();
+        if (state == State.DONE) {
             buffer.clear();
         }
     }
 
     /** Processes the next part of the input, and returns false if it cannot make progress. */
     private boolean step() {
-        if (bodyLeft > 0) {
-            int count = Math.min(bodyLeft, buffer.available());
+        if (remainingBodyBytes > 0) {
+            int count = Math.min(remainingBodyBytes, buffer.available());
             buffer.advance(count);
-            bodyLeft -= count;
-            return bodyLeft == 0;
+            remainingBodyBytes -= count;
+            return remainingBodyBytes == 0;
         }
-        if (groupEnds) {
+        if (groupComplete) {
             endGroup();
             return true;
         }
-        if (expect == Expect.LAST_BODY && !continued) {
-            passOn();
-            expect = Expect.DONE;
-            sink.done();
+        if (state == State.LAST_BODY && !continued) {
+            emitForwarded();
+            state = State.DONE;
+            listener.onComplete();
             return false;
         }
         if (buffer.available() < HEADER_BYTES) {
@@ -262,94 +262,94 @@ public final class ResponseStream {
         }
         int length = buffer.bodyLength();
         if (continued) {
-            pass(length);
+            forward(length);
             return true;
         }
         if (length > 0 && buffer.available() == HEADER_BYTES) {
             return false;
         }
-        int first = length == 0 ? -1 : buffer.byteAt(HEADER_BYTES);
-        return switch (expect) {
-            case FIRST -> first(length, first);
+        int firstByte = length == 0 ? -1 : buffer.byteAt(HEADER_BYTES);
+        return switch (state) {
+            case FIRST -> readFirstPacket(length, firstByte);
             case DEFINITIONS -> {
-                pass(length);
-                if (--definitions == 0) {
-                    expect = Expect.ROWS;
+                forward(length);
+                if (--remainingDefinitions == 0) {
+                    state = State.ROWS;
                     eofPending = !clientDeprecatesEof;
                 }
                 yield true;
             }
-            case ROWS -> rows(length, first);
-            case PREPARED_PARAMETERS, PREPARED_COLUMNS -> preparedDefinition(length);
+            case ROWS -> rows(length, firstByte);
+            case PREPARED_PARAMETERS, PREPARED_COLUMNS -> forwardPreparedDefinition(length);
             case LAST_BODY, DONE -> false;
         };
     }
 
-    private boolean first(int length, int first) {
-        if (!whole(length)) {
+    private boolean readFirstPacket(int length, int firstByte) {
+        if (!isFullyBuffered(length)) {
             return false;
         }
-        if (form == Form.TEXT && first != ErrPacket.HEADER) {
-            pass(length);
-            expect = Expect.LAST_BODY;
+        if (type == ResponseType.TEXT && firstByte != ErrPacket.HEADER) {
+            forward(length);
+            state = State.LAST_BODY;
             return true;
         }
-        switch (first) {
+        switch (firstByte) {
             case OkPacket.HEADER -> {
-                return form == Form.PREPARED ? prepared(length) : result(length, false);
+                return type == ResponseType.PREPARED ? readPrepareOk(length) : readResult(length, false);
             }
             case ErrPacket.HEADER -> {
-                return error(length);
+                return readError(length);
             }
             case EofPacket.HEADER -> {
-                return result(length, true);
+                return readResult(length, true);
             }
             case Fields.NULL -> {
-                pass(length);
-                buffer.advance(bodyLeft);
-                bodyLeft = 0;
-                infile = true;
-                passOn();
-                sink.localInfile();
+                forward(length);
+                buffer.advance(remainingBodyBytes);
+                remainingBodyBytes = 0;
+                awaitingFile = true;
+                emitForwarded();
+                listener.onLocalInfile();
                 return true;
             }
             default -> {
-                definitions = Fields.readLengthEncodedInt(buffer.view(HEADER_BYTES, length));
-                expect = Expect.DEFINITIONS;
-                pass(length);
+                remainingDefinitions = Fields.readLengthEncodedInt(buffer.view(HEADER_BYTES, length));
+                state = State.DEFINITIONS;
+                forward(length);
                 return true;
             }
         }
     }
 
-    private boolean rows(int length, int first) {
-        boolean end = first == EofPacket.HEADER && length < MAX_BODY_BYTES;
-        if (!end && first != ErrPacket.HEADER) {
+    private boolean rows(int length, int firstByte) {
+        boolean end = firstByte == EofPacket.HEADER && length < MAX_BODY_BYTES;
+        if (!end && firstByte != ErrPacket.HEADER) {
             insertPendingEof();
-            pass(length);
+            forward(length);
             rows++;
             return true;
         }
-        if (!whole(length)) {
+        if (!isFullyBuffered(length)) {
             return false;
         }
-        return end ? result(length, true) : error(length);
+        return end ? readResult(length, true) : readError(length);
     }
 
-    private boolean whole(int length) {
+    private boolean isFullyBuffered(int length) {
         if (length > MAX_CONTROL_BYTES) {
             throw new MalformedPacketException("control packet of " + length + " bytes from the engine");
         }
         return buffer.available() >= HEADER_BYTES + length;
     }
 
-    private boolean result(int length, boolean endOfRows) {
-        OkPacket ok = OkPacket.read(buffer.view(HEADER_BYTES, length), engine);
-        if (!cleared && !sink.result(ok)) {
+    private boolean readResult(int length, boolean endOfRows) {
+        OkPacket ok = OkPacket.read(buffer.view(HEADER_BYTES, length), engineCapabilities);
+        if (!resultReleased && !listener.onResult(ok)) {
             held = true;
             return false;
         }
-        cleared = false;
+        resultReleased = false;
         boolean plainEof = endOfRows && !clientDeprecatesEof;
         if (plainEof) {
             if (!isCursor(ok)) {
@@ -357,17 +357,17 @@ public final class ResponseStream {
             }
             eofPending = false;
             replace(length, new EofPacket(ok.warnings(), ok.status().without(SESSION_STATE_CHANGED)));
-        } else if (ok.status().has(SESSION_STATE_CHANGED) && !client.has(SESSION_TRACK)) {
-            replace(length, ok.forCapabilities(client));
+        } else if (ok.status().has(SESSION_STATE_CHANGED) && !clientCapabilities.has(SESSION_TRACK)) {
+            replace(length, ok.forCapabilities(clientCapabilities));
         } else {
-            Optional<OkPacket> replacement = sink.replacement(ok);
+            Optional<OkPacket> replacement = listener.replacement(ok);
             if (replacement.isPresent()) {
                 replace(length, replacement.get());
             } else {
-                pass(length);
+                forward(length);
             }
         }
-        expect = ok.status().has(MORE_RESULTS) ? Expect.FIRST : Expect.LAST_BODY;
+        state = ok.status().has(MORE_RESULTS) ? State.FIRST : State.LAST_BODY;
         return true;
     }
 
@@ -376,74 +376,74 @@ public final class ResponseStream {
      * stored procedure.
      */
     private boolean isCursor(OkPacket ok) {
-        return form == Form.EXECUTION
+        return type == ResponseType.EXECUTION
                 && ok.status().has(CURSOR_EXISTS)
                 && !ok.status().has(MORE_RESULTS);
     }
 
-    private boolean error(int length) {
+    private boolean readError(int length) {
         ErrPacket error = ErrPacket.read(buffer.view(HEADER_BYTES, length));
-        if (!sink.error(error, untouched)) {
-            expect = Expect.DONE;
+        if (!listener.onError(error, untouched)) {
+            state = State.DONE;
             return false;
         }
         insertPendingEof();
-        pass(length);
-        expect = Expect.LAST_BODY;
+        forward(length);
+        state = State.LAST_BODY;
         return true;
     }
 
-    private boolean prepared(int length) {
+    private boolean readPrepareOk(int length) {
         ByteBuf body = buffer.view(HEADER_BYTES + 1, length - 1);
         long statement = Fields.readInt4(body);
         preparedColumns = Fields.readInt2(body);
-        definitions = Fields.readInt2(body);
-        buffer.setInt(HEADER_BYTES + 1, (int) sink.prepared(statement, (int) definitions));
-        pass(length);
-        nextPrepared(Expect.PREPARED_PARAMETERS);
+        remainingDefinitions = Fields.readInt2(body);
+        buffer.setInt(HEADER_BYTES + 1, (int) listener.onPrepared(statement, (int) remainingDefinitions));
+        forward(length);
+        enterDefinitionGroup(State.PREPARED_PARAMETERS);
         return true;
     }
 
-    private boolean preparedDefinition(int length) {
-        pass(length);
-        groupEnds = --definitions == 0;
+    private boolean forwardPreparedDefinition(int length) {
+        forward(length);
+        groupComplete = --remainingDefinitions == 0;
         return true;
     }
 
     private void endGroup() {
-        groupEnds = false;
+        groupComplete = false;
         if (!clientDeprecatesEof) {
-            passOn();
-            send(new EofPacket(0, before), (lastSequence + 1) & 0xff);
-            shift++;
+            emitForwarded();
+            send(new EofPacket(0, initialStatus), (lastSequence + 1) & 0xff);
+            sequenceOffset++;
         }
-        if (expect == Expect.PREPARED_PARAMETERS) {
-            nextPrepared(expect);
+        if (state == State.PREPARED_PARAMETERS) {
+            enterDefinitionGroup(state);
         } else {
-            expect = Expect.LAST_BODY;
+            state = State.LAST_BODY;
         }
     }
 
     /** Enters a group of definitions, and skips the groups that are empty. */
-    private void nextPrepared(Expect group) {
-        expect = group;
-        if (definitions == 0 && group == Expect.PREPARED_PARAMETERS) {
-            definitions = preparedColumns;
-            expect = Expect.PREPARED_COLUMNS;
+    private void enterDefinitionGroup(State group) {
+        state = group;
+        if (remainingDefinitions == 0 && group == State.PREPARED_PARAMETERS) {
+            remainingDefinitions = preparedColumns;
+            state = State.PREPARED_COLUMNS;
         }
-        if (definitions == 0) {
-            expect = Expect.LAST_BODY;
+        if (remainingDefinitions == 0) {
+            state = State.LAST_BODY;
         }
     }
 
     /** Forwards the header of a packet. The body is forwarded as it arrives. */
-    private void pass(int length) {
-        lastSequence = (buffer.sequence() + shift) & 0xff;
-        if (shift != 0) {
+    private void forward(int length) {
+        lastSequence = (buffer.sequence() + sequenceOffset) & 0xff;
+        if (sequenceOffset != 0) {
             buffer.setSequence(lastSequence);
         }
         buffer.advance(HEADER_BYTES);
-        bodyLeft = length;
+        remainingBodyBytes = length;
         continued = length == MAX_BODY_BYTES;
         untouched = false;
     }
@@ -451,15 +451,15 @@ public final class ResponseStream {
     private void insertPendingEof() {
         if (eofPending) {
             eofPending = false;
-            passOn();
-            send(new EofPacket(0, before), (buffer.sequence() + shift) & 0xff);
-            shift++;
+            emitForwarded();
+            send(new EofPacket(0, initialStatus), (buffer.sequence() + sequenceOffset) & 0xff);
+            sequenceOffset++;
         }
     }
 
     private void replace(int length, Payload payload) {
-        passOn();
-        send(payload, (buffer.sequence() + shift) & 0xff);
+        emitForwarded();
+        send(payload, (buffer.sequence() + sequenceOffset) & 0xff);
         buffer.skip(HEADER_BYTES + length);
     }
 
@@ -471,13 +471,13 @@ public final class ResponseStream {
         packet.setByte(3, sequence);
         lastSequence = sequence;
         untouched = false;
-        sink.bytes(packet);
+        listener.onData(packet);
     }
 
-    private void passOn() {
+    private void emitForwarded() {
         ByteBuf bytes = buffer.take();
         if (bytes != null) {
-            sink.bytes(bytes);
+            listener.onData(bytes);
         }
     }
 }

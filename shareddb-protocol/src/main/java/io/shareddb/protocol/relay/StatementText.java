@@ -38,17 +38,17 @@ public final class StatementText {
      * Replaces the statement of a command.
      *
      * @param packet the complete packet, including its header; this method takes ownership
-     * @param before the statement that {@link #of} returned for the packet
+     * @param original the statement that {@link #of} returned for the packet
      * @return a packet that the caller owns; {@code packet} itself if the statement is unchanged
      */
-    public static ByteBuf replaced(ByteBuf packet, String before, String after) {
-        if (before.equals(after)) {
+    public static ByteBuf replace(ByteBuf packet, String original, String replacement) {
+        if (original.equals(replacement)) {
             return packet;
         }
-        int kept = packet.readableBytes() - before.length();
-        ByteBuf changed = packet.alloc().buffer(kept + after.length());
-        changed.writeBytes(packet, packet.readerIndex(), kept);
-        changed.writeBytes(after.getBytes(StandardCharsets.ISO_8859_1));
+        int prefixBytes = packet.readableBytes() - original.length();
+        ByteBuf changed = packet.alloc().buffer(prefixBytes + replacement.length());
+        changed.writeBytes(packet, packet.readerIndex(), prefixBytes);
+        changed.writeBytes(replacement.getBytes(StandardCharsets.ISO_8859_1));
         changed.setMediumLE(0, changed.readableBytes() - Packets.HEADER_BYTES);
         packet.release();
         return changed;

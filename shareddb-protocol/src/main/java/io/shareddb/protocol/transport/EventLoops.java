@@ -100,12 +100,12 @@ public final class EventLoops {
     }
 
     /** Returns whether {@code channel} is a Unix socket connection. */
-    public static boolean isDomain(Channel channel) {
+    public static boolean isDomainSocket(Channel channel) {
         return channel instanceof DomainSocketChannel || channel instanceof NioDomainSocketChannel;
     }
 
     /** Returns the name of the transport for log messages: {@code epoll} or {@code selectors}. */
-    public static String kind(EventLoopGroup loops) {
+    public static String transportName(EventLoopGroup loops) {
         return isEpoll(loops) ? "epoll" : "selectors";
     }
 

@@ -61,7 +61,7 @@ public final class Bytes {
      *
      * @throws IndexOutOfBoundsException if {@code index} is out of range
      */
-    public int at(int index) {
+    public int unsignedByteAt(int index) {
         return content[index] & 0xff;
     }
 
@@ -71,7 +71,7 @@ public final class Bytes {
     }
 
     /** Returns these bytes followed by {@code other}. */
-    public Bytes plus(Bytes other) {
+    public Bytes concat(Bytes other) {
         byte[] joined = Arrays.copyOf(content, content.length + other.content.length);
         System.arraycopy(other.content, 0, joined, content.length, other.content.length);
         return new Bytes(joined);

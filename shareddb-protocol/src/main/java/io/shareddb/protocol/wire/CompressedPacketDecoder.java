@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes compressed packets into their uncompressed bytes, which the next handler owns. Event loop only.
  *
- * <p>The decoder inflates {@value #PIECE_BYTES} bytes at a time, and only while the channel is being read. Its memory
+ * <p>The decoder inflates {@value #CHUNK_BYTES} bytes at a time, and only while the channel is being read. Its memory
  * use therefore does not depend on the length of a packet. It withholds the last chunk until the packet has been
  * validated.
  *
@@ -22,29 +22,29 @@ import org.jspecify.annotations.Nullable;
  * input, and the caller must close the channel.
  */
 final class CompressedPacketDecoder extends ChannelDuplexHandler {
-    static final int PIECE_BYTES = 64 << 10;
+    static final int CHUNK_BYTES = 64 << 10;
 
     /** After inflating this many bytes, the decoder yields to the other channels of its event loop. */
     private static final int BYTES_PER_TURN = 1 << 20;
 
     /** Limits how long a peer that stalls in the middle of a packet can hold memory. */
-    private static final int STALL_SECONDS = 60;
+    private static final int STALL_TIMEOUT_SECONDS = 60;
 
     private final SequenceCounter sequence;
     private final Compression compression;
     private ByteBuf input = Unpooled.EMPTY_BUFFER; // Released in discard().
-    private @Nullable ByteBuf piece; // Released in discard().
+    private @Nullable ByteBuf chunk; // Released in discard().
     private Compression.@Nullable Decompressor decompressor; // Null between packets and in an uncompressed body.
-    private int bodyLeft; // Counts bytes on the wire.
-    private int inflatedLeft; // Announced bytes that the next handler has not received.
+    private int remainingBodyBytes; // Counts bytes on the wire.
+    private int remainingInflatedBytes; // Announced bytes that the next handler has not received.
     private long inflatedBytes; // The total over all packets.
-    private State state = State.STARVED;
-    private @Nullable Future<?> stall; // Scheduled while a compressed body waits for input.
-    private boolean requested; // True if a reader without auto-read has requested more.
+    private State state = State.AWAITING_INPUT;
+    private @Nullable Future<?> stallTimeout; // Scheduled while a compressed body waits for input.
+    private boolean readRequested; // True if a reader without auto-read has requested more.
 
     private enum State {
         /** More input is needed. */
-        STARVED,
+        AWAITING_INPUT,
         DECODING,
         /** The reader has stopped, and input may be left. */
         PAUSED,
@@ -66,14 +66,14 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
             return;
         }
         input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), input, bytes);
-        if (state == State.STARVED || state == State.PAUSED) {
+        if (state == State.AWAITING_INPUT || state == State.PAUSED) {
             decode(ctx);
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (state == State.STARVED && requested) {
+        if (state == State.AWAITING_INPUT && readRequested) {
             ctx.read();
         }
         ctx.fireChannelReadComplete();
@@ -85,7 +85,7 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
      */
     @Override
     public void read(ChannelHandlerContext ctx) {
-        requested = !ctx.channel().config().isAutoRead();
+        readRequested = !ctx.channel().config().isAutoRead();
         if (state == State.PAUSED) {
             resumeLater(ctx);
         } else if (state != State.RESUMING) {
@@ -102,7 +102,8 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         if (state == State.RESUMING) {
             decode(ctx);
         }
-        if (state == State.STARVED && (requested || ctx.channel().config().isAutoRead())) {
+        if (state == State.AWAITING_INPUT
+                && (readRequested || ctx.channel().config().isAutoRead())) {
             ctx.read();
         }
         ctx.fireChannelReadComplete();
@@ -110,28 +111,28 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
 
     private void decode(ChannelHandlerContext ctx) {
         state = State.DECODING;
-        cancelStall();
+        cancelStallTimeout();
         try {
-            long lastByte = inflatedBytes + BYTES_PER_TURN;
+            long yieldThreshold = inflatedBytes + BYTES_PER_TURN;
             while (state == State.DECODING) {
-                if (!requested && !ctx.channel().config().isAutoRead()) {
+                if (!readRequested && !ctx.channel().config().isAutoRead()) {
                     state = State.PAUSED;
-                } else if (inflatedBytes > lastByte) {
+                } else if (inflatedBytes > yieldThreshold) {
                     resumeLater(ctx);
                 } else if (!step(ctx) && state == State.DECODING) {
-                    state = State.STARVED;
+                    state = State.AWAITING_INPUT;
                 }
             }
         } catch (MalformedPacketException e) {
             fail(ctx, e);
         }
-        if (state == State.STARVED && decompressor != null) {
-            stall = ctx.executor()
+        if (state == State.AWAITING_INPUT && decompressor != null) {
+            stallTimeout = ctx.executor()
                     .schedule(
                             () -> fail(
                                     ctx,
                                     new MalformedPacketException("the rest of a compressed packet did not arrive")),
-                            STALL_SECONDS,
+                            STALL_TIMEOUT_SECONDS,
                             TimeUnit.SECONDS);
         }
         if (!input.isReadable()) {
@@ -147,12 +148,12 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         if (decompressor != null) {
             return inflate(ctx, decompressor);
         }
-        if (bodyLeft == 0) {
+        if (remainingBodyBytes == 0) {
             return readHeader();
         }
-        int count = Math.min(bodyLeft, input.readableBytes());
+        int count = Math.min(remainingBodyBytes, input.readableBytes());
         if (count > 0) {
-            bodyLeft -= count;
+            remainingBodyBytes -= count;
             emit(ctx, input.readRetainedSlice(count));
         }
         return count > 0;
@@ -162,52 +163,54 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         if (input.readableBytes() < HEADER_BYTES) {
             return false;
         }
-        bodyLeft = input.readUnsignedMediumLE();
-        int number = input.readUnsignedByte();
-        inflatedLeft = input.readUnsignedMediumLE();
-        if (number != 0) { // Zero starts the next command.
-            sequence.check(number);
+        remainingBodyBytes = input.readUnsignedMediumLE();
+        int sequenceNumber = input.readUnsignedByte();
+        remainingInflatedBytes = input.readUnsignedMediumLE();
+        if (sequenceNumber != 0) { // Zero starts the next command.
+            sequence.check(sequenceNumber);
         }
-        sequence.set(number + 1);
-        if (inflatedLeft > 0) {
+        sequence.set(sequenceNumber + 1);
+        if (remainingInflatedBytes > 0) {
             decompressor = compression.decompressor();
         }
         return true;
     }
 
     private boolean inflate(ChannelHandlerContext ctx, Compression.Decompressor current) {
-        ByteBuf out = piece;
+        ByteBuf out = chunk;
         if (out == null) {
             // The extra byte detects excess data.
-            int capacity = inflatedLeft > PIECE_BYTES ? PIECE_BYTES : inflatedLeft + 1;
+            int capacity = remainingInflatedBytes > CHUNK_BYTES ? CHUNK_BYTES : remainingInflatedBytes + 1;
             out = ctx.alloc().directBuffer(capacity, capacity);
-            piece = out;
+            chunk = out;
         }
-        ByteBuf body = input.slice(input.readerIndex(), Math.min(bodyLeft, input.readableBytes()));
-        boolean ended = current.decompress(body, out);
+        ByteBuf body = input.slice(input.readerIndex(), Math.min(remainingBodyBytes, input.readableBytes()));
+        boolean finished = current.decompress(body, out);
         input.skipBytes(body.readerIndex());
-        bodyLeft -= body.readerIndex();
+        remainingBodyBytes -= body.readerIndex();
         int count = out.readableBytes();
-        boolean truncated = !ended && out.isWritable() && bodyLeft == 0;
-        if (truncated || count > inflatedLeft || (ended && (count < inflatedLeft || bodyLeft > 0))) {
+        boolean truncated = !finished && out.isWritable() && remainingBodyBytes == 0;
+        if (truncated
+                || count > remainingInflatedBytes
+                || (finished && (count < remainingInflatedBytes || remainingBodyBytes > 0))) {
             throw new MalformedPacketException("compressed packet has another length than its header announces");
         }
-        if (!ended && out.isWritable()) {
+        if (!finished && out.isWritable()) {
             return false;
         }
-        if (ended) {
+        if (finished) {
             current.close();
             decompressor = null;
         }
-        piece = null;
-        inflatedLeft -= count;
+        chunk = null;
+        remainingInflatedBytes -= count;
         inflatedBytes += count;
         emit(ctx, out);
         return true;
     }
 
     private void emit(ChannelHandlerContext ctx, ByteBuf bytes) {
-        requested = false;
+        readRequested = false;
         ctx.fireChannelRead(bytes);
     }
 
@@ -221,21 +224,21 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         ctx.fireExceptionCaught(cause);
     }
 
-    private void cancelStall() {
-        if (stall != null) {
-            stall.cancel(false);
-            stall = null;
+    private void cancelStallTimeout() {
+        if (stallTimeout != null) {
+            stallTimeout.cancel(false);
+            stallTimeout = null;
         }
     }
 
     private void discard() {
         state = State.CLOSED;
-        cancelStall();
+        cancelStallTimeout();
         input.release();
         input = Unpooled.EMPTY_BUFFER;
-        if (piece != null) {
-            piece.release();
-            piece = null;
+        if (chunk != null) {
+            chunk.release();
+            chunk = null;
         }
         if (decompressor != null) {
             decompressor.close();

@@ -22,7 +22,7 @@ final class CompressedPacketEncoder extends ChannelDuplexHandler {
 
     private final SequenceCounter sequence;
     private final Compression compression;
-    private @Nullable CoalescingBufferQueue waiting;
+    private @Nullable CoalescingBufferQueue pendingWrites;
 
     CompressedPacketEncoder(SequenceCounter sequence, Compression compression) {
         this.sequence = sequence;
@@ -31,11 +31,11 @@ final class CompressedPacketEncoder extends ChannelDuplexHandler {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        waiting = new CoalescingBufferQueue(ctx.channel(), 16, true);
+        pendingWrites = new CoalescingBufferQueue(ctx.channel(), 16, true);
     }
 
-    private CoalescingBufferQueue waiting() {
-        CoalescingBufferQueue queue = waiting;
+    private CoalescingBufferQueue pendingWrites() {
+        CoalescingBufferQueue queue = pendingWrites;
         if (queue == null) {
             throw new IllegalStateException("not in a pipeline");
         }
@@ -48,15 +48,15 @@ final class CompressedPacketEncoder extends ChannelDuplexHandler {
             ctx.write(message, promise);
             return;
         }
-        waiting().add(bytes, promise);
-        while (waiting().readableBytes() >= CHUNK_BYTES) {
+        pendingWrites().add(bytes, promise);
+        while (pendingWrites().readableBytes() >= CHUNK_BYTES) {
             writeChunk(ctx);
         }
     }
 
     @Override
     public void flush(ChannelHandlerContext ctx) {
-        while (!waiting().isEmpty()) {
+        while (!pendingWrites().isEmpty()) {
             writeChunk(ctx);
         }
         ctx.flush();
@@ -64,7 +64,7 @@ final class CompressedPacketEncoder extends ChannelDuplexHandler {
 
     private void writeChunk(ChannelHandlerContext ctx) {
         ChannelPromise promise = ctx.newPromise();
-        ByteBuf chunk = waiting().remove(CHUNK_BYTES, promise);
+        ByteBuf chunk = pendingWrites().remove(CHUNK_BYTES, promise);
         if (!chunk.isReadable()) {
             ctx.write(chunk, promise); // An empty write completes after the writes before it.
             return;
@@ -90,12 +90,12 @@ final class CompressedPacketEncoder extends ChannelDuplexHandler {
     /** Fails the writes that were not flushed, as the channel would without this handler. */
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        waiting().releaseAndFailAll(ctx, new ClosedChannelException());
+        pendingWrites().releaseAndFailAll(ctx, new ClosedChannelException());
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        waiting().releaseAndFailAll(ctx, new ClosedChannelException());
+        pendingWrites().releaseAndFailAll(ctx, new ClosedChannelException());
         ctx.fireChannelInactive();
     }
 }

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * A decoder that can be paused between messages, for servers that finish one command before they decode the next. Event
  * loop only.
  *
- * <p>A paused decoder buffers incoming bytes. If it buffers more than {@value #MAX_WAITING_BYTES} bytes, it stops
+ * <p>A paused decoder buffers incoming bytes. If it buffers more than {@value #MAX_BUFFERED_BYTES} bytes, it stops
  * reading from the channel until {@link #resume()} is called.
  */
 public abstract class PausableDecoder extends ByteToMessageDecoder {
-    static final int MAX_WAITING_BYTES = 64 * 1024;
+    static final int MAX_BUFFERED_BYTES = 64 * 1024;
 
     private @Nullable ChannelHandlerContext context;
     private boolean paused;
     private boolean reading;
-    private boolean readsStopped;
+    private boolean autoReadSuspended;
     private boolean failed;
 
     PausableDecoder() {}
@@ -43,8 +43,8 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
         if (ctx == null || reading) {
             return; // A running decode loop continues by itself.
         }
-        if (readsStopped) {
-            readsStopped = false;
+        if (autoReadSuspended) {
+            autoReadSuspended = false;
             ctx.channel().config().setAutoRead(true);
         }
         if (actualReadableBytes() > 0) {
@@ -70,8 +70,8 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
         } finally {
             reading = false;
         }
-        if (paused && !readsStopped && !ctx.isRemoved() && actualReadableBytes() > MAX_WAITING_BYTES) {
-            readsStopped = ctx.channel().config().isAutoRead();
+        if (paused && !autoReadSuspended && !ctx.isRemoved() && actualReadableBytes() > MAX_BUFFERED_BYTES) {
+            autoReadSuspended = ctx.channel().config().isAutoRead();
             ctx.channel().config().setAutoRead(false);
         }
     }

@@ -44,7 +44,7 @@ public final class PayloadDecoder extends PausableDecoder {
      * Accepts any sequence number from now on, and continues counting from it. Some clients misnumber large commands
      * inside compressed packets, and engines do not check those numbers.
      */
-    public void takeAnySequence() {
+    public void acceptAnySequence() {
         anySequence = true;
     }
 

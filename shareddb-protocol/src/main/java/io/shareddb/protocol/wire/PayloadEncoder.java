@@ -18,7 +18,7 @@ import io.netty.channel.ChannelPromise;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write fails the promise of the payload's last part.
 public final class PayloadEncoder extends ChannelOutboundHandlerAdapter {
-    private static final int COPY_BYTES = 512; // Up to this size, a copy is cheaper than an extra buffer.
+    private static final int MAX_COPY_BYTES = 512; // Up to this size, a copy is cheaper than an extra buffer.
 
     private final SequenceCounter sequence;
 
@@ -86,7 +86,7 @@ public final class PayloadEncoder extends ChannelOutboundHandlerAdapter {
     private void writeParts(ChannelHandlerContext ctx, ByteBuf payload, ChannelPromise promise) {
         try {
             int length = payload.readableBytes();
-            if (length <= COPY_BYTES) {
+            if (length <= MAX_COPY_BYTES) {
                 ByteBuf packet = ctx.alloc().buffer(HEADER_BYTES + length);
                 Packets.writeHeader(packet, length, sequence.next());
                 ctx.write(packet.writeBytes(payload), promise);

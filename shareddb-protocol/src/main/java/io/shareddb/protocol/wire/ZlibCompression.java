@@ -13,7 +13,7 @@ import java.util.zip.Inflater;
  */
 final class ZlibCompression implements Compression {
     static final Compression INSTANCE = new ZlibCompression();
-    private static final int PIECE_BYTES = 64 * 1024;
+    private static final int CHUNK_BYTES = 64 * 1024;
     private static final int OVERHEAD_BYTES = 16;
 
     private final FastThreadLocal<Deflater> deflaters = new FastThreadLocal<>() {
@@ -57,7 +57,7 @@ final class ZlibCompression implements Compression {
     }
 
     private static void deflate(Deflater deflater, ByteBuf out, int limit) {
-        out.ensureWritable(Math.min(PIECE_BYTES, limit + OVERHEAD_BYTES));
+        out.ensureWritable(Math.min(CHUNK_BYTES, limit + OVERHEAD_BYTES));
         int count = deflater.deflate(out.nioBuffer(out.writerIndex(), out.writableBytes()));
         out.writerIndex(out.writerIndex() + count);
     }

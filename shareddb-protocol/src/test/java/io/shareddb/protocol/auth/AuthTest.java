@@ -17,53 +17,54 @@ class AuthTest {
     private static final LoginSecret SECRET = new LoginSecret.Password("secret");
 
     @Test
-    void nativeAnswerIsTheOneOfTheMariaDbClient() {
+    void nativeResponseMatchesMariaDbClient() {
         Nonce nonce = Greeting.read(Golden.payload("greeting_mariadb1145")).nonce();
-        Bytes answer = LoginPacket.read(Golden.payload("login_mariadb1011_cli")).authResponse();
-        assertThat(NativePassword.answer("secret", nonce)).isEqualTo(answer);
-        assertThat(NativePassword.verify(answer, nonce, NativePassword.stored("secret")))
+        Bytes response =
+                LoginPacket.read(Golden.payload("login_mariadb1011_cli")).authResponse();
+        assertThat(NativePassword.computeResponse("secret", nonce)).isEqualTo(response);
+        assertThat(NativePassword.verify(response, nonce, NativePassword.storedHash("secret")))
                 .isTrue();
-        assertThat(NativePassword.verify(answer, nonce, NativePassword.stored("Secret")))
+        assertThat(NativePassword.verify(response, nonce, NativePassword.storedHash("Secret")))
                 .isFalse();
     }
 
     @Test
-    void rightNativeAnswerShowsWhatAnotherAnswerNeeds() {
+    void correctNativeResponseRevealsKeyForAnotherLogin() {
         Nonce nonce = Nonce.random(new SecureRandom());
-        LoginSecret shown = NativePassword.prove(
-                        NativePassword.answer("secret", nonce), nonce, NativePassword.stored("secret"))
+        LoginSecret recoveredSecret = NativePassword.recoverSecret(
+                        NativePassword.computeResponse("secret", nonce), nonce, NativePassword.storedHash("secret"))
                 .orElseThrow();
-        Nonce other = Nonce.random(new SecureRandom());
-        ClientExchange exchange = ClientExchange.of(NativePassword.NAME, shown, other, false, false)
+        Nonce otherNonce = Nonce.random(new SecureRandom());
+        ClientExchange exchange = ClientExchange.of(NativePassword.NAME, recoveredSecret, otherNonce, false, false)
                 .orElseThrow();
-        assertThat(exchange.answer()).isEqualTo(NativePassword.answer("secret", other));
-        assertThat(ClientExchange.of(CachingSha2Password.NAME, shown, other, true, true))
+        assertThat(exchange.initialResponse()).isEqualTo(NativePassword.computeResponse("secret", otherNonce));
+        assertThat(ClientExchange.of(CachingSha2Password.NAME, recoveredSecret, otherNonce, true, true))
                 .isEmpty();
-        assertThat(shown.toString()).isEqualTo("NativeKey");
+        assertThat(recoveredSecret.toString()).isEqualTo("NativeKey");
     }
 
     @Test
-    void cachingSha2AnswerIsTheOneOfTheMySqlClient() {
+    void cachingSha2ResponseMatchesMySqlClient() {
         Nonce nonce = Greeting.read(Golden.payload("greeting_mysql97")).nonce();
-        Bytes answer = LoginPacket.read(Golden.payload("login_mysql97_cli")).authResponse();
-        assertThat(CachingSha2Password.answer("secret2", nonce)).isEqualTo(answer);
-        assertThat(CachingSha2Password.verify(answer, nonce, CachingSha2Password.cacheEntry("secret2")))
+        Bytes response = LoginPacket.read(Golden.payload("login_mysql97_cli")).authResponse();
+        assertThat(CachingSha2Password.computeResponse("secret2", nonce)).isEqualTo(response);
+        assertThat(CachingSha2Password.verify(response, nonce, CachingSha2Password.cacheEntry("secret2")))
                 .isTrue();
-        assertThat(CachingSha2Password.verify(answer, nonce, CachingSha2Password.cacheEntry("secret3")))
+        assertThat(CachingSha2Password.verify(response, nonce, CachingSha2Password.cacheEntry("secret3")))
                 .isFalse();
     }
 
     @Test
-    void answerOfAnyOtherLengthIsWrong() {
+    void rejectsZeroFilledResponsesOfAnyLength() {
         Nonce nonce = Nonce.random(new SecureRandom());
         for (int length = 0; length < 70; length++) {
-            Bytes answer = Bytes.of(new byte[length]);
-            assertThat(NativePassword.verify(answer, nonce, NativePassword.stored("x")))
+            Bytes response = Bytes.of(new byte[length]);
+            assertThat(NativePassword.verify(response, nonce, NativePassword.storedHash("x")))
                     .isFalse();
-            assertThat(CachingSha2Password.verify(answer, nonce, CachingSha2Password.cacheEntry("x")))
+            assertThat(CachingSha2Password.verify(response, nonce, CachingSha2Password.cacheEntry("x")))
                     .isFalse();
         }
-        assertThat(NativePassword.verify(Bytes.EMPTY, nonce, NativePassword.stored("")))
+        assertThat(NativePassword.verify(Bytes.EMPTY, nonce, NativePassword.storedHash("")))
                 .isTrue();
         assertThat(CachingSha2Password.verify(Bytes.EMPTY, nonce, CachingSha2Password.cacheEntry("")))
                 .isTrue();
@@ -72,10 +73,10 @@ class AuthTest {
     }
 
     @Test
-    void storedFormsOfEnginesAreRead() {
+    void parsesHashesStoredByEngines() {
         // The result of SELECT PASSWORD('secret').
         Credential.NativeHash hash = Credential.NativeHash.parse("*14E65567ABDB5135D0CFD9A70B3032C179A49EE7");
-        assertThat(hash.stored()).isEqualTo(NativePassword.stored("secret"));
+        assertThat(hash.stored()).isEqualTo(NativePassword.storedHash("secret"));
         assertThatThrownBy(() -> Credential.NativeHash.parse("14E65567ABDB5135D0CFD9A70B3032C179A49EE7"))
                 .isInstanceOf(IllegalArgumentException.class);
         // Taken from mysql.user of MySQL 9.7.4, for the password 'secret'.
@@ -91,7 +92,7 @@ class AuthTest {
     }
 
     @Test
-    void passwordIsEncryptedForTheKeyOfARealServer() {
+    void encryptsPasswordWithRealServerKey() {
         Bytes key = AuthMoreData.read(Golden.payload("auth_more_key_mysql97")).data();
         Nonce nonce = Nonce.random(new SecureRandom());
         ClientExchange exchange = ClientExchange.of(CachingSha2Password.NAME, SECRET, nonce, false, true)
@@ -102,7 +103,7 @@ class AuthTest {
     }
 
     @Test
-    void keyThatIsNoneIsRefused() {
+    void rejectsMalformedPublicKey() {
         Nonce nonce = Nonce.random(new SecureRandom());
         for (String key : new String[] {
             "", "x", "-----BEGIN PUBLIC KEY-----\n!!\n-----END PUBLIC KEY-----", "-----BEGIN PUBLIC KEY-----"
@@ -115,11 +116,11 @@ class AuthTest {
     }
 
     @Test
-    void passwordIsNotSentInClearUnlessProtected() {
+    void sendsPlaintextPasswordOnlyOverTls() {
         Nonce nonce = Nonce.random(new SecureRandom());
-        ClientExchange clear = ClientExchange.of(CachingSha2Password.NAME, SECRET, nonce, false, false)
+        ClientExchange unencrypted = ClientExchange.of(CachingSha2Password.NAME, SECRET, nonce, false, false)
                 .orElseThrow();
-        assertThatThrownBy(() -> clear.onMoreData(Bytes.hex("04"))).isInstanceOf(AuthenticationException.class);
+        assertThatThrownBy(() -> unencrypted.onMoreData(Bytes.hex("04"))).isInstanceOf(AuthenticationException.class);
         ClientExchange tls = ClientExchange.of(CachingSha2Password.NAME, SECRET, nonce, true, false)
                 .orElseThrow();
         assertThat(tls.onMoreData(Bytes.hex("04"))).isEqualTo(Optional.of(Bytes.utf8("secret\0")));
@@ -128,24 +129,24 @@ class AuthTest {
     }
 
     @Test
-    void nativeHashIsCheckedByTheFullExchangeForClientsThatKnowNoOther() {
-        Credential credential = new Credential.NativeHash(NativePassword.stored("pässwörd"));
+    void verifiesNativeHashThroughFullSha2Exchange() {
+        Credential credential = new Credential.NativeHash(NativePassword.storedHash("pässwörd"));
         Nonce nonce = Nonce.random(new SecureRandom());
-        for (String tried : List.of("pässwörd", "password")) {
+        for (String candidate : List.of("pässwörd", "password")) {
             ServerExchange exchange =
                     ServerExchange.of(CachingSha2Password.NAME, credential, nonce, true, new AuthWorker(Runnable::run));
-            AuthStep asked = exchange.onAnswer(CachingSha2Password.answer(tried, nonce))
+            AuthStep firstStep = exchange.onResponse(CachingSha2Password.computeResponse(candidate, nonce))
                     .toCompletableFuture()
                     .join();
-            assertThat(asked.verdict()).isEqualTo(AuthStep.Verdict.ASK);
-            AuthStep judged = exchange.onAnswer(Bytes.of(CachingSha2Password.terminated(tried)))
+            assertThat(firstStep.verdict()).isEqualTo(AuthStep.Verdict.CONTINUE);
+            AuthStep finalStep = exchange.onResponse(Bytes.of(CachingSha2Password.nullTerminated(candidate)))
                     .toCompletableFuture()
                     .join();
-            assertThat(judged)
+            assertThat(finalStep)
                     .isEqualTo(
-                            tried.equals("password")
+                            candidate.equals("password")
                                     ? AuthStep.REJECT
-                                    : AuthStep.accept(new LoginSecret.Password(tried)));
+                                    : AuthStep.accept(new LoginSecret.Password(candidate)));
         }
     }
 
@@ -158,7 +159,7 @@ class AuthTest {
     }
 
     @Test
-    void nothingSecretIsShown() {
+    void toStringRevealsNoSecret() {
         assertThat(new Credential.PlainPassword("hidden").toString()).doesNotContain("hidden");
         assertThat(Credential.NativeHash.parse("*14E65567ABDB5135D0CFD9A70B3032C179A49EE7")
                         .toString())
@@ -178,13 +179,13 @@ class AuthTest {
     void overlongPasswordIsRejectedBeforeItIsHashed() {
         String password = "x".repeat(12_000);
         Nonce nonce = Nonce.random(new SecureRandom());
-        Credential credential = new Credential.NativeHash(NativePassword.stored(password));
+        Credential credential = new Credential.NativeHash(NativePassword.storedHash(password));
         ServerExchange exchange =
                 ServerExchange.of(CachingSha2Password.NAME, credential, nonce, true, new AuthWorker(Runnable::run));
-        exchange.onAnswer(CachingSha2Password.answer(password, nonce))
+        exchange.onResponse(CachingSha2Password.computeResponse(password, nonce))
                 .toCompletableFuture()
                 .join();
-        assertThat(exchange.onAnswer(Bytes.of(CachingSha2Password.terminated(password))))
+        assertThat(exchange.onResponse(Bytes.of(CachingSha2Password.nullTerminated(password))))
                 .isCompletedWithValue(AuthStep.REJECT);
     }
 }

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 class EventTest {
     private static List<ByteBuf> events(String stream) {
         List<ByteBuf> payloads = Golden.payloads(stream);
-        payloads.forEach(payload -> EventPacket.ackWanted(payload, true));
+        payloads.forEach(payload -> EventPacket.readAckRequest(payload, true));
         return payloads;
     }
 
     @Test
-    void mariaDbTransactionIsRead() {
+    void parsesMariaDbTransaction() {
         List<ByteBuf> events = events("stream_mariadb1145");
         assertThat(RotateEvent.read(events.get(0), Checksum.CRC32)).isEqualTo(new RotateEvent(285, "pid-bin.000001"));
         assertThat(EventHeader.isArtificial(events.get(0))).isTrue();
@@ -46,7 +46,7 @@ class EventTest {
     }
 
     @Test
-    void mySqlTransactionIsRead() {
+    void parsesMySqlTransaction() {
         List<ByteBuf> events = events("stream_mysql97");
         FormatDescriptionEvent format = FormatDescriptionEvent.read(events.get(1));
         assertThat(format.serverVersion()).isEqualTo("9.7.4-2");
@@ -66,7 +66,7 @@ class EventTest {
     }
 
     @Test
-    void taggedGtidIsRead() {
+    void parsesTaggedGtid() {
         MySqlGtidEvent gtid = MySqlGtidEvent.read(Golden.payload("event_gtid_tagged_mysql97"), Checksum.CRC32);
         assertThat(gtid.gtid()).hasToString("4787698e-e750-11f1-af9c-02fc00000001:mytag:1");
         assertThat(gtid.lastCommitted()).isEqualTo(19);
@@ -75,16 +75,16 @@ class EventTest {
     }
 
     @Test
-    void acknowledgementIsWantedByTheLastEventOfATransaction() {
+    void lastEventOfTransactionRequestsAcknowledgement() {
         List<ByteBuf> payloads = Golden.payloads("stream_mysql97");
-        assertThat(EventPacket.ackWanted(payloads.get(7), true)).isFalse();
+        assertThat(EventPacket.readAckRequest(payloads.get(7), true)).isFalse();
         ByteBuf xid = payloads.get(8);
-        assertThat(EventPacket.ackWanted(xid, true)).isTrue();
+        assertThat(EventPacket.readAckRequest(xid, true)).isTrue();
         assertThat(EventHeader.nextPosition(xid)).isEqualTo(3845);
     }
 
     @Test
-    void acknowledgementGoesOutWithNumberZeroBesideTheStream() {
+    void acknowledgementUsesSequenceZeroAndLeavesCounterUnchanged() {
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(7);
         EmbeddedChannel channel = new EmbeddedChannel(new PayloadEncoder(sequence));
@@ -98,29 +98,29 @@ class EventTest {
     }
 
     @Test
-    void streamThatEndsInAnErrorSaysIt() {
-        assertThatThrownBy(() -> EventPacket.ackWanted(Golden.payload("err_unknown_gtid_mariadb1145"), true))
+    void errorPacketInStreamThrowsSqlException() {
+        assertThatThrownBy(() -> EventPacket.readAckRequest(Golden.payload("err_unknown_gtid_mariadb1145"), true))
                 .isInstanceOf(SqlException.class)
                 .hasMessageContaining("1236 (HY000): Error: connecting slave requested to start from GTID 0-9-99");
         assertThat(EventPacket.isEnd(Golden.payload("eof_mysql97"))).isTrue();
     }
 
     @Test
-    void rewrittenEventHasARightChecksum() {
+    void rewrittenEventHasValidChecksum() {
         ByteBuf event = events("stream_mysql97").get(6).copy();
         EventHeader.setServerId(event, 4242);
         EventHeader.setNextPosition(event, 0xfffffffeL);
         assertThat(Checksum.CRC32.verify(event)).isFalse();
-        Checksum.CRC32.fix(event);
+        Checksum.CRC32.recompute(event);
         assertThat(Checksum.CRC32.verify(event)).isTrue();
         assertThat(EventHeader.serverId(event)).isEqualTo(4242);
         assertThat(EventHeader.nextPosition(event)).isEqualTo(0xfffffffeL);
-        ByteBuf pieces = Unpooled.wrappedBuffer(event.slice(0, 10), event.slice(10, event.readableBytes() - 10));
-        assertThat(Checksum.CRC32.verify(pieces)).isTrue();
+        ByteBuf composite = Unpooled.wrappedBuffer(event.slice(0, 10), event.slice(10, event.readableBytes() - 10));
+        assertThat(Checksum.CRC32.verify(composite)).isTrue();
     }
 
     @Test
-    void madeUpEventsAreThoseOfTheEngines() {
+    void artificialEventsMatchRecordedOnes() {
         ByteBuf out = Unpooled.buffer();
         new RotateEvent(4, "binlog.000001").writeArtificial(out, 2, Checksum.CRC32);
         assertThat(out).isEqualTo(events("stream_mysql97").get(0));
@@ -134,7 +134,7 @@ class EventTest {
     }
 
     @Test
-    void formatDescriptionIsDetachedOrWrittenAnew() {
+    void formatDescriptionCanBeDetachedAndRewritten() {
         ByteBuf event = events("stream_mariadb1145").get(1).copy();
         FormatDescriptionEvent.detach(event);
         assertThat(EventHeader.nextPosition(event)).isZero();
@@ -165,7 +165,7 @@ class EventTest {
     }
 
     @Test
-    void eventOf20MegabytesPassesInPackets() {
+    void largeEventIsSplitIntoPacketsAndReassembled() {
         ByteBuf event = Unpooled.buffer();
         EventWriter.write(event, EventType.WRITE_ROWS_V1, 1, 0, 0, Checksum.CRC32, body -> body.writeZero(20 << 20));
         EmbeddedChannel out = new EmbeddedChannel(new PayloadEncoder(new SequenceCounter()));
@@ -175,7 +175,7 @@ class EventTest {
             in.writeInbound(part);
         }
         ByteBuf payload = in.readInbound();
-        assertThat(EventPacket.ackWanted(payload, false)).isFalse();
+        assertThat(EventPacket.readAckRequest(payload, false)).isFalse();
         assertThat(Checksum.CRC32.verify(payload)).isTrue();
         payload.release();
         assertThat(in.finish()).isFalse();
@@ -183,7 +183,7 @@ class EventTest {
     }
 
     @Test
-    void lengthThatLiesIsRefused() {
+    void rejectsIncorrectEventLength() {
         ByteBuf event = events("stream_mysql97").get(8).copy();
         event.setIntLE(event.readerIndex() + 9, -1);
         assertThatThrownBy(() -> EventHeader.read(event))

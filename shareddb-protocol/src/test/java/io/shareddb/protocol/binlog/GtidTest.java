@@ -17,30 +17,31 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GtidTest {
-    private static final String A = "44db9d9b-e6ce-11f1-aaeb-02fc00000001";
-    private static final String B = "f4db9d9b-e6ce-11f1-aaeb-02fc00000001";
+    private static final String UUID_A = "44db9d9b-e6ce-11f1-aaeb-02fc00000001";
+    private static final String UUID_B = "f4db9d9b-e6ce-11f1-aaeb-02fc00000001";
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
                 "'' | ''",
-                A + ":1-5 | " + A + ":1-5",
-                A + ":1 | " + A + ":1",
-                A + ":3-5:1-2:9 | " + A + ":1-5:9", // MySQL merges adjacent ranges.
-                A + ":5-4 | ''",
-                "' " + B + ":1,\n" + A + ":2 ' | " + A + ":2," + B + ":1", // UUIDs sort as unsigned bytes.
-                A + ":1-3:tag_a:5:b:1-2 | " + A + ":1-3:b:1-2:tag_a:5",
-                "44DB9D9B-E6CE-11F1-AAEB-02FC00000001:Tag:7 | " + A + ":tag:7",
+                UUID_A + ":1-5 | " + UUID_A + ":1-5",
+                UUID_A + ":1 | " + UUID_A + ":1",
+                UUID_A + ":3-5:1-2:9 | " + UUID_A + ":1-5:9", // MySQL merges adjacent ranges.
+                UUID_A + ":5-4 | ''",
+                "' " + UUID_B + ":1,\n" + UUID_A + ":2 ' | " + UUID_A + ":2," + UUID_B
+                        + ":1", // UUIDs sort as unsigned bytes.
+                UUID_A + ":1-3:tag_a:5:b:1-2 | " + UUID_A + ":1-3:b:1-2:tag_a:5",
+                "44DB9D9B-E6CE-11F1-AAEB-02FC00000001:Tag:7 | " + UUID_A + ":tag:7",
             })
-    void setIsReadFromTextAndBytes(String text, String canonical) {
+    void setSurvivesTextAndBinaryRoundTrip(String text, String canonical) {
         MySqlGtidSet set = MySqlGtidSet.parse(text);
         assertThat(set).hasToString(canonical);
         assertThat(MySqlGtidSet.parse(canonical)).isEqualTo(set).hasSameHashCodeAs(set);
         ByteBuf out = Unpooled.buffer();
         GtidSetCodec.write(set, out);
-        for (ByteBuf cut : Golden.cuts(out)) {
-            assertThatThrownBy(() -> GtidSetCodec.read(cut)).isInstanceOf(MalformedPacketException.class);
+        for (ByteBuf truncated : Golden.truncations(out)) {
+            assertThatThrownBy(() -> GtidSetCodec.read(truncated)).isInstanceOf(MalformedPacketException.class);
         }
         assertThat(GtidSetCodec.read(out)).isEqualTo(set);
     }
@@ -49,17 +50,17 @@ class GtidTest {
     @ValueSource(
             strings = {
                 "x",
-                A,
-                A + ":0",
-                A + ":-1",
-                A + ":1-",
-                A + ":9223372036854775807",
-                A + "::1",
+                UUID_A,
+                UUID_A + ":0",
+                UUID_A + ":-1",
+                UUID_A + ":1-",
+                UUID_A + ":9223372036854775807",
+                UUID_A + "::1",
                 "44db9d9b:1",
-                A + ":t\u00e4g:1"
+                UUID_A + ":t\u00e4g:1"
             })
-    void textThatIsNoSetIsRefused(String text) {
-        if (text.equals(A)) {
+    void rejectsMalformedText(String text) {
+        if (text.equals(UUID_A)) {
             assertThat(MySqlGtidSet.parse(text).isEmpty()).isTrue(); // MySQL also accepts a source without numbers.
         } else {
             assertThatThrownBy(() -> MySqlGtidSet.parse(text)).isInstanceOf(IllegalArgumentException.class);
@@ -67,9 +68,9 @@ class GtidTest {
     }
 
     @Test
-    void taggedFormIsWrittenOnlyForTags() {
+    void writesTaggedFormatOnlyForTags() {
         ByteBuf out = Unpooled.buffer();
-        GtidSetCodec.write(MySqlGtidSet.parse(A + ":1:t:2"), out);
+        GtidSetCodec.write(MySqlGtidSet.parse(UUID_A + ":1:t:2"), out);
         assertThat(ByteBufUtil.hexDump(out))
                 .isEqualTo("01" + "020000000000" + "01" // two sources
                         + "44db9d9be6ce11f1aaeb02fc00000001" + "00" // no tag
@@ -91,14 +92,14 @@ class GtidTest {
                 "0100000000000000 44db9d9be6ce11f1aaeb02fc00000001 0100000000000000 0000000000000000 0500000000000000",
                 "0101000000000001 44db9d9be6ce11f1aaeb02fc00000001 0220 0000000000000000",
             })
-    void bytesThatAreNoSetAreRefused(String hex) {
+    void rejectsMalformedBytes(String hex) {
         assertThatThrownBy(() -> GtidSetCodec.read(Golden.hex(hex))).isInstanceOf(MalformedPacketException.class);
     }
 
     @Test
     void setOperationsAgreeWithAPlainSetOfNumbers() {
         Random random = new Random(1);
-        GtidSource source = GtidSource.of(A, "");
+        GtidSource source = GtidSource.of(UUID_A, "");
         for (int round = 0; round < 2000; round++) {
             TreeSet<Integer> left = new TreeSet<>();
             TreeSet<Integer> right = new TreeSet<>();
@@ -112,12 +113,12 @@ class GtidTest {
                 leftSet = leftSet.plus(new MySqlGtid(source, a));
                 rightSet = rightSet.plus(new MySqlGtid(source, b));
             }
-            TreeSet<Integer> minus = new TreeSet<>(left);
-            minus.removeAll(right);
-            TreeSet<Integer> plus = new TreeSet<>(left);
-            plus.addAll(right);
-            assertThat(numbers(leftSet.minus(rightSet))).isEqualTo(minus);
-            assertThat(numbers(leftSet.plus(rightSet))).isEqualTo(plus);
+            TreeSet<Integer> difference = new TreeSet<>(left);
+            difference.removeAll(right);
+            TreeSet<Integer> union = new TreeSet<>(left);
+            union.addAll(right);
+            assertThat(numbers(leftSet.minus(rightSet))).isEqualTo(difference);
+            assertThat(numbers(leftSet.plus(rightSet))).isEqualTo(union);
             assertThat(leftSet.containsAll(rightSet)).isEqualTo(left.containsAll(right));
         }
     }
@@ -125,7 +126,7 @@ class GtidTest {
     private static Set<Integer> numbers(MySqlGtidSet set) {
         TreeSet<Integer> numbers = new TreeSet<>();
         for (int i = 1; i < 20; i++) {
-            if (set.contains(MySqlGtid.parse(A + ":" + i))) {
+            if (set.contains(MySqlGtid.parse(UUID_A + ":" + i))) {
                 numbers.add(i);
             }
         }
@@ -133,15 +134,15 @@ class GtidTest {
     }
 
     @Test
-    void gtidsAreReadFromTheTextOfSessionTracking() {
-        assertThat(MySqlGtid.parse(A + ":mytag:1"))
-                .isEqualTo(new MySqlGtid(GtidSource.of(A, "mytag"), 1))
-                .hasToString(A + ":mytag:1");
+    void parsesGtidsFromSessionTracking() {
+        assertThat(MySqlGtid.parse(UUID_A + ":mytag:1"))
+                .isEqualTo(new MySqlGtid(GtidSource.of(UUID_A, "mytag"), 1))
+                .hasToString(UUID_A + ":mytag:1");
         assertThat(MariaDbGtid.parse("4294967295-4294967295-18446744073709551615"))
                 .isEqualTo(new MariaDbGtid(0xffffffffL, 0xffffffffL, -1))
                 .hasToString("4294967295-4294967295-18446744073709551615");
         assertThatThrownBy(() -> MariaDbGtid.parse("0-1")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> MariaDbGtid.parse("0-1-x")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> MySqlGtid.parse(A + ":0")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> MySqlGtid.parse(UUID_A + ":0")).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -40,7 +40,7 @@ class ExamplesTest {
     }
 
     @Test
-    void clientAndServerUnderstandEachOther() {
+    void clientRunsQueriesOnServer() {
         SmallClient client = await(SmallClient.connect(group, server, ClientLoginConfig.of("reader", "secret")));
         List<CompletionStage<Response>> responses = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
@@ -70,12 +70,12 @@ class ExamplesTest {
                 Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of("README.md")));
         int count = 0;
         for (; quotes.find(); count++) {
-            assertThat(squeezed(sources)).contains(squeezed(quotes.group(1)));
+            assertThat(normalizeWhitespace(sources)).contains(normalizeWhitespace(quotes.group(1)));
         }
         assertThat(count).isPositive();
     }
 
-    private static String squeezed(String text) {
+    private static String normalizeWhitespace(String text) {
         return text.replaceAll("\\s+", " ").trim();
     }
 }

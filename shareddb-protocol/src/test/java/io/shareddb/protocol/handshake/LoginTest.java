@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LoginTest {
     /** The hash that MySQL 9.7.4 stored for "pässwörd". */
-    private static final Bytes STORED =
+    private static final Bytes STORED_HASH =
             Bytes.hex("24412430304124207D7562761F0D08750E3C7A374201140D6F7C65475056792F722F4F70"
                     + "3570612E364A71687A476C2F6F7075784A4D4E6F71576865516C645346426D366B43");
 
@@ -66,14 +66,14 @@ class LoginTest {
     }
 
     /** A timeout that suffices on a busy machine, unlike the defaults. */
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
-    private static ServerLoginConfig server() {
-        return ServerLoginConfig.of("8.0.99", 7).withTimeout(LONG);
+    private static ServerLoginConfig serverConfig() {
+        return ServerLoginConfig.of("8.0.99", 7).withTimeout(LONG_TIMEOUT);
     }
 
-    private static ClientLoginConfig client(String user, String password) {
-        return ClientLoginConfig.of(user, password).withTimeout(LONG);
+    private static ClientLoginConfig clientConfig(String user, String password) {
+        return ClientLoginConfig.of(user, password).withTimeout(LONG_TIMEOUT);
     }
 
     private InetSocketAddress serve(ServerLoginConfig config, @Nullable Credential credential) {
@@ -109,7 +109,7 @@ class LoginTest {
         }
     }
 
-    private LoginAttempt seenByServer() throws Exception {
+    private LoginAttempt awaitServerLogin() throws Exception {
         CompletableFuture<LoginAttempt> login = logins.poll(60, TimeUnit.SECONDS);
         return Objects.requireNonNull(login).orTimeout(60, TimeUnit.SECONDS).join();
     }
@@ -129,39 +129,39 @@ class LoginTest {
         "caching_sha2_password, native, ''",
         "caching_sha2_password, cache, ''",
     })
-    void logsInWhateverTheServerKnowsOfThePassword(String method, String kind, String password) throws Exception {
+    void logsInWithEveryCredentialType(String method, String kind, String password) throws Exception {
         Credential credential = credential(kind, password);
-        InetSocketAddress server = serve(server().withDefaultMethod(method), credential);
+        InetSocketAddress server = serve(serverConfig().withDefaultMethod(method), credential);
         ClientSession session = logIn(
                 server,
-                client("someone", password).withDatabase("shop").withAttributes(Map.of("program_name", "test")));
+                clientConfig("someone", password).withDatabase("shop").withAttributes(Map.of("program_name", "test")));
         assertThat(session.greeting().serverVersion()).isEqualTo("8.0.99");
         assertThat(session.greeting().threadId()).isEqualTo(7);
         assertThat(session.encrypted()).isFalse();
-        LoginAttempt attempt = seenByServer();
+        LoginAttempt attempt = awaitServerLogin();
         assertThat(attempt.user()).isEqualTo("someone");
         assertThat(attempt.login().database()).isEqualTo("shop");
         assertThat(attempt.login().attributes()).containsExactly(Map.entry("program_name", "test"));
         assertThat(attempt.capabilities()).isEqualTo(session.capabilities());
         assertThat(attempt.capabilities().has(Capability.DEPRECATE_EOF)).isTrue();
 
-        assertThatThrownBy(() -> logIn(server, client("someone", password + "x")))
+        assertThatThrownBy(() -> logIn(server, clientConfig("someone", password + "x")))
                 .hasCauseInstanceOf(SqlException.class)
                 .hasMessageContaining(
                         "1045 (28000): Access denied for user 'someone'@'127.0.0.1' (using password: YES)");
     }
 
     @Test
-    void saltedHashNeedsThePasswordItselfWhichRsaHides() throws Exception {
-        InetSocketAddress server =
-                serve(server().withDefaultMethod(CachingSha2Password.NAME), Credential.SaltedHash.parse(STORED));
-        ClientLoginConfig config = client("pw", "pässwörd");
+    void saltedHashRequiresRsaEncryptedPassword() throws Exception {
+        InetSocketAddress server = serve(
+                serverConfig().withDefaultMethod(CachingSha2Password.NAME), Credential.SaltedHash.parse(STORED_HASH));
+        ClientLoginConfig config = clientConfig("pw", "pässwörd");
         assertThatThrownBy(() -> logIn(server, config))
                 .hasCauseInstanceOf(AuthenticationException.class)
                 .hasMessageContaining("public key");
         logIn(server, config.withRequestPublicKey(true));
         logIn(server, config.withRequestPublicKey(true));
-        assertThatThrownBy(() -> logIn(server, client("pw", "password").withRequestPublicKey(true)))
+        assertThatThrownBy(() -> logIn(server, clientConfig("pw", "password").withRequestPublicKey(true)))
                 .hasMessageContaining("1045");
     }
 
@@ -169,45 +169,45 @@ class LoginTest {
     @CsvSource({"salted, caching_sha2_password", "native, caching_sha2_password", "salted, mysql_native_password"})
     void logsInThroughTls(String kind, String method) throws Exception {
         InetSocketAddress server =
-                serve(server().withDefaultMethod(method).withTls(serverTls()), credential(kind, "pässwörd"));
+                serve(serverConfig().withDefaultMethod(method).withTls(serverTls()), credential(kind, "pässwörd"));
         SslContext trust = SslContextBuilder.forClient()
                 .trustManager(resource("certificate.pem"))
                 .endpointIdentificationAlgorithm("")
                 .build();
-        ClientSession session = logIn(server, client("pw", "pässwörd").withTls(trust));
+        ClientSession session = logIn(server, clientConfig("pw", "pässwörd").withTls(trust));
         assertThat(session.encrypted()).isTrue();
         assertThat(session.capabilities().has(Capability.SSL)).isTrue();
-        assertThat(seenByServer().encrypted()).isTrue();
+        assertThat(awaitServerLogin().encrypted()).isTrue();
     }
 
     @Test
-    void clientThatWantsTlsDoesNotLogInWithoutIt() throws Exception {
-        InetSocketAddress server = serve(server(), null);
-        SslContext any = SslContextBuilder.forClient().build();
-        assertThatThrownBy(() -> logIn(server, client("u", "p").withTls(any)))
+    void clientRequiringTlsRejectsServerWithoutTls() throws Exception {
+        InetSocketAddress server = serve(serverConfig(), null);
+        SslContext clientTls = SslContextBuilder.forClient().build();
+        assertThatThrownBy(() -> logIn(server, clientConfig("u", "p").withTls(clientTls)))
                 .hasMessageContaining("the server offers no TLS");
     }
 
     @Test
     void unknownUserIsRefusedLikeAWrongPassword() throws Exception {
-        InetSocketAddress server = serve(server(), null);
-        assertThatThrownBy(() -> logIn(server, client("nobody", "")))
+        InetSocketAddress server = serve(serverConfig(), null);
+        assertThatThrownBy(() -> logIn(server, clientConfig("nobody", "")))
                 .hasMessageContaining("Access denied for user 'nobody'@'127.0.0.1' (using password: NO)");
     }
 
     @Test
-    void clientThatSaysNothingIsToldAndCutOff() throws Exception {
-        InetSocketAddress server = serve(server().withTimeout(Duration.ofMillis(50)), null);
+    void silentClientTimesOut() throws Exception {
+        InetSocketAddress server = serve(serverConfig().withTimeout(Duration.ofMillis(50)), null);
         loopback.connect(server, pipeline -> {});
-        assertThatThrownBy(this::seenByServer).hasMessageContaining("login not finished within 50ms");
+        assertThatThrownBy(this::awaitServerLogin).hasMessageContaining("login not finished within 50ms");
     }
 
     @Test
-    void clientDoesNotPayForAServerThatIsSlow() throws Exception {
+    void slowVerificationDoesNotTimeOutTheClient() throws Exception {
         Duration limit = Duration.ofMillis(200);
         InetSocketAddress server = loopback.serve(pipeline -> logins.add(ServerLogin.addTo(
                         pipeline,
-                        server().withTimeout(limit),
+                        serverConfig().withTimeout(limit),
                         attempt -> CompletableFuture.supplyAsync(
                                 () -> Optional.of(credential("plain", "p")),
                                 CompletableFuture.delayedExecutor(2 * limit.toMillis(), TimeUnit.MILLISECONDS)),
@@ -215,32 +215,32 @@ class LoginTest {
                         new SecureRandom())
                 .session()
                 .toCompletableFuture()));
-        logIn(server, client("u", "p"));
-        assertThat(seenByServer().user()).isEqualTo("u");
+        logIn(server, clientConfig("u", "p"));
+        assertThat(awaitServerLogin().user()).isEqualTo("u");
     }
 
     @Test
-    void serverThatSaysNothingIsGivenUp() throws Exception {
+    void silentServerTimesOut() throws Exception {
         InetSocketAddress server = loopback.serve(pipeline -> {});
-        assertThatThrownBy(() -> logIn(server, client("u", "p").withTimeout(Duration.ofMillis(50))))
+        assertThatThrownBy(() -> logIn(server, clientConfig("u", "p").withTimeout(Duration.ofMillis(50))))
                 .hasMessageContaining("login not finished within 50ms");
     }
 
     @Test
-    void lyingLengthBeforeLoginIsRefusedWithAnErrorPacket() throws Exception {
-        InetSocketAddress server = serve(server(), null);
+    void oversizedPacketBeforeLoginIsRejected() throws Exception {
+        InetSocketAddress server = serve(serverConfig(), null);
         Channel channel = loopback.connect(server, pipeline -> {});
         channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {-1, -1, -1, 1}))
                 .syncUninterruptibly();
-        assertThatThrownBy(this::seenByServer).hasMessageContaining("payload of at least 16777215 bytes");
+        assertThatThrownBy(this::awaitServerLogin).hasMessageContaining("payload of at least 16777215 bytes");
         assertThat(channel.closeFuture().awaitUninterruptibly(60, TimeUnit.SECONDS))
                 .isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "native"})
-    void clientWithoutTheGreetingsMethodIsAskedAgainForItsOwn(String kind) throws Exception {
-        InetSocketAddress server = serve(server(), credential(kind, "secret2"));
+    void clientLackingDefaultMethodIsSwitchedToItsOwnMethod(String kind) throws Exception {
+        InetSocketAddress server = serve(serverConfig(), credential(kind, "secret2"));
         LinkedBlockingQueue<String> received = new LinkedBlockingQueue<>();
         Channel channel = loopback.connect(server, pipeline -> pipeline.addLast(
                         new LengthFieldBasedFrameDecoder(ByteOrder.LITTLE_ENDIAN, 1024, 0, 3, 1, 0, true))
@@ -273,28 +273,28 @@ class LoginTest {
     }
 
     @Test
-    void tlsThatComesInOnePieceWithItsRequestIsUnderstood() throws Exception {
-        InetSocketAddress server = serve(server().withTls(serverTls()), null);
+    void acceptsClientHelloInSameWriteAsSslRequest() throws Exception {
+        InetSocketAddress server = serve(serverConfig().withTls(serverTls()), null);
         EmbeddedChannel hello =
                 new EmbeddedChannel(SslContextBuilder.forClient().build().newHandler(UnpooledByteBufAllocator.DEFAULT));
         ByteBuf clientHello = hello.readOutbound();
-        ByteBuf answer = answerTo(server, clientHello);
-        assertThat(answer.getByte(0)).isEqualTo((byte) 22); // a TLS handshake record
-        answer.release();
+        ByteBuf response = sendSslRequest(server, clientHello);
+        assertThat(response.getByte(0)).isEqualTo((byte) 22); // a TLS handshake record
+        response.release();
         hello.finishAndReleaseAll();
     }
 
     @Test
-    void loginInClearTextBehindARequestForTlsIsNotRead() throws Exception {
+    void rejectsClearTextLoginAfterSslRequest() throws Exception {
         InetSocketAddress server = serve(
-                server().withTls(serverTls()).withTimeout(Duration.ofMillis(500)),
+                serverConfig().withTls(serverTls()).withTimeout(Duration.ofMillis(500)),
                 new Credential.PlainPassword("secret2"));
         LoginPacket login = LoginPacket.read(Golden.payload("login_mysql97_cli"));
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(2);
-        answerTo(server, PayloadEncoder.frame(UnpooledByteBufAllocator.DEFAULT, login, sequence))
+        sendSslRequest(server, PayloadEncoder.frame(UnpooledByteBufAllocator.DEFAULT, login, sequence))
                 .release();
-        assertThatThrownBy(this::seenByServer).isInstanceOf(CompletionException.class);
+        assertThatThrownBy(this::awaitServerLogin).isInstanceOf(CompletionException.class);
     }
 
     private static SslContext serverTls() throws SSLException {
@@ -302,8 +302,8 @@ class LoginTest {
                 .build();
     }
 
-    /** Sends an SslRequest and {@code behind} in a single write, and returns the server's response. */
-    private ByteBuf answerTo(InetSocketAddress server, ByteBuf behind) throws Exception {
+    /** Sends an SslRequest and {@code trailingBytes} in a single write, and returns the server's response. */
+    private ByteBuf sendSslRequest(InetSocketAddress server, ByteBuf trailingBytes) throws Exception {
         LinkedBlockingQueue<ByteBuf> received = new LinkedBlockingQueue<>();
         Channel channel = loopback.connect(
                 server,
@@ -323,10 +323,10 @@ class LoginTest {
         sequence.set(1);
         SslRequest request = SslRequest.read(Golden.payload("ssl_request_mysql97_cli"));
         ByteBuf head = PayloadEncoder.frame(channel.alloc(), request, sequence);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(head, behind)).syncUninterruptibly();
-        ByteBuf answer = Objects.requireNonNull(received.poll(60, TimeUnit.SECONDS));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(head, trailingBytes)).syncUninterruptibly();
+        ByteBuf response = Objects.requireNonNull(received.poll(60, TimeUnit.SECONDS));
         channel.close().syncUninterruptibly();
-        return answer;
+        return response;
     }
 
     private static InputStream resource(String name) {
@@ -336,8 +336,8 @@ class LoginTest {
     private static Credential credential(String kind, String password) {
         return switch (kind) {
             case "plain" -> new Credential.PlainPassword(password);
-            case "native" -> new Credential.NativeHash(NativePassword.stored(password));
-            case "salted" -> Credential.SaltedHash.parse(STORED);
+            case "native" -> new Credential.NativeHash(NativePassword.storedHash(password));
+            case "salted" -> Credential.SaltedHash.parse(STORED_HASH);
             case "cache" -> new Credential.CacheEntry(CachingSha2Password.cacheEntry(password));
             default -> throw new IllegalArgumentException(kind);
         };

@@ -20,12 +20,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ResponseCollectorTest {
-    private static final Capabilities OLD = Capabilities.of(Capability.PROTOCOL_41);
-    private static final Capabilities NEW = OLD.with(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK);
+    private static final Capabilities LEGACY_CAPABILITIES = Capabilities.of(Capability.PROTOCOL_41);
+    private static final Capabilities MODERN_CAPABILITIES =
+            LEGACY_CAPABILITIES.with(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK);
 
     /** Collects a recorded response, and checks that only its last payload completes it. */
     private static Response collect(String name, int command) {
-        Capabilities capabilities = name.contains("_eof_") ? OLD : NEW;
+        Capabilities capabilities = name.contains("_eof_") ? LEGACY_CAPABILITIES : MODERN_CAPABILITIES;
         if (name.contains("without_metadata")) {
             capabilities = capabilities.with(Capability.OPTIONAL_RESULTSET_METADATA);
         }
@@ -102,8 +103,8 @@ class ResponseCollectorTest {
     }
 
     @Test
-    void refusesMoreThanItsLimit() {
-        ResponseCollector collector = new ResponseCollector(NEW, 10);
+    void rejectsResponseOverSizeLimit() {
+        ResponseCollector collector = new ResponseCollector(MODERN_CAPABILITIES, 10);
         collector.begin(CommandCode.QUERY);
 
         assertThatThrownBy(() -> Golden.payloads("response_query_mysql97").forEach(collector::accept))
@@ -120,7 +121,7 @@ class ResponseCollectorTest {
 
     @Test
     void refusesCommandsWithOtherKindsOfResponse() {
-        assertThatThrownBy(() -> new ResponseCollector(NEW, 10).begin(CommandCode.STMT_PREPARE))
+        assertThatThrownBy(() -> new ResponseCollector(MODERN_CAPABILITIES, 10).begin(CommandCode.STMT_PREPARE))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -133,12 +134,13 @@ class ResponseCollectorTest {
     }
 
     @Test
-    void noiseIsAcceptedOrReportedAsMalformed() {
+    void randomBytesAreAcceptedOrReportedAsMalformed() {
         Random random = new Random(3);
         int[] commands = {CommandCode.QUERY, CommandCode.FIELD_LIST, CommandCode.PING};
         int[] headers = {0, 1, 0xfe, 0xff, 0xfb};
         for (int i = 0; i < 20_000; i++) {
-            ResponseCollector collector = new ResponseCollector(random.nextBoolean() ? OLD : NEW, 1000);
+            ResponseCollector collector =
+                    new ResponseCollector(random.nextBoolean() ? LEGACY_CAPABILITIES : MODERN_CAPABILITIES, 1000);
             collector.begin(commands[random.nextInt(commands.length)]);
             try {
                 for (int packet = 0; packet < 10; packet++) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TextResultTest {
     @ParameterizedTest
     @EnumSource(names = {"LONG_FLAG", "MARIADB_EXTENDED_METADATA", "DEPRECATE_EOF", "OPTIONAL_RESULTSET_METADATA"})
-    void isReadAsItWasNegotiated(Capability flag) {
+    void encodingFollowsNegotiatedCapabilities(Capability flag) {
         Capabilities capabilities = Capabilities.of(flag);
         List<Payload> payloads = TextResult.of("name", "value").payloads(capabilities, ServerStatus.AUTOCOMMIT);
         ByteBuf out = Unpooled.buffer();

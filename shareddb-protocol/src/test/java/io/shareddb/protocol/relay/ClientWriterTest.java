@@ -14,10 +14,10 @@ class ClientWriterTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ClientWriter writer = new ClientWriter(channel);
     private final List<ByteBuf> written = new ArrayList<>();
-    private byte next;
+    private byte nextByte;
 
     @AfterEach
-    void end() {
+    void assertBuffersReleased() {
         channel.finishAndReleaseAll();
         assertThat(written).allMatch(bytes -> bytes.refCnt() == 0);
     }
@@ -26,13 +26,13 @@ class ClientWriterTest {
     private void write(int length) {
         ByteBuf bytes = Unpooled.buffer(length);
         for (int i = 0; i < length; i++) {
-            bytes.writeByte(next++);
+            bytes.writeByte(nextByte++);
         }
         written.add(bytes);
         writer.write(bytes);
     }
 
-    private List<Integer> sent() {
+    private List<Integer> sentLengths() {
         List<Integer> lengths = new ArrayList<>();
         byte expected = 0;
         for (ByteBuf bytes = channel.readOutbound(); bytes != null; bytes = channel.readOutbound()) {
@@ -46,25 +46,25 @@ class ClientWriterTest {
     }
 
     @Test
-    void smallPiecesGoTogetherAndInOrder() {
+    void smallWritesAreCoalescedInOrder() {
         write(100);
         write(5);
         write(200);
         writer.flush();
-        assertThat(sent()).containsExactly(305);
+        assertThat(sentLengths()).containsExactly(305);
     }
 
     @Test
     void nothingIsSentBeforeItIsFlushed() {
         write(5);
         write(5);
-        assertThat(sent()).isEmpty();
+        assertThat(sentLengths()).isEmpty();
         writer.flush();
-        assertThat(sent()).containsExactly(10);
+        assertThat(sentLengths()).containsExactly(10);
     }
 
     @Test
-    void onePieceAndLargeOnesPassAsTheyAre() {
+    void isolatedAndLargeWritesAreNotCopied() {
         write(7);
         write(9000);
         write(600);
@@ -78,29 +78,29 @@ class ClientWriterTest {
     }
 
     @Test
-    void manySmallPiecesFillSeveralBlocks() {
+    void manySmallWritesFillSeveralBlocks() {
         for (int i = 0; i < 20; i++) {
             write(500);
         }
         writer.flush();
-        assertThat(sent().stream().mapToInt(length -> length).sum()).isEqualTo(10_000);
+        assertThat(sentLengths().stream().mapToInt(length -> length).sum()).isEqualTo(10_000);
     }
 
     @Test
-    void closingSendsWhatIsLeft() {
+    void closeFlushesPendingBytes() {
         write(5);
         write(6);
         writer.close();
         assertThat(channel.isOpen()).isFalse();
-        assertThat(sent()).startsWith(11);
+        assertThat(sentLengths()).startsWith(11);
     }
 
     @Test
-    void whatComesAfterTheEndIsReleased() {
+    void writeAfterDiscardIsReleased() {
         write(5);
         writer.discard();
         write(6);
         writer.flush();
-        assertThat(sent()).isEmpty();
+        assertThat(sentLengths()).isEmpty();
     }
 }

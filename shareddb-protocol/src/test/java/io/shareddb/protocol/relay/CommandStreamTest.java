@@ -11,42 +11,42 @@ import io.shareddb.protocol.packet.ErrPacket;
 import org.junit.jupiter.api.Test;
 
 class CommandStreamTest {
-    private final Heard heard = new Heard();
-    private final CommandStream stream = new CommandStream(UnpooledByteBufAllocator.DEFAULT, 1 << 28, heard);
+    private final RecordingListener listener = new RecordingListener();
+    private final CommandStream stream = new CommandStream(UnpooledByteBufAllocator.DEFAULT, 1 << 28, listener);
 
     /** Counts the forwarded bytes and the completed transfers. */
-    private static final class Heard implements CommandStream.Sink {
-        private long passedBytes;
-        private int ends;
+    private static final class RecordingListener implements CommandStream.Listener {
+        private long forwardedBytes;
+        private int completions;
 
         @Override
-        public void command(ByteBuf packet) {
+        public void onCommand(ByteBuf packet) {
             packet.release();
         }
 
         @Override
-        public void largeCommand(ByteBuf head) {
+        public void onLargeCommand(ByteBuf head) {
             throw new AssertionError("no long command");
         }
 
         @Override
-        public void pass(ByteBuf bytes) {
-            passedBytes += bytes.readableBytes();
+        public void onData(ByteBuf bytes) {
+            forwardedBytes += bytes.readableBytes();
             bytes.release();
         }
 
         @Override
-        public void passed() {
-            ends++;
+        public void onDataComplete() {
+            completions++;
         }
 
         @Override
-        public void answer(ByteBuf body) {
+        public void onAuthResponse(ByteBuf body) {
             throw new AssertionError("no answer");
         }
 
         @Override
-        public void broken(ErrPacket error) {
+        public void onProtocolError(ErrPacket error) {
             throw new AssertionError(error.toString());
         }
     }
@@ -59,21 +59,21 @@ class CommandStreamTest {
     }
 
     @Test
-    void aFileEndsWithAnEmptyPacketAndNotWithTheEmptyRestOfAFullOne() {
+    void emptyContinuationPacketDoesNotEndFile() {
         stream.feed(packet(0, 5));
-        stream.passFile(1, 0);
+        stream.forwardFile(1, 0);
         stream.feed(packet(2, MAX_BODY_BYTES));
         stream.feed(packet(3, 0));
-        assertThat(heard.ends).isZero();
+        assertThat(listener.completions).isZero();
         stream.feed(packet(4, 7));
-        assertThat(heard.ends).isZero();
+        assertThat(listener.completions).isZero();
         stream.feed(packet(5, 0));
-        assertThat(heard.ends).isEqualTo(1);
-        assertThat(heard.passedBytes).isEqualTo(4 * HEADER_BYTES + MAX_BODY_BYTES + 7);
+        assertThat(listener.completions).isEqualTo(1);
+        assertThat(listener.forwardedBytes).isEqualTo(4 * HEADER_BYTES + MAX_BODY_BYTES + 7);
     }
 
     @Test
-    void oneThatDoesNotWaitForAnswersIsFullSoon() {
+    void pipelinedCommandsFillTheBuffer() {
         stream.feed(packet(0, 5));
         stream.feed(packet(0, 5));
         assertThat(stream.isFull()).isFalse();

@@ -19,9 +19,9 @@ class HeldPacketsTest {
         byte[] payload = new byte[length];
         new Random(length).nextBytes(payload);
         HeldPackets packets = new HeldPackets(UnpooledByteBufAllocator.DEFAULT);
-        for (int at = 0; at <= length; at += Packets.MAX_BODY_BYTES) {
-            int count = Math.min(Packets.MAX_BODY_BYTES, length - at);
-            packets.append(Unpooled.buffer().writeMediumLE(count).writeByte(0).writeBytes(payload, at, count));
+        for (int offset = 0; offset <= length; offset += Packets.MAX_BODY_BYTES) {
+            int count = Math.min(Packets.MAX_BODY_BYTES, length - offset);
+            packets.append(Unpooled.buffer().writeMediumLE(count).writeByte(0).writeBytes(payload, offset, count));
         }
         assertThat(packets.text(1).toString().getBytes(StandardCharsets.ISO_8859_1))
                 .isEqualTo(Arrays.copyOfRange(payload, 1, length));

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ResponseStreamTest {
     private static final Capabilities ENGINE = Capabilities.of(Capability.PROTOCOL_41, DEPRECATE_EOF, SESSION_TRACK);
-    private static final Capabilities OLD = Capabilities.of(Capability.PROTOCOL_41);
+    private static final Capabilities LEGACY_CLIENT = Capabilities.of(Capability.PROTOCOL_41);
 
     private static final String COUNT_1 = "01000001" + "01";
     private static final String COLUMN_2 = "04000002" + "03646566"; // Truncated, because the stream does not parse it.
@@ -40,53 +40,53 @@ class ResponseStreamTest {
     private final StringBuilder toClient = new StringBuilder();
     private final List<String> events = new ArrayList<>();
     private boolean hold;
-    private int pieces;
+    private int chunkCount;
 
-    private final ResponseStream.Sink sink = new ResponseStream.Sink() {
+    private final ResponseStream.Listener listener = new ResponseStream.Listener() {
         @Override
-        public void bytes(ByteBuf packets) {
+        public void onData(ByteBuf packets) {
             toClient.append(ByteBufUtil.hexDump(packets));
-            pieces++;
+            chunkCount++;
             packets.release();
         }
 
         @Override
-        public boolean result(OkPacket ok) {
+        public boolean onResult(OkPacket ok) {
             events.add("ok" + ok.systemVariable("last_gtid").map(" "::concat).orElse(""));
             return !hold;
         }
 
         @Override
-        public boolean error(ErrPacket error, boolean untouched) {
+        public boolean onError(ErrPacket error, boolean untouched) {
             events.add("error " + error.number() + (untouched ? " untouched" : ""));
             return true;
         }
 
         @Override
-        public void localInfile() {
+        public void onLocalInfile() {
             events.add("infile");
         }
 
         @Override
-        public long prepared(long statementId, int parameters) {
+        public long onPrepared(long statementId, int parameters) {
             events.add("prepared " + statementId);
             return statementId;
         }
 
         @Override
-        public void done() {
+        public void onComplete() {
             events.add("done");
         }
 
         @Override
-        public void cancelled() {
+        public void onCancelled() {
             events.add("cancelled");
         }
     };
 
-    private ResponseStream stream(ResponseStream.Form form, Capabilities client) {
+    private ResponseStream stream(ResponseStream.ResponseType type, Capabilities client) {
         return new ResponseStream(
-                form, ENGINE, client, ServerStatus.AUTOCOMMIT, UnpooledByteBufAllocator.DEFAULT, sink);
+                type, ENGINE, client, ServerStatus.AUTOCOMMIT, UnpooledByteBufAllocator.DEFAULT, listener);
     }
 
     /** Feeds {@code hex} in chunks of {@code size} bytes. */
@@ -98,26 +98,29 @@ class ResponseStreamTest {
     }
 
     @AfterEach
-    void endsOnce() {
+    void assertCompletedAtMostOnce() {
         assertThat(events.stream().filter("done"::equals).count()).isLessThanOrEqualTo(1);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5, 7, 1000})
-    void aResultSetPassesUnchangedHoweverItIsCut(int size) {
+    void resultSetIsForwardedUnchangedForAnyChunkSize(int size) {
         String response = COUNT_1 + COLUMN_2 + ROW_3 + END_4;
-        feed(stream(ResponseStream.Form.RESULTS, ENGINE), response, size);
+        feed(stream(ResponseStream.ResponseType.RESULTS, ENGINE), response, size);
         assertThat(toClient).hasToString(response);
         assertThat(events).containsExactly("ok", "done");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5, 7, 1000})
-    void anOldClientGetsItsEofsAndTheNumbersThatFollow(int size) {
+    void legacyClientGetsEofsAndRenumberedPackets(int size) {
         String second = COUNT_1.replace("01000001", "01000005")
                 + COLUMN_2.replace("04000002", "04000006")
                 + END_4.replace("07000004", "07000007");
-        feed(stream(ResponseStream.Form.RESULTS, OLD), COUNT_1 + COLUMN_2 + ROW_3 + END_4_MORE + second, size);
+        feed(
+                stream(ResponseStream.ResponseType.RESULTS, LEGACY_CLIENT),
+                COUNT_1 + COLUMN_2 + ROW_3 + END_4_MORE + second,
+                size);
         assertThat(toClient)
                 .hasToString(COUNT_1
                         + COLUMN_2
@@ -132,9 +135,9 @@ class ResponseStreamTest {
     }
 
     @Test
-    void anOpenCursorEndsInOneEofForAnOldClient() {
+    void openCursorEndsWithOneEofForLegacyClient() {
         feed(
-                stream(ResponseStream.Form.EXECUTION, OLD),
+                stream(ResponseStream.ResponseType.EXECUTION, LEGACY_CLIENT),
                 COUNT_1 + COLUMN_2 + ("07000003" + "fe0000" + "4200" + "0000"),
                 1000);
         assertThat(toClient).hasToString(COUNT_1 + COLUMN_2 + ("05000003" + "fe00004200"));
@@ -142,9 +145,9 @@ class ResponseStreamTest {
     }
 
     @Test
-    void theFlagOfACursorThatWasInsideAProcedureOpensNone() {
+    void cursorFlagLeftByProcedureIsIgnored() {
         feed(
-                stream(ResponseStream.Form.RESULTS, OLD),
+                stream(ResponseStream.ResponseType.RESULTS, LEGACY_CLIENT),
                 COUNT_1 + COLUMN_2 + ("07000003" + "fe0000" + "4200" + "0000"),
                 1000);
         assertThat(toClient).asString().contains("05000003" + "fe0000").contains("05000004" + "fe00004200");
@@ -152,21 +155,21 @@ class ResponseStreamTest {
     }
 
     @Test
-    void sessionChangesAreCutOutForThoseWhoDidNotAsk() {
-        feed(stream(ResponseStream.Form.RESULTS, OLD), OK_GTID, 1000);
+    void sessionChangesAreRemovedForClientWithoutSessionTrack() {
+        feed(stream(ResponseStream.ResponseType.RESULTS, LEGACY_CLIENT), OK_GTID, 1000);
         assertThat(toClient).hasToString("07000001" + "000100" + "0200" + "0000");
         assertThat(events).containsExactly("ok 0-1-7", "done");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
-    void aResultIsHeldWithAllThatFollows(int size) {
+    void heldResultIsForwardedOnlyAfterRelease(int size) {
         hold = true;
-        ResponseStream stream = stream(ResponseStream.Form.RESULTS, ENGINE);
+        ResponseStream stream = stream(ResponseStream.ResponseType.RESULTS, ENGINE);
         feed(stream, COUNT_1 + COLUMN_2 + ROW_3 + END_4, size);
         assertThat(toClient).hasToString(COUNT_1 + COLUMN_2 + ROW_3);
         assertThat(events).containsExactly("ok");
-        assertThat(stream.takesError()).isTrue();
+        assertThat(stream.canSendError()).isTrue();
         stream.release();
         assertThat(toClient).hasToString(COUNT_1 + COLUMN_2 + ROW_3 + END_4);
         assertThat(events).containsExactly("ok", "done");
@@ -174,25 +177,28 @@ class ResponseStreamTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
-    void anErrorEndsAResponseAnywhere(int size) {
+    void errorTerminatesResponseAtAnyPoint(int size) {
         String error = "ff2804" + "233432303030" + "78";
-        feed(stream(ResponseStream.Form.RESULTS, ENGINE), "0a000001" + error, size);
-        feed(stream(ResponseStream.Form.RESULTS, ENGINE), COUNT_1 + COLUMN_2 + ROW_3 + "0a000004" + error, size);
+        feed(stream(ResponseStream.ResponseType.RESULTS, ENGINE), "0a000001" + error, size);
+        feed(
+                stream(ResponseStream.ResponseType.RESULTS, ENGINE),
+                COUNT_1 + COLUMN_2 + ROW_3 + "0a000004" + error,
+                size);
         assertThat(events).containsExactly("error 1064 untouched", "done", "error 1064", "done");
         events.clear();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
-    void aPreparedStatementHasItsEofsForAnOldClient(int size) {
+    void legacyClientGetsEofsInPrepareResponse(int size) {
         String prepared = "0c000001" + "00" + "07000000" + "0100" + "0200" + "00" + "0000";
         String definitions = "0100000241" + "0100000342" + "0100000443";
-        feed(stream(ResponseStream.Form.PREPARED, ENGINE), prepared + definitions, size);
+        feed(stream(ResponseStream.ResponseType.PREPARED, ENGINE), prepared + definitions, size);
         assertThat(toClient).hasToString(prepared + definitions);
         assertThat(events).containsExactly("prepared 7", "done");
         toClient.setLength(0);
         events.clear();
-        feed(stream(ResponseStream.Form.PREPARED, OLD), prepared + definitions, size);
+        feed(stream(ResponseStream.ResponseType.PREPARED, LEGACY_CLIENT), prepared + definitions, size);
         assertThat(toClient)
                 .hasToString(prepared
                         + "0100000241"
@@ -239,10 +245,10 @@ class ResponseStreamTest {
         "err_syntax_mysql97, ROWS",
         "ok_insert_mariadb1145, RESULTS",
     })
-    void recordedResponseEndsWithItsLastByte(String name, ResponseStream.Form form) {
+    void recordedResponseEndsWithItsLastByte(String name, ResponseStream.ResponseType type) {
         String response = recorded(name);
         int lastByte = response.length() - 2;
-        ResponseStream stream = stream(form, ENGINE);
+        ResponseStream stream = stream(type, ENGINE);
 
         feed(stream, response.substring(0, lastByte), 7);
         assertThat(events).doesNotContain("done");
@@ -254,9 +260,9 @@ class ResponseStreamTest {
 
     @ParameterizedTest
     @CsvSource({"query, RESULTS", "prepare, PREPARED", "execute_cursor, EXECUTION", "fetch, ROWS"})
-    void oldClientGetsAsManyPacketsAsFromARealServer(String command, ResponseStream.Form form) {
+    void legacyClientGetsAsManyPacketsAsFromARealServer(String command, ResponseStream.ResponseType type) {
         for (String server : List.of("mariadb1145", "mysql97")) {
-            ResponseStream stream = stream(form, OLD);
+            ResponseStream stream = stream(type, LEGACY_CLIENT);
 
             feed(stream, recorded("response_" + command + "_" + server), 1000);
 
@@ -270,7 +276,7 @@ class ResponseStreamTest {
 
     @Test
     void responseContinuesAfterALocalFile() {
-        ResponseStream stream = stream(ResponseStream.Form.RESULTS, ENGINE);
+        ResponseStream stream = stream(ResponseStream.ResponseType.RESULTS, ENGINE);
 
         feed(stream, recorded("file_request_mysql97"), 1000);
         assertThat(events).containsExactly("infile");
@@ -280,20 +286,20 @@ class ResponseStreamTest {
     }
 
     @Test
-    void rowsPassInOnePiecePerRead() {
-        ResponseStream stream = stream(ResponseStream.Form.RESULTS, ENGINE);
+    void rowsAreForwardedInOneChunkPerRead() {
+        ResponseStream stream = stream(ResponseStream.ResponseType.RESULTS, ENGINE);
         String response = COUNT_1 + COLUMN_2 + ROW_3.repeat(2000) + END_4;
 
         feed(stream, response, 4096);
 
         assertThat(toClient).hasToString(response);
         assertThat(stream.rows()).isEqualTo(2000);
-        assertThat(pieces).isEqualTo(3);
+        assertThat(chunkCount).isEqualTo(3);
     }
 
     @Test
-    void rowOf16MegabytesIsNotAnEnd() {
-        ResponseStream stream = stream(ResponseStream.Form.ROWS, ENGINE);
+    void rowOf16MegabytesIsNotMistakenForEof() {
+        ResponseStream stream = stream(ResponseStream.ResponseType.ROWS, ENGINE);
 
         stream.feed(Unpooled.buffer(4 + 0xffffff)
                 .writeMediumLE(0xffffff)
@@ -309,13 +315,13 @@ class ResponseStreamTest {
     }
 
     @ParameterizedTest
-    @EnumSource(ResponseStream.Form.class)
-    void randomBytesNeitherHangNorGrow(ResponseStream.Form form) {
+    @EnumSource(ResponseStream.ResponseType.class)
+    void randomBytesNeitherHangNorGrow(ResponseStream.ResponseType type) {
         java.util.Random random = new java.util.Random(5);
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(200)];
             random.nextBytes(bytes);
-            ResponseStream stream = stream(form, random.nextBoolean() ? ENGINE : OLD);
+            ResponseStream stream = stream(type, random.nextBoolean() ? ENGINE : LEGACY_CLIENT);
             try {
                 stream.feed(Unpooled.buffer().writeBytes(bytes));
             } catch (io.shareddb.protocol.wire.MalformedPacketException e) {

@@ -17,22 +17,22 @@ import org.junit.jupiter.api.Test;
 
 class EventLoopsTest {
     @Test
-    void channelsFitLoopsOfSomebodyElse() {
+    void channelTypesMatchExternalLoops() {
         EventLoopGroup selectors = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
             assertThat(EventLoops.clientChannel(selectors)).isEqualTo(NioSocketChannel.class);
             assertThat(EventLoops.serverChannel(selectors.next())).isEqualTo(NioServerSocketChannel.class);
-            assertThat(EventLoops.kind(selectors)).isEqualTo("selectors");
+            assertThat(EventLoops.transportName(selectors)).isEqualTo("selectors");
         } finally {
             selectors.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }
 
     @Test
-    void ownLoopsUseTheNativeLibraryWhereItIs() {
+    void createdLoopsUseEpollIfAvailable() {
         EventLoopGroup loops = EventLoops.start(1, "test");
         try {
-            assertThat(EventLoops.kind(loops.next())).isEqualTo(Epoll.isAvailable() ? "epoll" : "selectors");
+            assertThat(EventLoops.transportName(loops.next())).isEqualTo(Epoll.isAvailable() ? "epoll" : "selectors");
         } finally {
             loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
         }

@@ -53,7 +53,7 @@ class CompressedPacketsTest {
 
     /** The manual's example: {@code SELECT "012345678901234567890123456789012345"}, compressed. */
     @Test
-    void commandOfTheManualIsRead() {
+    void decodesExampleFromManual() {
         EmbeddedChannel channel = decoder();
         channel.writeInbound(
                 hex("22 00 00 00 32 00 00 78 9c d3 63 60 60 60 2e 4e cd 49 4d 2e 51 50 32 30 34 32 36 31 35"
@@ -75,7 +75,7 @@ class CompressedPacketsTest {
     }
 
     @Test
-    void whatIsWrittenBetweenTwoFlushesIsOnePacket() {
+    void writesBetweenFlushesFormOnePacket() {
         EmbeddedChannel channel = encoder();
         for (int i = 0; i < 100; i++) {
             channel.write(Unpooled.copiedBuffer("row " + i, StandardCharsets.US_ASCII), channel.voidPromise());
@@ -94,81 +94,82 @@ class CompressedPacketsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 49, 50, 51, 1000, 262_143, 262_144, 262_145, 20_000_000})
-    void bytesOfAnyLengthComeBack(int length) {
+    void bytesOfAnyLengthRoundTrip(int length) {
         Random random = new Random(length);
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         for (int i = 0; i < length / 2; i++) {
             bytes[i] = (byte) (i / 1000); // Make half of the data compressible.
         }
-        EmbeddedChannel from = encoder();
-        from.writeOutbound(Unpooled.wrappedBuffer(bytes));
-        ByteBuf wire = sent(from);
+        EmbeddedChannel sender = encoder();
+        sender.writeOutbound(Unpooled.wrappedBuffer(bytes));
+        ByteBuf wire = sent(sender);
         sequence.reset();
-        EmbeddedChannel to = decoder();
+        EmbeddedChannel receiver = decoder();
         while (wire.isReadable()) {
-            to.writeInbound(
+            receiver.writeInbound(
                     Unpooled.copiedBuffer(wire.readSlice(Math.min(wire.readableBytes(), 1 + random.nextInt(100_000)))));
         }
-        assertThat(ByteBufUtil.getBytes(received(to))).isEqualTo(bytes);
-        from.finish();
-        to.finish();
+        assertThat(ByteBufUtil.getBytes(received(receiver))).isEqualTo(bytes);
+        sender.finish();
+        receiver.finish();
     }
 
     @Test
-    void highlyCompressibleBytesComeBackWhole() {
+    void highlyCompressibleBytesRoundTrip() {
         byte[] zeros = new byte[CompressedPacketEncoder.CHUNK_BYTES];
         ByteBuf out = Unpooled.buffer();
         assertThat(Compression.zlib().compress(Unpooled.wrappedBuffer(zeros), out))
                 .isTrue();
         assertThat(out.readableBytes()).isLessThan(3000);
-        ByteBuf back = Unpooled.buffer(zeros.length + 1);
+        ByteBuf decompressed = Unpooled.buffer(zeros.length + 1);
         try (Compression.Decompressor decompressor = Compression.zlib().decompressor()) {
-            assertThat(decompressor.decompress(out, back)).isTrue();
+            assertThat(decompressor.decompress(out, decompressed)).isTrue();
         }
-        assertThat(ByteBufUtil.getBytes(back)).isEqualTo(zeros);
+        assertThat(ByteBufUtil.getBytes(decompressed)).isEqualTo(zeros);
     }
 
     @Test
-    void anExampleCutAnywhereWaitsOrIsRefused() {
+    void truncatedPacketIsBufferedOrRejected() {
         ByteBuf packet = Unpooled.buffer();
-        EmbeddedChannel from = encoder();
-        from.writeOutbound(Unpooled.copiedBuffer("abcdefghij".repeat(30), StandardCharsets.US_ASCII));
-        packet.writeBytes(sent(from));
-        from.finish();
+        EmbeddedChannel sender = encoder();
+        sender.writeOutbound(Unpooled.copiedBuffer("abcdefghij".repeat(30), StandardCharsets.US_ASCII));
+        packet.writeBytes(sent(sender));
+        sender.finish();
         for (int cut = 0; cut < packet.readableBytes(); cut++) {
             sequence.reset();
-            EmbeddedChannel waits = decoder();
-            waits.writeInbound(packet.copy(0, cut));
-            assertThat(waits.inboundMessages()).isEmpty();
-            waits.finish();
+            EmbeddedChannel incompleteChannel = decoder();
+            incompleteChannel.writeInbound(packet.copy(0, cut));
+            assertThat(incompleteChannel.inboundMessages()).isEmpty();
+            incompleteChannel.finish();
             if (cut >= CompressedPackets.HEADER_BYTES) {
                 ByteBuf shorter = packet.copy(0, cut).setMediumLE(0, cut - CompressedPackets.HEADER_BYTES);
                 sequence.reset();
-                EmbeddedChannel refuses = decoder();
-                assertThatThrownBy(() -> refuses.writeInbound(shorter)).isInstanceOf(MalformedPacketException.class);
+                EmbeddedChannel malformedChannel = decoder();
+                assertThatThrownBy(() -> malformedChannel.writeInbound(shorter))
+                        .isInstanceOf(MalformedPacketException.class);
                 // Discarded, because the stream cannot be resynchronized.
-                refuses.writeInbound(hex("00 00 00 00 00 00 00"));
-                assertThat(refuses.finish()).isFalse();
+                malformedChannel.writeInbound(hex("00 00 00 00 00 00 00"));
+                assertThat(malformedChannel.finish()).isFalse();
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 299, 301, 0xffffff})
-    void lieAboutTheLengthBeforeCompressionIsRefused(int claimed) {
-        EmbeddedChannel from = encoder();
-        from.writeOutbound(Unpooled.copiedBuffer("abcdefghij".repeat(30), StandardCharsets.US_ASCII));
-        ByteBuf packet = sent(from).setMediumLE(4, claimed);
-        from.finish();
+    void wrongUncompressedLengthIsRejected(int claimed) {
+        EmbeddedChannel sender = encoder();
+        sender.writeOutbound(Unpooled.copiedBuffer("abcdefghij".repeat(30), StandardCharsets.US_ASCII));
+        ByteBuf packet = sent(sender).setMediumLE(4, claimed);
+        sender.finish();
         sequence.reset();
-        EmbeddedChannel to = decoder();
-        assertThatThrownBy(() -> to.writeInbound(packet)).isInstanceOf(MalformedPacketException.class);
-        assertThat(to.finish()).isFalse();
+        EmbeddedChannel receiver = decoder();
+        assertThatThrownBy(() -> receiver.writeInbound(packet)).isInstanceOf(MalformedPacketException.class);
+        assertThat(receiver.finish()).isFalse();
     }
 
     @Test
-    void numbersCountBothDirectionsAndBeginAgainWithEachCommand() {
+    void sequenceCountsBothDirectionsAndRestartsWithEachCommand() {
         EmbeddedChannel channel = decoder();
         channel.writeInbound(hex("01 00 00 00 00 00 00 aa"));
         channel.writeInbound(hex("01 00 00 01 00 00 00 bb"));
@@ -182,7 +183,7 @@ class CompressedPacketsTest {
     }
 
     @Test
-    void noiseNeverHangsOrLeaks() {
+    void randomBytesNeverHangOrLeak() {
         for (int seed = 0; seed < 2000; seed++) {
             Random random = new Random(seed);
             byte[] noise = new byte[random.nextInt(400)];
@@ -210,7 +211,7 @@ class CompressedPacketsTest {
     }
 
     @Test
-    void whatNobodyFlushedIsNotSent() {
+    void unflushedWritesFailOnClose() {
         EmbeddedChannel channel = encoder();
         var promise = channel.newPromise();
         channel.write(Unpooled.wrappedBuffer(new byte[100]), promise);
@@ -221,7 +222,7 @@ class CompressedPacketsTest {
     }
 
     @Test
-    void readerThatStopsGetsOnePieceAtATime() {
+    void pausingReaderGetsOneChunkAtATime() {
         int length = CompressedPackets.MAX_BODY_BYTES;
         ByteBuf packet = Unpooled.buffer().writeZero(CompressedPackets.HEADER_BYTES);
         Compression.zlib().compress(Unpooled.wrappedBuffer(new byte[length]), packet);
@@ -230,15 +231,15 @@ class CompressedPacketsTest {
         EmbeddedChannel channel = decoder();
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
-            public void channelRead(ChannelHandlerContext ctx, Object piece) {
+            public void channelRead(ChannelHandlerContext ctx, Object chunk) {
                 ctx.channel().config().setAutoRead(false);
-                ctx.fireChannelRead(piece);
+                ctx.fireChannelRead(chunk);
             }
         });
         channel.writeInbound(packet);
-        for (int left = length; left > 0; left -= CompressedPacketDecoder.PIECE_BYTES) {
+        for (int left = length; left > 0; left -= CompressedPacketDecoder.CHUNK_BYTES) {
             assertThat(received(channel).readableBytes())
-                    .isEqualTo(Math.min(left, CompressedPacketDecoder.PIECE_BYTES));
+                    .isEqualTo(Math.min(left, CompressedPacketDecoder.CHUNK_BYTES));
             channel.config().setAutoRead(true);
             channel.runPendingTasks();
         }

@@ -30,7 +30,7 @@ class FieldsTest {
         Fields.writeLengthEncodedInt(out, value);
         assertThat(ByteBufUtil.hexDump(out)).isEqualTo(hex);
 
-        for (ByteBuf cut : Golden.cuts(out)) {
+        for (ByteBuf cut : Golden.truncations(out)) {
             assertThatThrownBy(() -> Fields.readLengthEncodedInt(cut)).isInstanceOf(MalformedPacketException.class);
         }
         assertThat(Fields.readLengthEncodedInt(out)).isEqualTo(value);
@@ -39,7 +39,7 @@ class FieldsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"fb", "ff"})
-    void nullIsNoLength(String hex) {
+    void reservedPrefixIsRejectedAsLength(String hex) {
         assertThatThrownBy(() -> Fields.readLengthEncodedInt(Golden.hex(hex)))
                 .isInstanceOf(MalformedPacketException.class);
     }
@@ -47,13 +47,13 @@ class FieldsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"05 61626364", "fe ffffffffffffffff 61", "fe ffffffffffffff7f 61", "fe 0000000001000000", ""})
-    void lyingLengthIsRefusedBeforeAnythingIsAllocated(String hex) {
+    void excessiveLengthIsRejectedBeforeAllocation(String hex) {
         assertThatThrownBy(() -> Fields.readLengthEncodedBytes(Golden.hex(hex)))
                 .isInstanceOf(MalformedPacketException.class);
     }
 
     @Test
-    void terminatedStringNeedsItsEnd() {
+    void terminatedStringRequiresZeroByte() {
         assertThat(Fields.readTerminatedString(Golden.hex("c3a46200"))).isEqualTo("äb");
         assertThatThrownBy(() -> Fields.readTerminatedString(Golden.hex("6162")))
                 .isInstanceOf(MalformedPacketException.class);
@@ -62,13 +62,13 @@ class FieldsTest {
     }
 
     @Test
-    void bytesAreAValue() {
+    void bytesHaveValueSemantics() {
         Bytes bytes = Bytes.hex("0a0b");
         assertThat(bytes).isEqualTo(Bytes.of(new byte[] {10, 11})).hasSameHashCodeAs(Bytes.hex("0a0b"));
-        assertThat(bytes.plus(Bytes.hex("ff"))).isEqualTo(Bytes.hex("0a0bff"));
+        assertThat(bytes.concat(Bytes.hex("ff"))).isEqualTo(Bytes.hex("0a0bff"));
         assertThat(bytes.toString()).doesNotContain("0a0b");
         byte[] copy = bytes.toByteArray();
         copy[0] = 99;
-        assertThat(bytes.at(0)).isEqualTo(10);
+        assertThat(bytes.unsignedByteAt(0)).isEqualTo(10);
     }
 }

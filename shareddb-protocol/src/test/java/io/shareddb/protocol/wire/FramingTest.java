@@ -21,14 +21,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FramingTest {
-    private static final int MAX = 1 << 26;
+    private static final int MAX_PAYLOAD_BYTES = 1 << 26;
 
     @Test
-    void payloadsComeOutHoweverTheBytesComeIn() {
+    void decodesPayloadsForAnyFragmentation() {
         byte[] bytes = ByteBufUtil.getBytes(Golden.hex("030000 00 616263  000000 01  010000 02 64"));
         for (int first = 0; first <= bytes.length; first++) {
             for (int second = first; second <= bytes.length; second++) {
-                EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), MAX));
+                EmbeddedChannel channel =
+                        new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), MAX_PAYLOAD_BYTES));
                 channel.writeInbound(Unpooled.copiedBuffer(bytes, 0, first));
                 channel.writeInbound(Unpooled.copiedBuffer(bytes, first, second - first));
                 channel.writeInbound(Unpooled.copiedBuffer(bytes, second, bytes.length - second));
@@ -53,7 +54,7 @@ class FramingTest {
         byte[] bytes = new byte[length];
         new Random(length).nextBytes(bytes);
         EmbeddedChannel out = new EmbeddedChannel(new PayloadEncoder(new SequenceCounter()));
-        EmbeddedChannel in = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), MAX));
+        EmbeddedChannel in = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), MAX_PAYLOAD_BYTES));
         out.writeOutbound(Unpooled.wrappedBuffer(bytes));
         int packets = 0;
         int sent = 0;
@@ -73,7 +74,7 @@ class FramingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5, 0xfffffe, 0xffffff, 0x1000001})
-    void recordsAreFramedAsBuffersAre(int length) {
+    void payloadObjectsAreFramedLikeBuffers(int length) {
         byte[] bytes = new byte[length];
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(254);
@@ -82,7 +83,7 @@ class FramingTest {
         ByteBuf packets = out.readOutbound();
         SequenceCounter expected = new SequenceCounter();
         expected.set(254);
-        EmbeddedChannel in = new EmbeddedChannel(new PayloadDecoder(expected, MAX));
+        EmbeddedChannel in = new EmbeddedChannel(new PayloadDecoder(expected, MAX_PAYLOAD_BYTES));
         in.writeInbound(packets);
         ByteBuf payload = in.readInbound();
         assertThat(payload.readableBytes()).isEqualTo(length);
@@ -92,8 +93,8 @@ class FramingTest {
     }
 
     @Test
-    void wrongSequenceNumberIsRefusedAndNothingIsReadBehindIt() {
-        EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), MAX));
+    void wrongSequenceNumberFailsAndDiscardsLaterInput() {
+        EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), MAX_PAYLOAD_BYTES));
         assertThatThrownBy(() -> channel.writeInbound(Golden.hex("010000 01 64 010000 00 64")))
                 .isInstanceOfSatisfying(MalformedPacketException.class, e -> assertThat(e.reason())
                         .isEqualTo(Reason.OUT_OF_ORDER));
@@ -103,7 +104,7 @@ class FramingTest {
     }
 
     @Test
-    void tooLongPayloadIsRefusedByItsHeader() {
+    void oversizedPayloadIsRejectedAtItsHeader() {
         EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), 10));
         assertThatThrownBy(() -> channel.writeInbound(Golden.hex("0b0000 00")))
                 .isInstanceOfSatisfying(MalformedPacketException.class, e -> assertThat(e.reason())
@@ -112,7 +113,7 @@ class FramingTest {
     }
 
     @Test
-    void partsTogetherAreHeldToTheLimitAndReleased() {
+    void sizeLimitCoversAllPacketsOfAPayload() {
         EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), 0xffffff + 2));
         channel.writeInbound(
                 Unpooled.buffer().writeMediumLE(0xffffff).writeByte(0).writeZero(0xffffff));
@@ -124,7 +125,7 @@ class FramingTest {
     @Test
     void pausedDecoderKeepsTheNextPayload() {
         SequenceCounter sequence = new SequenceCounter();
-        PayloadDecoder decoder = new PayloadDecoder(sequence, MAX);
+        PayloadDecoder decoder = new PayloadDecoder(sequence, MAX_PAYLOAD_BYTES);
         EmbeddedChannel channel = new EmbeddedChannel(decoder, new PausingReader(decoder));
         channel.writeInbound(Golden.hex("010000 00 61  010000 00 62  010000 00 63"));
         assertThat(readHex(channel)).containsExactly("61");
@@ -138,9 +139,9 @@ class FramingTest {
     }
 
     @Test
-    void pausedDecoderStopsReadingWhenMuchWaits() {
+    void pausedDecoderStopsReadingWhenBufferIsFull() {
         AtomicInteger reads = new AtomicInteger();
-        PayloadDecoder decoder = new PayloadDecoder(new SequenceCounter(), MAX);
+        PayloadDecoder decoder = new PayloadDecoder(new SequenceCounter(), MAX_PAYLOAD_BYTES);
         EmbeddedChannel channel = new EmbeddedChannel(
                 new ChannelOutboundHandlerAdapter() {
                     @Override
@@ -152,7 +153,7 @@ class FramingTest {
                 decoder);
         decoder.pause();
         reads.set(0);
-        channel.writeInbound(Unpooled.wrappedBuffer(new byte[PausableDecoder.MAX_WAITING_BYTES + 1]));
+        channel.writeInbound(Unpooled.wrappedBuffer(new byte[PausableDecoder.MAX_BUFFERED_BYTES + 1]));
         assertThat(channel.config().isAutoRead()).isFalse();
         assertThat(reads).hasValue(0);
         decoder.resume();
@@ -177,7 +178,7 @@ class FramingTest {
     }
 
     @Test
-    void randomBytesNeverHurt() {
+    void randomBytesAreDecodedOrReportedAsMalformed() {
         Random random = new Random(9);
         for (int i = 0; i < 3000; i++) {
             byte[] noise = new byte[random.nextInt(40)];

@@ -28,13 +28,13 @@ public record ContentDigest(Map<String, Part> parts, int tablesRead, int tables,
      */
     public record Part(String definition, long rows, String checksum) {
         /** Returns a part that has only a definition and no rows. */
-        public static Part defined(String definition) {
+        public static Part ofDefinition(String definition) {
             return new Part(definition, UNREAD, "");
         }
 
         /** Returns a copy of this part with the given row count and checksum. */
-        public Part with(long count, String sum) {
-            return new Part(definition, count, sum);
+        public Part withRows(long rowCount, String rowChecksum) {
+            return new Part(definition, rowCount, rowChecksum);
         }
     }
 }

@@ -10,19 +10,19 @@ import java.time.Duration;
  * with {@link EngineException}.
  *
  * <p>Only one thread at a time may call these methods, except for {@link #info}, {@link #state}, {@link #awaitApplied},
- * {@link #expectWriters}, {@link #shareVariables} and {@link #recordVariables}.
+ * {@link #expectWriters}, {@link #replicateVariables} and {@link #recordVariables}.
  */
 public interface Engine {
     /** The time without a response after which an administrative statement fails. All such statements are short. */
-    Duration SILENCE = Duration.ofSeconds(30);
+    Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * The read timeout while the node gains, holds or gives up leadership. It is shorter because clients are waiting.
      */
-    Duration SILENCE_OF_LEADER = Duration.ofSeconds(5);
+    Duration LEADER_READ_TIMEOUT = Duration.ofSeconds(5);
 
     /** The read timeout for {@link #closeForWrites}, in addition to that method's own timeout. */
-    Duration SILENCE_OF_CLOSING = Duration.ofSeconds(2);
+    Duration CLOSE_READ_TIMEOUT = Duration.ofSeconds(2);
 
     EngineInfo info();
 
@@ -32,7 +32,7 @@ public interface Engine {
      * Applies and checks the settings that every role needs. Call this method after each engine start. Afterwards the
      * engine is read-only and does not follow, even if this method fails because of the engine's data.
      *
-     * @throws IncompleteCopyException if a snapshot load was interrupted, which only {@link #snapshotLoader} can repair
+     * @throws IncompleteSnapshotException if a snapshot load was interrupted, which only {@link #snapshotLoader} can repair
      */
     void prepare();
 
@@ -86,18 +86,18 @@ public interface Engine {
      * them. Call this method periodically while the engine leads or follows. It is cheap if nothing has changed.
      * Failures are logged, and the next call retries.
      */
-    default void shareVariables() {}
+    default void replicateVariables() {}
 
     /**
      * Gives a follower's appliers the global variables under which the leader executed the next DDL statement. The
      * appliers must have applied all earlier transactions. Appliers keep the values that they started with, so they are
      * restarted after a change. May be called from any thread.
      *
-     * @param known the result of the previous call since the engine started to follow, or 0 for the first call
+     * @param lastChange the result of the previous call since the engine started to follow, or 0 for the first call
      * @return the number of the newest change that the appliers now have
      */
-    default long prepareForDefinition(long known) {
-        return known;
+    default long prepareForDdl(long lastChange) {
+        return lastChange;
     }
 
     /**
@@ -119,7 +119,7 @@ public interface Engine {
      * process crash loses nothing. A power loss, however, may lose the last commits and leave the binlog and the data
      * inconsistent.
      */
-    void syncCommits(boolean each);
+    void syncCommits(boolean everyCommit);
 
     /**
      * Sets the position of the dump that was loaded into an engine without a binlog. Call this method before

@@ -9,10 +9,10 @@ import java.util.List;
  */
 public record EngineContent(List<Database> databases) {
     /** The content of an empty engine. */
-    public static final EngineContent NOTHING = new EngineContent(List.of());
+    public static final EngineContent EMPTY = new EngineContent(List.of());
 
     /** The maximum number of tables that are listed by name, across all databases. */
-    public static final int NAMED_TABLES = 2000;
+    public static final int MAX_LISTED_TABLES = 2000;
 
     public EngineContent {
         databases = List.copyOf(databases);
@@ -41,7 +41,7 @@ public record EngineContent(List<Database> databases) {
     public record Table(String name, long rows) {}
 
     /** Returns whether the engine holds no client data. */
-    public boolean nothing() {
+    public boolean hasNoData() {
         return databases.isEmpty();
     }
 }

@@ -13,15 +13,15 @@ public record EngineKind(String product, EngineVersion version) {
      * @param version for example {@code 11.4.5-MariaDB-log}
      */
     public static EngineKind of(String product, String version) {
-        return new EngineKind(product, EngineVersion.in(version));
+        return new EngineKind(product, EngineVersion.parse(version));
     }
 
     /**
      * Returns whether the two engines can replicate and load snapshots from each other. That requires the same product
      * and series; the patch version may differ.
      */
-    public boolean fits(EngineKind other) {
-        return product.equals(other.product) && version.sameSeries(other.version);
+    public boolean isCompatibleWith(EngineKind other) {
+        return product.equals(other.product) && version.isSameSeries(other.version);
     }
 
     /** Returns the display name, for example {@code MySQL 9.7.4}. */

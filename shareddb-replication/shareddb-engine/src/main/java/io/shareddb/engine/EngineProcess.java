@@ -1,6 +1,6 @@
 package io.shareddb.engine;
 
-import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.List;
@@ -15,10 +15,10 @@ public interface EngineProcess extends AutoCloseable {
      * transactions beyond that position, provided that the history supplies them again if they turn out to be
      * committed.
      *
-     * @param known supplies the position that this node knows to be committed, which may lag behind the cluster; it is
+     * @param committedPosition supplies the position that this node knows to be committed, which may lag behind the cluster; it is
      *     called from any thread and must not block for long
      */
-    void knowCommitted(Supplier<EnginePosition> known);
+    void setCommittedPositionSource(Supplier<EnginePosition> committedPosition);
 
     /**
      * Starts the engine and blocks until it responds. First initializes an empty data directory and terminates any
@@ -35,7 +35,7 @@ public interface EngineProcess extends AutoCloseable {
      * <p>For an external engine, {@link #start} only waits for the engine, {@link #kill} disconnects all sessions and
      * releases stuck commits, and {@link #wipe} is not supported.
      */
-    boolean managed();
+    boolean isManaged();
 
     /** Kills the process with {@code kill -9} and waits until it has exited. Idempotent. */
     void kill();
@@ -44,10 +44,10 @@ public interface EngineProcess extends AutoCloseable {
     void stop(Duration grace);
 
     /** Returns a stage that completes when the most recently started process exits for any reason. */
-    CompletionStage<Integer> exited();
+    CompletionStage<Integer> whenExited();
 
     /** Returns whether the engine is running. Does not block. */
-    boolean alive();
+    boolean isAlive();
 
     /** Returns the process id, or 0 if the engine is not running. */
     long pid();
@@ -68,7 +68,7 @@ public interface EngineProcess extends AutoCloseable {
     void wipe();
 
     /** Returns the support for file-level snapshots, or empty if the operator does not own the engine's files. */
-    default Optional<FileCopies> files() {
+    default Optional<FileSnapshots> files() {
         return Optional.empty();
     }
 
@@ -82,26 +82,26 @@ public interface EngineProcess extends AutoCloseable {
      * Returns the reason why the last {@link #start} suspected data damage from a power loss, or empty if it did not.
      * Does not block.
      */
-    default Optional<String> distrusted() {
+    default Optional<String> distrustReason() {
         return Optional.empty();
     }
 
     /** Accepts the current data as valid and makes it durable. Blocks for as long as the disk takes. */
-    default void trust() {}
+    default void trustData() {}
 
     /**
-     * Records that the applier is about to receive DDL. After a power loss before {@link #syncDefinitions}, the data is
+     * Records that the applier is about to receive DDL. After a power loss before {@link #syncDdl}, the data is
      * distrusted.
      */
-    default void beforeDefinition() {}
+    default void beforeDdl() {}
 
-    /** Returns whether {@link #syncDefinitions} is due. */
-    default boolean hasUnsyncedDefinitions() {
+    /** Returns whether {@link #syncDdl} is due. */
+    default boolean hasUnsyncedDdl() {
         return false;
     }
 
     /** Makes the DDL that the applier has finished durable. Blocks for as long as the disk takes. */
-    default void syncDefinitions() {}
+    default void syncDdl() {}
 
     /** Kills a managed engine whose data directory was deleted or replaced. Blocks for as long as the disk takes. */
     default void killIfDataIsLost() {}
@@ -121,7 +121,7 @@ public interface EngineProcess extends AutoCloseable {
      * Returns whether the engine's files have space to grow. On a full disk an engine fails even if its data is intact.
      * Cheap to call.
      */
-    default boolean hasRoom() {
+    default boolean hasDiskSpace() {
         return true;
     }
 

@@ -1,7 +1,7 @@
 package io.shareddb.engine;
 
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.util.Optional;
 
 /**
@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public record EngineState(
         EnginePosition applied,
-        Optional<Gtid> originated,
+        Optional<TransactionId> originated,
         boolean following,
         Optional<String> followError,
         boolean readOnly) {}

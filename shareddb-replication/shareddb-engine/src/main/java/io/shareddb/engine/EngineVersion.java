@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /** The version of an engine. All patch releases of one {@code major.minor} series use compatible data. */
 public record EngineVersion(int major, int minor, int patch) implements Comparable<EngineVersion> {
-    private static final Pattern NUMBERS = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
+    private static final Pattern VERSION_PATTERN = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
 
     /**
      * Parses the first {@code a.b.c} in {@code text}, for example in {@code mariadbd Ver 11.4.5-MariaDB for
@@ -13,8 +13,8 @@ public record EngineVersion(int major, int minor, int patch) implements Comparab
      *
      * @throws EngineException if the text contains no version
      */
-    public static EngineVersion in(String text) {
-        Matcher matcher = NUMBERS.matcher(text);
+    public static EngineVersion parse(String text) {
+        Matcher matcher = VERSION_PATTERN.matcher(text);
         if (!matcher.find()) {
             throw new EngineException(
                     "engine version: '" + text.strip() + "' (expected: something like 11.4.5-MariaDB or 9.7.4)");
@@ -26,12 +26,12 @@ public record EngineVersion(int major, int minor, int patch) implements Comparab
     }
 
     /** Returns whether both versions belong to the same series and therefore use compatible data. */
-    public boolean sameSeries(EngineVersion other) {
+    public boolean isSameSeries(EngineVersion other) {
         return major == other.major && minor == other.minor;
     }
 
     /** Returns whether this version belongs to a later series than {@code other}. */
-    public boolean newerSeriesThan(EngineVersion other) {
+    public boolean isNewerSeriesThan(EngineVersion other) {
         return major != other.major ? major > other.major : minor > other.minor;
     }
 

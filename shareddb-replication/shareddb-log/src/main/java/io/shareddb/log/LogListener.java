@@ -20,14 +20,14 @@ public interface LogListener {
      *
      * @return at most 64 KB
      */
-    ByteBuffer takeMarker();
+    ByteBuffer takeSnapshot();
 
     /**
      * Restores the application's state from a snapshot, so that delivery resumes after {@code position}. This happens
      * after a restart, or when a log that was too far behind has skipped ahead. {@link ReplicatedLog#read} can still
      * read the entries from {@code firstIndex} up to {@code position}.
      */
-    void onMarker(Position position, ByteBuffer marker, long firstIndex);
+    void onSnapshot(Position position, ByteBuffer snapshot, long firstIndex);
 
     /**
      * Called when this node is the leader in {@code term} and all entries of earlier terms have been delivered. The

@@ -7,6 +7,6 @@ import java.nio.ByteBuffer;
  *
  * @param position the last entry that the snapshot covers, which is committed; later entries are retained
  * @param members the committed membership at that position
- * @param payload the result of {@link LogListener#takeMarker} at that position; must not be modified
+ * @param payload the result of {@link LogListener#takeSnapshot} at that position; must not be modified
  */
 public record LogStart(Position position, Members members, ByteBuffer payload) {}

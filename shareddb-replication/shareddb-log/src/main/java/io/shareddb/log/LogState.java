@@ -36,7 +36,7 @@ public record LogState(
     }
 
     /** Returns whether the latest membership is committed, so that no membership change is in progress. */
-    public boolean settled() {
+    public boolean isMembershipCommitted() {
         return members.index() == committedMembers.index();
     }
 }

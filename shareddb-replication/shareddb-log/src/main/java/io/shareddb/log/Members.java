@@ -19,15 +19,15 @@ public record Members(long index, List<NodeId> all, List<NodeId> voters) {
     }
 
     /** Returns an initial membership in which every member is a voter. */
-    public static Members voting(List<NodeId> voters) {
+    public static Members ofVoters(List<NodeId> voters) {
         return new Members(0, voters, voters);
     }
 
-    public boolean has(NodeId node) {
+    public boolean contains(NodeId node) {
         return all.contains(node);
     }
 
-    public boolean votes(NodeId node) {
+    public boolean isVoter(NodeId node) {
         return voters.contains(node);
     }
 }

@@ -57,13 +57,13 @@ public interface ReplicatedLog extends AutoCloseable {
      * Returns the latest stored snapshot. This node restarts from it, and another node's log can start from it too. The
      * result is empty until the log is long enough to have a snapshot.
      */
-    CompletionStage<Optional<LogStart>> newestStart();
+    CompletionStage<Optional<LogStart>> latestSnapshot();
 
     /** Takes a snapshot at the last applied entry, for a new node that needs no earlier entries. */
-    CompletionStage<LogStart> presentStart();
+    CompletionStage<LogStart> currentSnapshot();
 
     /** Allows the log to delete the segments that end at or before {@code index}. */
-    void releaseUpTo(long index);
+    void compact(long index);
 
     /** Transfers leadership to a voter that is up to date. */
     CompletionStage<Void> transferLeadership(NodeId to, Duration timeout);
@@ -78,7 +78,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * @return the new membership, once it is committed; fails with {@link AppendException}, or with
      *     {@link IllegalArgumentException} if the change is invalid
      */
-    CompletionStage<Members> change(MemberChange change);
+    CompletionStage<Members> changeMembers(MemberChange change);
 
     /** Returns latency histograms for the stages of an append, for use in metrics. */
     LogTimings timings();

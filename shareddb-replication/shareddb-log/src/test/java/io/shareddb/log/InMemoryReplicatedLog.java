@@ -29,10 +29,10 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     private static final class Disk {
         final List<Entry> entries = new ArrayList<>();
         long firstIndex = 1;
-        Position markerPosition = Position.START;
+        Position snapshotPosition = Position.START;
 
         @Nullable
-        ByteBuffer marker;
+        ByteBuffer snapshot;
     }
 
     private record Entry(Position position, ByteBuffer bytes) implements LogEntry {
@@ -48,11 +48,11 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     private final Executor logThread;
     private final Deque<Pending> pending = new ArrayDeque<>();
     private @Nullable LogListener listener;
-    private boolean automatic = true;
+    private boolean autoCommit = true;
     private boolean closed;
     private long term;
     private boolean leading;
-    private long delivered;
+    private long deliveredIndex;
 
     public InMemoryReplicatedLog(Executor logThread) {
         this(new Disk(), logThread);
@@ -76,8 +76,8 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     }
 
     /** Sets whether entries commit automatically or only when {@link #commit} is called. */
-    public synchronized void automatic(boolean value) {
-        automatic = value;
+    public synchronized void autoCommit(boolean value) {
+        autoCommit = value;
         if (value) {
             commit(Integer.MAX_VALUE);
         }
@@ -91,7 +91,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         }
     }
 
-    public synchronized int waiting() {
+    public synchronized int pendingCount() {
         return pending.size();
     }
 
@@ -99,29 +99,29 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     public synchronized void elect(long newTerm) {
         term = newTerm;
         leading = true;
-        LogListener told = told();
-        logThread.execute(() -> told.onLeaderChanged(Optional.of(SELF), newTerm));
-        logThread.execute(() -> told.onLeader(newTerm));
+        LogListener currentListener = requireListener();
+        logThread.execute(() -> currentListener.onLeaderChanged(Optional.of(SELF), newTerm));
+        logThread.execute(() -> currentListener.onLeader(newTerm));
     }
 
     /**
      * Revokes this node's leadership. Pending appends fail with {@code UNKNOWN}.
      *
-     * @param keep whether the pending entries commit nevertheless
+     * @param commitPending whether the pending entries commit nevertheless
      */
-    public synchronized void depose(boolean keep) {
+    public synchronized void depose(boolean commitPending) {
         leading = false;
-        List<Pending> unknown = new ArrayList<>(pending);
+        List<Pending> unconfirmed = new ArrayList<>(pending);
         pending.clear();
-        LogListener told = told();
+        LogListener currentListener = requireListener();
         long oldTerm = term;
         logThread.execute(() -> {
-            unknown.forEach(entry -> entry.future()
+            unconfirmed.forEach(entry -> entry.future()
                     .completeExceptionally(new AppendException(AppendException.Reason.UNKNOWN, "deposed")));
-            told.onNotLeader(oldTerm);
+            currentListener.onNotLeader(oldTerm);
         });
-        if (keep) {
-            unknown.forEach(entry -> store(entry.term(), entry.bytes(), new CompletableFuture<>()));
+        if (commitPending) {
+            unconfirmed.forEach(entry -> store(entry.term(), entry.bytes(), new CompletableFuture<>()));
         }
     }
 
@@ -131,35 +131,35 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     }
 
     /** Stores a snapshot of the delivered entries. Must be called on the log thread. */
-    public synchronized void mark() {
-        disk.marker = copy(told().takeMarker());
-        disk.markerPosition = delivered == 0
+    public synchronized void saveSnapshot() {
+        disk.snapshot = copy(requireListener().takeSnapshot());
+        disk.snapshotPosition = deliveredIndex == 0
                 ? Position.START
-                : disk.entries.get((int) delivered - 1).position();
+                : disk.entries.get((int) deliveredIndex - 1).position();
     }
 
     /** Skips ahead to another node's snapshot. The entries that the snapshot covers cannot be read from this log. */
-    public synchronized void install(InMemoryReplicatedLog from) {
+    public synchronized void installSnapshot(InMemoryReplicatedLog from) {
         disk.entries.clear();
-        disk.entries.addAll(from.disk.entries.subList(0, (int) from.disk.markerPosition.index()));
-        disk.marker = from.disk.marker;
-        disk.markerPosition = from.disk.markerPosition;
-        disk.firstIndex = disk.markerPosition.index() + 1;
+        disk.entries.addAll(from.disk.entries.subList(0, (int) from.disk.snapshotPosition.index()));
+        disk.snapshot = from.disk.snapshot;
+        disk.snapshotPosition = from.disk.snapshotPosition;
+        disk.firstIndex = disk.snapshotPosition.index() + 1;
     }
 
     /**
      * Returns a log for another node that starts after {@code position} and contains the remaining entries of this log.
      */
-    public synchronized InMemoryReplicatedLog copyFrom(Position position, ByteBuffer marker) {
+    public synchronized InMemoryReplicatedLog copyFrom(Position position, ByteBuffer snapshot) {
         Disk other = new Disk();
         other.entries.addAll(disk.entries);
-        other.marker = copy(marker);
-        other.markerPosition = position;
+        other.snapshot = copy(snapshot);
+        other.snapshotPosition = position;
         other.firstIndex = position.index() + 1;
         return new InMemoryReplicatedLog(other, logThread);
     }
 
-    private synchronized LogListener told() {
+    private synchronized LogListener requireListener() {
         if (listener == null) {
             throw new IllegalStateException("not started");
         }
@@ -177,12 +177,12 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     }
 
     private void deliver(Entry entry) {
-        LogListener told;
+        LogListener currentListener;
         synchronized (this) {
-            told = told();
-            delivered = entry.position().index();
+            currentListener = requireListener();
+            deliveredIndex = entry.position().index();
         }
-        told.onCommitted(entry);
+        currentListener.onCommitted(entry);
     }
 
     private static ByteBuffer copy(ByteBuffer payload) {
@@ -195,12 +195,13 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     @Override
     public synchronized void start(LogListener newListener) {
         listener = newListener;
-        ByteBuffer marker = disk.marker;
-        delivered = disk.markerPosition.index();
-        if (marker != null) {
-            logThread.execute(() -> newListener.onMarker(disk.markerPosition, marker.duplicate(), disk.firstIndex));
+        ByteBuffer snapshot = disk.snapshot;
+        deliveredIndex = disk.snapshotPosition.index();
+        if (snapshot != null) {
+            logThread.execute(
+                    () -> newListener.onSnapshot(disk.snapshotPosition, snapshot.duplicate(), disk.firstIndex));
         }
-        for (int i = (int) disk.markerPosition.index(); i < disk.entries.size(); i++) {
+        for (int i = (int) disk.snapshotPosition.index(); i < disk.entries.size(); i++) {
             Entry entry = disk.entries.get(i);
             logThread.execute(() -> deliver(entry));
         }
@@ -217,7 +218,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         }
         Pending entry = new Pending(appendTerm, copy(payload), new CompletableFuture<>());
         pending.add(entry);
-        if (automatic) {
+        if (autoCommit) {
             commit(Integer.MAX_VALUE);
         }
         return entry.future();
@@ -236,11 +237,11 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
                 leading ? Optional.of(SELF) : Optional.empty(),
                 leading,
                 last,
-                delivered,
+                deliveredIndex,
                 disk.firstIndex,
                 last,
-                Members.voting(List.of(SELF)),
-                Members.voting(List.of(SELF)),
+                Members.ofVoters(List.of(SELF)),
+                Members.ofVoters(List.of(SELF)),
                 Map.of());
     }
 
@@ -282,17 +283,17 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletionStage<Optional<LogStart>> newestStart() {
+    public CompletionStage<Optional<LogStart>> latestSnapshot() {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
     @Override
-    public CompletionStage<LogStart> presentStart() {
+    public CompletionStage<LogStart> currentSnapshot() {
         return CompletableFuture.failedFuture(new IllegalStateException("one node is all there is"));
     }
 
     @Override
-    public synchronized void releaseUpTo(long index) {
+    public synchronized void compact(long index) {
         disk.firstIndex = Math.max(disk.firstIndex, index + 1);
     }
 
@@ -302,7 +303,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletionStage<Members> change(MemberChange change) {
+    public CompletionStage<Members> changeMembers(MemberChange change) {
         return CompletableFuture.failedFuture(new IllegalArgumentException("one node is all there is"));
     }
 

@@ -18,7 +18,7 @@ final class LogTail {
     private static final int MAX_BYTES = 16 << 20;
 
     private static final Pattern NEXT_ENTRY = Pattern.compile("\n(?=\\d{4}-\\d\\d-\\d\\d [\\d:]{8}\\.\\d{3} )");
-    private static final Pattern PROBLEM = Pattern.compile("^\\S+ \\S+ ERROR |\n\\s+at \\S+\\(");
+    private static final Pattern ERROR_ENTRY = Pattern.compile("^\\S+ \\S+ ERROR |\n\\s+at \\S+\\(");
 
     private final Path file;
     private @Nullable Object fileKey;
@@ -31,7 +31,7 @@ final class LogTail {
     /** Copies new entries to {@code log}. Errors and stack traces are logged at ERROR, all other entries at INFO. */
     void forwardTo(Logger log) {
         for (String entry : poll()) {
-            if (PROBLEM.matcher(entry).find()) {
+            if (ERROR_ENTRY.matcher(entry).find()) {
                 log.error(entry);
             } else {
                 log.info(entry);

@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
  */
 final class OperatorProcess implements Operator {
     private static final Logger log = LoggerFactory.getLogger(OperatorProcess.class);
-    private static final long RESTART_MILLIS = 300;
-    private static final long STOP_SECONDS = 40;
+    private static final long RESTART_DELAY_MILLIS = 300;
+    private static final long STOP_TIMEOUT_SECONDS = 40;
 
     /** The exit codes of a graceful stop, SIGKILL and SIGTERM. */
-    private static final Set<Integer> ORDINARY_EXITS = Set.of(0, 137, 143);
+    private static final Set<Integer> NORMAL_EXIT_CODES = Set.of(0, 137, 143);
 
     /** The exit code for invalid settings, which a restart cannot repair. */
-    private static final int USAGE_EXIT = 2;
+    private static final int USAGE_EXIT_CODE = 2;
 
     private static final List<String> TEST_FLAGS = List.of(
             "-XX:TieredStopAtLevel=1", // Halves the CPU time of a short-lived JVM.
@@ -45,7 +45,7 @@ final class OperatorProcess implements Operator {
 
     private final NodeLayout layout;
     private final Path output;
-    private @Nullable ProcessBuilder wanted; // guarded by this; null if the operator must stay down
+    private @Nullable ProcessBuilder restartCommand; // guarded by this; null if the operator must stay down
     private @Nullable Process process; // guarded by this
     private String launcher = System.getProperty("shareddb.launcher", "not set"); // guarded by this
     private OptionalInt lastExitCode = OptionalInt.empty(); // guarded by this
@@ -69,7 +69,7 @@ final class OperatorProcess implements Operator {
         builder.environment().put(Setting.LOG_FILE.name(), layout.operatorLog().toString());
         builder.environment().putAll(environment);
         lastExitCode = OptionalInt.empty();
-        wanted = builder;
+        restartCommand = builder;
         launch(builder);
     }
 
@@ -99,30 +99,30 @@ final class OperatorProcess implements Operator {
     private void launch(ProcessBuilder builder) throws IOException {
         Process started = builder.start();
         process = started;
-        var unused = started.onExit().thenAccept(this::ended);
+        var unused = started.onExit().thenAccept(this::onExit);
     }
 
-    private synchronized void ended(Process ended) {
-        if (wanted == null || ended != process) {
+    private synchronized void onExit(Process exited) {
+        if (restartCommand == null || exited != process) {
             return;
         }
-        int code = ended.exitValue();
+        int code = exited.exitValue();
         lastExitCode = OptionalInt.of(code);
-        if (ORDINARY_EXITS.contains(code)) {
+        if (NORMAL_EXIT_CODES.contains(code)) {
             log.info("{}: the operator ended with exit code {}", name(), code);
         } else {
             log.error("{}: the operator ended with exit code {}", name(), code);
         }
-        if (code != USAGE_EXIT) {
-            CompletableFuture.delayedExecutor(RESTART_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> restart(ended));
+        if (code != USAGE_EXIT_CODE) {
+            CompletableFuture.delayedExecutor(RESTART_DELAY_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> restart(exited));
         }
     }
 
-    private synchronized void restart(Process ended) {
-        if (wanted != null && ended == process) {
+    private synchronized void restart(Process exited) {
+        if (restartCommand != null && exited == process) {
             try {
-                launch(wanted);
+                launch(restartCommand);
             } catch (IOException e) {
                 log.error("{}: cannot restart the operator", name(), e);
             }
@@ -136,7 +136,7 @@ final class OperatorProcess implements Operator {
 
     @Override
     public void requireNotFailed() {
-        if (lastExitCode().orElse(0) == USAGE_EXIT) {
+        if (lastExitCode().orElse(0) == USAGE_EXIT_CODE) {
             throw new AssertionError(
                     name() + " refuses its settings: " + String.join("\n", new LogTail(output).poll()));
         }
@@ -144,7 +144,7 @@ final class OperatorProcess implements Operator {
 
     @Override
     public void stop() {
-        Process running = holdDown();
+        Process running = disableRestart();
         if (running == null) {
             return;
         }
@@ -152,19 +152,19 @@ final class OperatorProcess implements Operator {
         try {
             running.destroy();
             Processes.resume(running.isAlive() ? running.pid() : 0); // A failed test may have left it suspended.
-            stopped = running.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+            stopped = running.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         kill(running);
         if (!stopped) {
-            throw new AssertionError(name() + " did not stop within " + STOP_SECONDS + " s and was killed");
+            throw new AssertionError(name() + " did not stop within " + STOP_TIMEOUT_SECONDS + " s and was killed");
         }
     }
 
     @Override
     public void kill() {
-        Process running = holdDown();
+        Process running = disableRestart();
         if (running != null) {
             kill(running);
         }
@@ -174,14 +174,14 @@ final class OperatorProcess implements Operator {
         List<ProcessHandle> children = running.descendants().toList();
         running.destroyForcibly().onExit().join();
         children.forEach(ProcessHandle::destroyForcibly);
-        long engine = PidFile.read(layout.enginePid()).orElse(0);
-        if (Processes.mentions(engine, layout.directory())) { // The OS reuses process ids.
-            Processes.kill(engine);
+        long enginePid = PidFile.read(layout.enginePid()).orElse(0);
+        if (Processes.commandLineContains(enginePid, layout.directory())) { // The OS reuses process ids.
+            Processes.kill(enginePid);
         }
     }
 
-    private synchronized @Nullable Process holdDown() {
-        wanted = null;
+    private synchronized @Nullable Process disableRestart() {
+        restartCommand = null;
         return process;
     }
 

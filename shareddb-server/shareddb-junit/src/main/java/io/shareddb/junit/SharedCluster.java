@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class SharedCluster implements AutoCloseable {
     private static final int ER_NO_SUCH_THREAD = 1094;
 
-    private @Nullable Running running;
+    private @Nullable RunningCluster running;
 
     /** A running cluster, with the DROP statements for the databases and accounts that it had initially. */
-    private record Running(ClusterSpec spec, TestCluster cluster, List<String> initialDrops) {}
+    private record RunningCluster(ClusterSpec spec, TestCluster cluster, List<String> initialDrops) {}
 
     /**
      * Returns the running cluster if it matches {@code spec} and {@code fresh} is false. Otherwise replaces it with a
@@ -30,7 +30,7 @@ final class SharedCluster implements AutoCloseable {
         TestCluster cluster = spec.start();
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
-            running = new Running(spec, cluster, drops(statement));
+            running = new RunningCluster(spec, cluster, dropStatements(statement));
         } catch (SQLException | RuntimeException | AssertionError e) {
             cluster.close();
             throw e;
@@ -48,9 +48,9 @@ final class SharedCluster implements AutoCloseable {
             cluster.awaitHealthy();
             try (Connection connection = cluster.leader().connect("");
                     Statement statement = connection.createStatement()) {
-                List<String> drops = drops(statement);
+                List<String> drops = dropStatements(statement);
                 drops.removeAll(running.initialDrops());
-                endSessions(statement, "user = '" + cluster.user() + "' OR db <> 'shareddb'");
+                killSessions(statement, "user = '" + cluster.user() + "' OR db <> 'shareddb'");
                 for (String drop : drops) {
                     statement.execute(drop);
                 }
@@ -63,7 +63,7 @@ final class SharedCluster implements AutoCloseable {
     }
 
     /** Kills the sessions that match {@code condition}, because a transaction left open would block a DROP. */
-    static void endSessions(Statement statement, String condition) throws SQLException {
+    static void killSessions(Statement statement, String condition) throws SQLException {
         for (String id : Engines.column(
                 statement,
                 "SELECT id FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND (" + condition + ")")) {
@@ -77,7 +77,7 @@ final class SharedCluster implements AutoCloseable {
         }
     }
 
-    private static List<String> drops(Statement statement) throws SQLException {
+    private static List<String> dropStatements(Statement statement) throws SQLException {
         statement.execute("SET foreign_key_checks = 0"); // Foreign keys may refer to other databases.
         List<String> drops = new ArrayList<>();
         for (String database : Engines.column(statement, "SHOW DATABASES")) {
@@ -95,7 +95,7 @@ final class SharedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        Running last = running;
+        RunningCluster last = running;
         running = null;
         if (last != null) {
             last.cluster().close();

@@ -17,11 +17,11 @@ public final class SharedClusterOrderer implements ClassOrderer {
     @Override
     public void orderClasses(ClassOrdererContext context) {
         context.getClassDescriptors()
-                .sort(Comparator.comparing(SharedClusterOrderer::cluster)
+                .sort(Comparator.comparing(SharedClusterOrderer::clusterKey)
                         .thenComparing(type -> type.getTestClass().getName()));
     }
 
-    private static String cluster(ClassDescriptor type) {
+    private static String clusterKey(ClassDescriptor type) {
         return type.findAnnotation(SharedDbTest.class)
                 .filter(annotation -> !annotation.exclusive())
                 .map(annotation -> annotation.mode() + " " + annotation.nodes() + " "

@@ -52,7 +52,7 @@ final class SharedDbExtension
     @Override
     public void afterEach(ExtensionContext context) throws IOException {
         Lease lease = lease(context);
-        boolean reusable = lease.reusable && !failed(context);
+        boolean reusable = lease.reusable && !hasFailed(context);
         lease.reusable = false; // Remains false if a step below throws.
         try {
             lease.cluster.restoreNodes();
@@ -69,14 +69,14 @@ final class SharedDbExtension
         if (lease == null || !lease.ownerId.equals(context.getUniqueId())) {
             return;
         }
-        if (lease.reusable && !failed(context)) {
-            shared(context).reset();
+        if (lease.reusable && !hasFailed(context)) {
+            sharedCluster(context).reset();
         } else {
-            shared(context).close();
+            sharedCluster(context).close();
         }
     }
 
-    private static boolean failed(ExtensionContext context) {
+    private static boolean hasFailed(ExtensionContext context) {
         return context.getExecutionException()
                 .filter(thrown -> !(thrown instanceof TestAbortedException))
                 .isPresent();
@@ -117,17 +117,17 @@ final class SharedDbExtension
     private static Lease lease(ExtensionContext context) {
         Store store = context.getStore(NAMESPACE);
         Lease lease = store.get(Lease.class, Lease.class);
-        Optional<SharedDbTest> own = AnnotationSupport.findAnnotation(context.getElement(), SharedDbTest.class);
+        Optional<SharedDbTest> declared = AnnotationSupport.findAnnotation(context.getElement(), SharedDbTest.class);
         if (lease != null) {
-            if (own.isPresent() && !lease.ownerId.equals(context.getUniqueId())) {
+            if (declared.isPresent() && !lease.ownerId.equals(context.getUniqueId())) {
                 throw new IllegalStateException(context.getDisplayName()
                         + " has @SharedDbTest, and so has its enclosing class (expected: one)");
             }
             return lease;
         }
-        SharedDbTest annotation = own.orElseThrow();
+        SharedDbTest annotation = declared.orElseThrow();
         try {
-            TestCluster cluster = shared(context).acquire(spec(annotation), annotation.exclusive());
+            TestCluster cluster = sharedCluster(context).acquire(spec(annotation), annotation.exclusive());
             lease = new Lease(context.getUniqueId(), cluster, !annotation.exclusive());
         } catch (IOException | SQLException e) {
             throw new IllegalStateException("cannot start a test cluster: " + e.getMessage(), e);
@@ -141,7 +141,7 @@ final class SharedDbExtension
         for (String text : annotation.settings()) {
             String[] parts = text.split("=", 2);
             Setting setting = Setting.ofVariable(parts[0].strip())
-                    .filter(known -> parts.length == 2)
+                    .filter(candidate -> parts.length == 2)
                     .orElseThrow(() -> new ExtensionConfigurationException("@SharedDbTest settings: " + text
                             + " (expected: NAME=VALUE with a name from docs/reference/settings.md)"));
             settings.put(setting, parts[1]);
@@ -150,7 +150,7 @@ final class SharedDbExtension
     }
 
     @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement method.
-    private static SharedCluster shared(ExtensionContext context) {
+    private static SharedCluster sharedCluster(ExtensionContext context) {
         return Objects.requireNonNull(context.getRoot()
                 .getStore(NAMESPACE)
                 .getOrComputeIfAbsent(SharedCluster.class, key -> new SharedCluster(), SharedCluster.class));

@@ -3,10 +3,10 @@ package io.shareddb.junit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,8 +52,8 @@ public final class TestCluster implements AutoCloseable {
     private final int size;
     private final Map<String, String> settings;
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
-    private final List<TestNode> added = new CopyOnWriteArrayList<>();
-    private final Thread shutdownHook = new Thread(this::end, "stop-test-cluster");
+    private final List<TestNode> addedNodes = new CopyOnWriteArrayList<>();
+    private final Thread shutdownHook = new Thread(this::shutDown, "stop-test-cluster");
     private volatile boolean closed;
 
     private TestCluster(Builder builder) throws IOException {
@@ -64,16 +64,16 @@ public final class TestCluster implements AutoCloseable {
         mode = builder.mode;
         size = builder.nodes;
         settings = new HashMap<>(builder.settings);
-        int first = FreePorts.block(PORTS_PER_NODE * size); // Ports are ordered as in "shareddb up".
+        int firstPort = FreePorts.allocate(PORTS_PER_NODE * size); // Ports are ordered as in "shareddb up".
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < size; i++) {
-            peers.append(i == 0 ? "" : ",").append("127.0.0.1:").append(first + 2 * size + i);
+            peers.append(i == 0 ? "" : ",").append("127.0.0.1:").append(firstPort + 2 * size + i);
         }
         settings.putIfAbsent(Setting.PEERS.name(), peers.toString());
         settings.putIfAbsent(Setting.CLUSTER_SIZE.name(), String.valueOf(size));
         for (int i = 0; i < size; i++) {
             nodes.add(new TestNode(i, directory, mode, settings)
-                    .setPorts(first + i, first + size + i, first + 2 * size + i));
+                    .setPorts(firstPort + i, firstPort + size + i, firstPort + 2 * size + i));
         }
         log.info("test cluster created: nodes={} mode={} directory={}", size, mode, directory);
         Runtime.getRuntime().addShutdownHook(shutdownHook); // Engines would otherwise outlive an interrupted run.
@@ -129,9 +129,9 @@ public final class TestCluster implements AutoCloseable {
      * test.
      */
     public synchronized TestNode addNode() {
-        TestNode node =
-                new TestNode(size + added.size(), directory, mode, settings).setPorts(FreePorts.block(PORTS_PER_NODE));
-        added.add(node);
+        TestNode node = new TestNode(size + addedNodes.size(), directory, mode, settings)
+                .setPorts(FreePorts.allocate(PORTS_PER_NODE));
+        addedNodes.add(node);
         return node;
     }
 
@@ -142,7 +142,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns the node that currently accepts writes, if there is one. */
     public Optional<TestNode> findLeader() {
-        return running().stream().filter(TestNode::isLeader).findFirst();
+        return runningNodes().stream().filter(TestNode::isLeader).findFirst();
     }
 
     /**
@@ -152,7 +152,7 @@ public final class TestCluster implements AutoCloseable {
      */
     public TestNode follower() {
         TestNode leader = leader();
-        List<TestNode> running = running();
+        List<TestNode> running = runningNodes();
         if (running.size() < 2) {
             throw new IllegalStateException("the cluster has no follower: only " + leader + " runs");
         }
@@ -168,11 +168,11 @@ public final class TestCluster implements AutoCloseable {
                         "POST", "/v1/cluster/switchover?dryRun=true", request)
                 .body()
                 .contains("\"allowed\":true"));
-        HttpResponse<String> answer = leader().send("POST", "/v1/cluster/switchover", request);
-        if (answer.statusCode() / 100 != 2) {
-            throw new AssertionError("the switchover was refused: " + answer.body());
+        HttpResponse<String> response = leader().send("POST", "/v1/cluster/switchover", request);
+        if (response.statusCode() / 100 != 2) {
+            throw new AssertionError("the switchover was refused: " + response.body());
         }
-        Poll.until(() -> successor + " leads; " + answer.body() + describe(), TIMEOUT, successor::isLeader);
+        Poll.until(() -> successor + " leads; " + response.body() + describe(), TIMEOUT, successor::isLeader);
         awaitHealthy();
         return successor;
     }
@@ -197,34 +197,34 @@ public final class TestCluster implements AutoCloseable {
 
     private void await(String expected, Duration timeout, Callable<Boolean> condition) {
         Poll.until(() -> expected + "; " + describe(), timeout, () -> {
-            running().forEach(TestNode::requireNotFailed);
+            runningNodes().forEach(TestNode::requireNotFailed);
             return condition.call();
         });
     }
 
-    private boolean isServing(boolean inSync) {
+    private boolean isServing(boolean requireInSync) {
         Set<Long> seqs = new HashSet<>();
         int leaders = 0;
-        for (TestNode node : running()) {
+        for (TestNode node : runningNodes()) {
             JsonNode status = node.status();
             String kind = status.path("kind").asText();
-            boolean leads = status.path("state").asText().equals("LEADING");
-            long engine = status.at("/engine/pid").asLong();
-            if (!serves(status)
-                    || (engine > 0 && !Processes.alive(engine)) // The operator has not noticed the exit yet.
+            boolean isLeader = status.path("state").asText().equals("LEADING");
+            long enginePid = status.at("/engine/pid").asLong();
+            if (!isLeadingOrFollowing(status)
+                    || (enginePid > 0 && !Processes.isAlive(enginePid)) // The operator has not noticed the exit yet.
                     || !(kind.equals("replica") || status.path("votes").asBoolean())
                     || !(kind.equals("witness") || node.isReady())
-                    || (leads && !node.isLeader())) {
+                    || (isLeader && !node.isLeader())) {
                 return false;
             }
-            leaders += leads ? 1 : 0;
+            leaders += isLeader ? 1 : 0;
             seqs.add(status.path("appliedSeq").asLong());
             seqs.add(status.path("committedSeq").asLong());
         }
-        return leaders == 1 && (!inSync || seqs.size() == 1);
+        return leaders == 1 && (!requireInSync || seqs.size() == 1);
     }
 
-    private static boolean serves(JsonNode status) {
+    private static boolean isLeadingOrFollowing(JsonNode status) {
         return Set.of("LEADING", "FOLLOWING").contains(status.path("state").asText());
     }
 
@@ -237,7 +237,7 @@ public final class TestCluster implements AutoCloseable {
                 Poll.value(() -> "the engines can be compared; " + describe(), TIMEOUT, () -> {
                     awaitHealthy();
                     List<String> before = positions();
-                    Map<String, List<String>> found = Engines.differences(contents());
+                    Map<String, List<String>> found = Engines.differences(engineContents());
                     // Reading is not atomic, so a difference counts only if no node has changed meanwhile.
                     return found.isEmpty() || (isServing(true) && positions().equals(before))
                             ? Optional.of(found)
@@ -249,15 +249,15 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private List<String> positions() {
-        return running().stream()
+        return runningNodes().stream()
                 .map(TestNode::status)
                 .map(status -> status.path("appliedSeq") + " " + status.at("/engine/pid"))
                 .toList();
     }
 
-    private List<Map<String, String>> contents() throws SQLException {
+    private List<Map<String, String>> engineContents() throws SQLException {
         List<Map<String, String>> contents = new ArrayList<>();
-        for (TestNode node : running()) {
+        for (TestNode node : runningNodes()) {
             if (!node.setting(Setting.NODE_KIND).equals("witness")) {
                 try (Connection connection = node.connectEngine()) {
                     contents.add(Engines.content(connection));
@@ -269,25 +269,27 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns each node's own status, one line per node. */
     public String describe() {
-        return running().stream().map(node -> node + ": " + node.status()).collect(Collectors.joining("\n", "\n", ""));
+        return runningNodes().stream()
+                .map(node -> node + ": " + node.status())
+                .collect(Collectors.joining("\n", "\n", ""));
     }
 
     /** Forwards to SLF4J the entries that nodes in other processes have logged since the last call. */
     public void forwardLogs() {
         nodes.forEach(TestNode::forwardLogs);
-        added.forEach(TestNode::forwardLogs);
+        addedNodes.forEach(TestNode::forwardLogs);
     }
 
     /** Starts the stopped founding nodes. Removes the added nodes from the cluster, and deletes their files. */
     void restoreNodes() throws IOException {
         startNodes();
-        for (TestNode node : added) {
+        for (TestNode node : addedNodes) {
             Poll.until(() -> node + " is no member; " + describe(), TIMEOUT, () -> remove(node));
             node.stop();
-            Trees.delete(node.layout().directory());
+            FileTrees.delete(node.layout().directory());
             Files.deleteIfExists(directory.resolve(node.layout().directory().getFileName() + ".out"));
         }
-        added.clear();
+        addedNodes.clear();
     }
 
     /** Requests the removal of {@code node}, and returns true once it is no longer a member. */
@@ -300,8 +302,8 @@ public final class TestCluster implements AutoCloseable {
         return leader.send("DELETE", "/v1/nodes/" + node.name(), "").statusCode() == 404;
     }
 
-    private List<TestNode> running() {
-        return List.of(nodes, added).stream()
+    private List<TestNode> runningNodes() {
+        return List.of(nodes, addedNodes).stream()
                 .flatMap(List::stream)
                 .filter(node -> !node.isStopped())
                 .toList();
@@ -319,14 +321,14 @@ public final class TestCluster implements AutoCloseable {
         } catch (IllegalStateException shuttingDown) {
             return; // The shutdown hook is already running.
         }
-        end();
+        shutDown();
     }
 
-    private void end() {
+    private void shutDown() {
         closed = true;
         try {
             // Processes are killed because a graceful stop takes seconds and the data is no longer needed.
-            CompletableFuture.allOf(running().stream()
+            CompletableFuture.allOf(runningNodes().stream()
                             .filter(node -> !node.isAttached())
                             .map(node -> CompletableFuture.runAsync(
                                     mode == NodeMode.PROCESS ? node::kill : node::stop,
@@ -335,7 +337,7 @@ public final class TestCluster implements AutoCloseable {
                     .join();
             forwardLogs();
             if (ownsDirectory) {
-                Trees.delete(directory);
+                FileTrees.delete(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + directory, e);
@@ -358,9 +360,11 @@ public final class TestCluster implements AutoCloseable {
         private Builder() {
             set(Setting.DB_INIT_PASS, DEFAULT_PASSWORD);
             set(Setting.LEADER_TIMEOUT, "10s");
-            String engine = System.getProperty("shareddb.engine", "");
-            if (!engine.isEmpty()) {
-                set(Setting.ENGINE_BINARY, EngineBinaries.find(engine).server().toString());
+            String enginePid = System.getProperty("shareddb.engine", "");
+            if (!enginePid.isEmpty()) {
+                set(
+                        Setting.ENGINE_BINARY,
+                        EngineBinaries.find(enginePid).server().toString());
             }
         }
 

@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 /** An empty database for one test, which {@link SharedDbTest} creates and drops. Thread-safe. */
 public final class TestDatabase implements AutoCloseable {
     private static final int ER_LOCK_WAIT_TIMEOUT = 1205;
-    private static final AtomicInteger created = new AtomicInteger();
+    private static final AtomicInteger databaseCounter = new AtomicInteger();
 
     private final TestCluster cluster;
     private final String name;
@@ -22,7 +22,7 @@ public final class TestDatabase implements AutoCloseable {
     }
 
     static TestDatabase create(TestCluster cluster) throws SQLException {
-        TestDatabase database = new TestDatabase(cluster, "test_" + created.incrementAndGet());
+        TestDatabase database = new TestDatabase(cluster, "test_" + databaseCounter.incrementAndGet());
         cluster.leader().execute("CREATE DATABASE " + database.name);
         return database;
     }
@@ -72,7 +72,7 @@ public final class TestDatabase implements AutoCloseable {
         }
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
-            SharedCluster.endSessions(statement, "db = '" + name + "'");
+            SharedCluster.killSessions(statement, "db = '" + name + "'");
             statement.execute("SET lock_wait_timeout = 30");
             statement.execute("DROP DATABASE IF EXISTS " + name);
         } catch (SQLException e) {

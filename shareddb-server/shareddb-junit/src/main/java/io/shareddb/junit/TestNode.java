@@ -116,9 +116,9 @@ public final class TestNode {
         return this;
     }
 
-    /** Sets the three ports for the next {@link #start} to {@code first} and the two that follow it. */
-    public TestNode setPorts(int first) {
-        return setPorts(first, first + 1, first + 2);
+    /** Sets the three ports for the next {@link #start} to {@code firstPort} and the two that follow it. */
+    public TestNode setPorts(int firstPort) {
+        return setPorts(firstPort, firstPort + 1, firstPort + 2);
     }
 
     TestNode setPorts(int mysql, int ui, int api) {
@@ -157,7 +157,7 @@ public final class TestNode {
         if (lifecycle == Lifecycle.STOPPED) {
             Files.createDirectories(layout.directory());
             if (setting(Setting.CLUSTER_SECRET).isEmpty()) {
-                Path secret = ClusterSecretFile.findOrMake(clusterDirectory);
+                Path secret = ClusterSecretFile.findOrCreate(clusterDirectory);
                 set(Setting.CLUSTER_SECRET_FILE, secret.toString());
             }
             operator.start(environment());
@@ -168,7 +168,7 @@ public final class TestNode {
 
     /** Stops the node gracefully, and waits for it to exit. A leader transfers its leadership first. Idempotent. */
     public void stop() {
-        end(operator::stop);
+        shutDown(operator::stop);
     }
 
     /**
@@ -177,15 +177,15 @@ public final class TestNode {
      * @throws IllegalStateException unless the mode is {@link NodeMode#PROCESS}
      */
     public void kill() {
-        end(operator::kill);
+        shutDown(operator::kill);
     }
 
-    private synchronized void end(Runnable how) {
+    private synchronized void shutDown(Runnable action) {
         if (lifecycle == Lifecycle.ATTACHED) {
             throw new IllegalStateException("cannot end " + name() + ": another program runs it");
         }
         if (lifecycle == Lifecycle.STARTED) {
-            how.run();
+            action.run();
             lifecycle = Lifecycle.STOPPED;
         }
         forwardLogs();
@@ -231,7 +231,7 @@ public final class TestNode {
 
     private static long livePid(Path file) {
         long pid = PidFile.read(file).orElse(0);
-        return pid > 0 && Processes.alive(pid) ? pid : 0;
+        return pid > 0 && Processes.isAlive(pid) ? pid : 0;
     }
 
     /** Returns the last exit code of the operator's process, or empty if it has not exited since {@link #start}. */

@@ -23,7 +23,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
     static final String HOST = "127.0.0.1";
 
     /** The settings that differ between nodes, or that {@code up} sets itself. */
-    private static final Set<Setting> OWN = EnumSet.of(
+    private static final Set<Setting> RESERVED_SETTINGS = EnumSet.of(
             Setting.NODE_NAME,
             Setting.DATA_DIR,
             Setting.CONFIG_FILE,
@@ -49,7 +49,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
 
     /** Returns whether {@code setting} may be given the same value on all nodes through {@link #common}. */
     static boolean common(Setting setting) {
-        return !OWN.contains(setting) && !setting.secret();
+        return !RESERVED_SETTINGS.contains(setting) && !setting.isSecret();
     }
 
     /**
@@ -57,28 +57,28 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
      *
      * @param name {@code node1}, {@code node2} and so on
      * @param layout the locations of the node's files
-     * @param mysqlPort the port for MySQL clients
-     * @param uiPort the port of the management API
-     * @param apiPort the port for traffic between nodes
+     * @param clientPort the port for MySQL clients
+     * @param adminPort the port of the management API
+     * @param clusterPort the port for traffic between nodes
      */
-    record NodePlan(String name, NodeLayout layout, int mysqlPort, int uiPort, int apiPort) {
+    record NodePlan(String name, NodeLayout layout, int clientPort, int adminPort, int clusterPort) {
         /** Returns the URL of the node's management API, without a trailing slash. */
         String url() {
-            return "http://" + HOST + ":" + uiPort;
+            return "http://" + HOST + ":" + adminPort;
         }
     }
 
     /**
      * Plans {@code count} nodes. The first node uses the given ports, and each further node uses the next higher ones.
      */
-    static List<NodePlan> nodes(Path directory, int count, int mysqlPort, int uiPort, int apiPort) {
+    static List<NodePlan> nodes(Path directory, int count, int clientPort, int adminPort, int clusterPort) {
         return IntStream.range(0, count)
                 .mapToObj(i -> new NodePlan(
                         "node" + (i + 1),
                         new NodeLayout(directory.resolve("node" + (i + 1))),
-                        mysqlPort + i,
-                        uiPort + i,
-                        apiPort + i))
+                        clientPort + i,
+                        adminPort + i,
+                        clusterPort + i))
                 .toList();
     }
 
@@ -89,13 +89,14 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
         settings.put(Setting.DATA_DIR, node.layout().directory().toString());
         settings.put(Setting.LOG_FILE, node.layout().operatorLog().toString());
         settings.put(Setting.BIND_ADDRESS, HOST);
-        settings.put(Setting.CLIENT_PORT, String.valueOf(node.mysqlPort()));
-        settings.put(Setting.ADMIN_PORT, String.valueOf(node.uiPort()));
-        settings.put(Setting.CLUSTER_PORT, String.valueOf(node.apiPort()));
+        settings.put(Setting.CLIENT_PORT, String.valueOf(node.clientPort()));
+        settings.put(Setting.ADMIN_PORT, String.valueOf(node.adminPort()));
+        settings.put(Setting.CLUSTER_PORT, String.valueOf(node.clusterPort()));
 
         settings.put(Setting.CLUSTER_SIZE, String.valueOf(nodes.size()));
         settings.put(
-                Setting.PEERS, nodes.stream().map(n -> HOST + ":" + n.apiPort()).collect(Collectors.joining(",")));
+                Setting.PEERS,
+                nodes.stream().map(n -> HOST + ":" + n.clusterPort()).collect(Collectors.joining(",")));
         settings.put(Setting.DB_INIT_PASS, password);
         ClusterSecretFile.find(directory).ifPresent(file -> settings.put(Setting.CLUSTER_SECRET_FILE, file.toString()));
         settings.putAll(common);

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 record Distribution(Path jar, String mainClass) {
     /** The file with the JVM flags for operators, one per line. The {@code java} launcher reads it directly. */
-    private static final String JVM_FLAGS = "operator.jvm";
+    private static final String JVM_FLAGS_FILE = "operator.jvm";
     /** The optional class data sharing archive, which the start script creates. */
     private static final String CLASS_ARCHIVE = "shareddb.jsa";
 
@@ -74,7 +74,7 @@ record Distribution(Path jar, String mainClass) {
     List<String> operatorCommand(Path nodeDirectory, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        Path flags = jar.resolveSibling(JVM_FLAGS);
+        Path flags = jar.resolveSibling(JVM_FLAGS_FILE);
         if (Files.isReadable(flags)) {
             command.add("@" + flags);
         }

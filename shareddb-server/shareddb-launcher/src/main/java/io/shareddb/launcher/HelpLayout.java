@@ -32,7 +32,7 @@ final class HelpLayout {
     static void apply(CommandLine shareddb) {
         applyToTree(shareddb);
         shareddb.getCommandSpec().usageMessage().commandListHeading("");
-        shareddb.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpLayout::sections);
+        shareddb.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpLayout::renderSections);
     }
 
     private static void applyToTree(CommandLine command) {
@@ -58,7 +58,7 @@ final class HelpLayout {
         command.getSubcommands().values().forEach(HelpLayout::applyToTree);
     }
 
-    private static String sections(Help help) {
+    private static String renderSections(Help help) {
         StringBuilder text = new StringBuilder();
         for (Section section : SECTIONS) {
             text.append(String.format(Locale.ROOT, "%n%s:%n", section.title()));

@@ -21,18 +21,18 @@ import org.slf4j.LoggerFactory;
 final class LoggingSetup {
     private static final String PATTERN = "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg%n";
     private static final String MAX_FILE_SIZE = "10MB";
-    private static final int OLD_FILES = 3;
+    private static final int MAX_ROTATED_FILES = 3;
 
     private LoggingSetup() {}
 
     static void apply(LoggingConfig config) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
-        Encoder<ILoggingEvent> encoder = config.json() ? json() : text();
+        Encoder<ILoggingEvent> encoder = config.json() ? jsonEncoder() : textEncoder();
         encoder.setContext(context);
         encoder.start();
         OutputStreamAppender<ILoggingEvent> appender =
-                config.file().map(file -> rolling(context, file)).orElseGet(ConsoleAppender::new);
+                config.file().map(file -> rollingAppender(context, file)).orElseGet(ConsoleAppender::new);
         appender.setContext(context);
         appender.setEncoder(encoder);
         appender.start();
@@ -52,7 +52,7 @@ final class LoggingSetup {
         context.getLogger("io.shareddb").setLevel(Level.toLevel(config.level()));
     }
 
-    private static Encoder<ILoggingEvent> text() {
+    private static Encoder<ILoggingEvent> textEncoder() {
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setPattern(PATTERN);
         return encoder;
@@ -62,7 +62,7 @@ final class LoggingSetup {
      * Returns an encoder that writes the JSON fields {@code timestamp} (in milliseconds), {@code level},
      * {@code threadName}, {@code loggerName}, {@code formattedMessage} and {@code throwable}.
      */
-    private static Encoder<ILoggingEvent> json() {
+    private static Encoder<ILoggingEvent> jsonEncoder() {
         JsonEncoder encoder = new JsonEncoder();
         encoder.setWithSequenceNumber(false);
         encoder.setWithNanoseconds(false);
@@ -76,22 +76,22 @@ final class LoggingSetup {
         return encoder;
     }
 
-    private static OutputStreamAppender<ILoggingEvent> rolling(LoggerContext context, Path file) {
+    private static OutputStreamAppender<ILoggingEvent> rollingAppender(LoggerContext context, Path file) {
         RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
         appender.setContext(context);
         appender.setFile(file.toString());
-        FixedWindowRollingPolicy rolling = new FixedWindowRollingPolicy();
-        rolling.setContext(context);
-        rolling.setParent(appender);
-        rolling.setFileNamePattern(file + ".%i");
-        rolling.setMinIndex(1);
-        rolling.setMaxIndex(OLD_FILES);
-        rolling.start();
+        FixedWindowRollingPolicy rollingPolicy = new FixedWindowRollingPolicy();
+        rollingPolicy.setContext(context);
+        rollingPolicy.setParent(appender);
+        rollingPolicy.setFileNamePattern(file + ".%i");
+        rollingPolicy.setMinIndex(1);
+        rollingPolicy.setMaxIndex(MAX_ROTATED_FILES);
+        rollingPolicy.start();
         SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();
         trigger.setContext(context);
         trigger.setMaxFileSize(FileSize.valueOf(MAX_FILE_SIZE));
         trigger.start();
-        appender.setRollingPolicy(rolling);
+        appender.setRollingPolicy(rollingPolicy);
         appender.setTriggeringPolicy(trigger);
         return appender;
     }

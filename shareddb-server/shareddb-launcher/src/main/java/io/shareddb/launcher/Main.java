@@ -27,9 +27,10 @@ public final class Main {
         // Unlike picocli's own writer, this one reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         // Reading the annotations of all commands would take a tenth of a node's start-up time.
-        boolean node = arguments.length > 0 && arguments[0].equals("server");
-        System.exit(
-                (node ? commandLine(unused -> {}) : commandLine()).setOut(out).execute(arguments));
+        boolean isServerCommand = arguments.length > 0 && arguments[0].equals("server");
+        System.exit((isServerCommand ? commandLine(unused -> {}) : commandLine())
+                .setOut(out)
+                .execute(arguments));
     }
 
     static CommandLine commandLine() {
@@ -48,8 +49,9 @@ public final class Main {
         moreCommands.accept(commandLine);
         HelpLayout.apply(commandLine);
         commandLine.setExpandAtFiles(false); // Parameter values may begin with @.
-        commandLine.setParameterExceptionHandler((exception, arguments) -> reportUsage(exception));
-        commandLine.setExecutionExceptionHandler((exception, command, parsed) -> report(exception, command.getErr()));
+        commandLine.setParameterExceptionHandler((exception, arguments) -> reportUsageError(exception));
+        commandLine.setExecutionExceptionHandler(
+                (exception, command, parsed) -> reportFailure(exception, command.getErr()));
         return commandLine;
     }
 
@@ -61,7 +63,7 @@ public final class Main {
                 CommandGroup.of("account", "Reset the password of a database account.", new ResetPasswordCommand()));
     }
 
-    private static int reportUsage(ParameterException exception) {
+    private static int reportUsageError(ParameterException exception) {
         CommandLine command = exception.getCommandLine();
         PrintWriter err = command.getErr();
         if (exception instanceof UnmatchedArgumentException unmatched
@@ -70,15 +72,15 @@ public final class Main {
                 && !command.getSubcommands().isEmpty()) {
             String word = unmatched.getUnmatched().get(0);
             printError(err, "Unknown command: '" + word + "'");
-            List<String> withNoun = command.getSubcommands().values().stream()
+            List<String> suggestions = command.getSubcommands().values().stream()
                     .flatMap(noun -> noun.getSubcommands().values().stream())
                     .filter(verb -> verb.getCommandName().equals(word))
                     .map(verb -> verb.getCommandSpec().qualifiedName())
                     .toList();
-            if (withNoun.isEmpty()) {
+            if (suggestions.isEmpty()) {
                 unmatched.printSuggestions(err);
             } else {
-                err.println("Did you mean: " + String.join(" or ", withNoun) + "?");
+                err.println("Did you mean: " + String.join(" or ", suggestions) + "?");
             }
         } else {
             // Remove the Java exception that picocli appends to the message for an invalid value.
@@ -89,7 +91,7 @@ public final class Main {
         return ExitCodes.USAGE;
     }
 
-    private static int report(Exception exception, PrintWriter err) {
+    private static int reportFailure(Exception exception, PrintWriter err) {
         if (exception instanceof ConfigException config) {
             int count = config.problems().size();
             printError(err, String.format(Locale.ROOT, "%d problem%s in the settings", count, count == 1 ? "" : "s"));

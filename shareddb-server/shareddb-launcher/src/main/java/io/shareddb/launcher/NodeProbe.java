@@ -14,25 +14,25 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Queries the status of nodes on this machine, and tolerates nodes that do not respond. Thread-safe. */
 final class NodeProbe {
-    private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-    private final Map<String, ManagementClient> nodes = new ConcurrentHashMap<>();
+    private final Map<String, ManagementClient> clients = new ConcurrentHashMap<>();
 
     /** Returns the cluster status as reported by the node at {@code url}, or empty if the request fails. */
-    Optional<JsonNode> cluster(String url) throws InterruptedException {
+    Optional<JsonNode> fetchCluster(String url) throws InterruptedException {
         return get(url, "/v1/cluster");
     }
 
     /** Returns whether the probe at {@code path} responds with status 200. */
-    boolean answers(String url, String path) throws InterruptedException {
+    boolean respondsOk(String url, String path) throws InterruptedException {
         return get(url, path).isPresent();
     }
 
     private Optional<JsonNode> get(String url, String path) throws InterruptedException {
-        ManagementClient node = nodes.computeIfAbsent(
-                url, known -> new ManagementClient(List.of(new NodeAddress(known, "")), Optional.empty()));
+        ManagementClient client = clients.computeIfAbsent(
+                url, nodeUrl -> new ManagementClient(List.of(new NodeAddress(nodeUrl, "")), Optional.empty()));
         try {
-            return Optional.of(node.call(ApiRequest.get(path).within(LIMIT)));
+            return Optional.of(client.call(ApiRequest.get(path).withTimeout(REQUEST_TIMEOUT)));
         } catch (ApiException | UnreachableException e) {
             return Optional.empty(); // A failed request is a valid probe result.
         }

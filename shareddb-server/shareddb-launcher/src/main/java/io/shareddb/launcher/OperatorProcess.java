@@ -70,7 +70,7 @@ final class OperatorProcess {
         return process == null ? 0 : process.pid();
     }
 
-    synchronized boolean alive() {
+    synchronized boolean isAlive() {
         return process != null && process.isAlive();
     }
 
@@ -89,6 +89,6 @@ final class OperatorProcess {
                 running.destroyForcibly().waitFor();
             }
         }
-        LeftEngine.kill(node.layout());
+        OrphanedEngine.kill(node.layout());
     }
 }

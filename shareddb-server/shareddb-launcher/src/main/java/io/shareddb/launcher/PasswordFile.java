@@ -13,7 +13,7 @@ import java.util.Optional;
 final class PasswordFile {
     private static final String ALPHABET = "23456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
     private static final int LENGTH = 20; // About 116 bits of entropy.
-    private static final String NAME = "password";
+    private static final String FILE_NAME = "password";
 
     private PasswordFile() {}
 
@@ -31,35 +31,35 @@ final class PasswordFile {
      * @param given the password that the user specified; empty for none
      * @throws CommandException if the stored password differs from the given one
      */
-    static Password of(Path directory, String given) throws IOException {
-        Path file = directory.resolve(NAME);
+    static Password readOrCreate(Path directory, String given) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
         if (Files.exists(file)) {
-            String kept = Files.readString(file).strip();
-            if (!given.isEmpty() && !given.equals(kept)) {
+            String stored = Files.readString(file).strip();
+            if (!given.isEmpty() && !given.equals(stored)) {
                 throw new CommandException(
                         ExitCodes.USAGE,
                         "--password: differs from the password in " + file
                                 + " (expected: the initial password of this cluster, or no --password)");
             }
-            return new Password(kept, false);
+            return new Password(stored, false);
         }
-        String text = given.isEmpty() ? random() : given;
+        String text = given.isEmpty() ? generate() : given;
         DurableFiles.write(file, text + "\n");
         return new Password(text, given.isEmpty());
     }
 
     /**
-     * Returns the password file of the cluster directory that contains the node directory {@code node}, if there is
+     * Returns the password file of the cluster directory that contains the node directory {@code nodeDirectory}, if there is
      * one.
      */
-    static Optional<Path> ofNode(Path node) {
-        return Optional.ofNullable(node.toAbsolutePath().normalize().getParent())
-                .map(cluster -> cluster.resolve(NAME))
+    static Optional<Path> findForNode(Path nodeDirectory) {
+        return Optional.ofNullable(nodeDirectory.toAbsolutePath().normalize().getParent())
+                .map(cluster -> cluster.resolve(FILE_NAME))
                 .filter(Files::isReadable);
     }
 
     /** Generates a random password. */
-    static String random() {
+    static String generate() {
         SecureRandom random = new SecureRandom();
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < LENGTH; i++) {

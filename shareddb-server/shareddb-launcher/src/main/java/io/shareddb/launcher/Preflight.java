@@ -35,7 +35,7 @@ final class Preflight {
     }
 
     /** Returns the number of nodes that an earlier start created in {@code directory}, or 0 for a new cluster. */
-    static int nodesIn(Path directory) {
+    static int countNodes(Path directory) {
         int count = 0;
         while (Files.isDirectory(directory.resolve("node" + (count + 1)))) {
             count++;
@@ -44,9 +44,9 @@ final class Preflight {
     }
 
     /** Returns a description of each node whose operator is still running, for example after {@code up} was killed. */
-    static List<String> liveOperators(List<NodePlan> nodes) {
+    static List<String> runningOperators(List<NodePlan> nodes) {
         return nodes.stream()
-                .filter(node -> PidFile.taken(node.layout().operatorPid()))
+                .filter(node -> PidFile.isLocked(node.layout().operatorPid()))
                 .map(node -> node.name() + " (pid "
                         + PidFile.read(node.layout().operatorPid()).orElse(0) + ")")
                 .toList();
@@ -58,9 +58,9 @@ final class Preflight {
         Map<Integer, String> used = new HashMap<>();
         for (NodePlan node : nodes) {
             Stream.of(
-                            Map.entry("--client-port", node.mysqlPort()),
-                            Map.entry("--admin-port", node.uiPort()),
-                            Map.entry("--cluster-port", node.apiPort()))
+                            Map.entry("--client-port", node.clientPort()),
+                            Map.entry("--admin-port", node.adminPort()),
+                            Map.entry("--cluster-port", node.clusterPort()))
                     .forEach(port -> checkPort(port.getKey(), node.name(), port.getValue(), used, problems));
         }
         if (!problems.isEmpty()) {
@@ -77,12 +77,12 @@ final class Preflight {
             problems.add(name + " conflicts with " + other + " (expected: ports that do not overlap)");
         } else if (port < 1 || port > 65_535) {
             problems.add(name + " (expected: 1 to 65535)");
-        } else if (!free(port)) {
+        } else if (!isFree(port)) {
             problems.add(name + " is in use by another program (expected: a free port)");
         }
     }
 
-    private static boolean free(int port) {
+    private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true); // Like the servers, ignore connections in TIME_WAIT.
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

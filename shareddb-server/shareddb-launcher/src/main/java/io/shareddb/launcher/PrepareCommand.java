@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:the node did not start"})
 final class PrepareCommand implements Callable<Integer> {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
     @Option(
             names = "--engine-binary",
@@ -65,14 +65,14 @@ final class PrepareCommand implements Callable<Integer> {
                 distribution.engineJar().ifPresent(jar -> builder.set(Setting.ENGINE_JAR, jar.toString()));
             }
             try (SharedDbNode node = builder.start()) {
-                node.awaitReady(LIMIT);
-                var unused = new NodeProbe().cluster("http://127.0.0.1:" + ports.get(1));
+                node.awaitReady(READY_TIMEOUT);
+                var unused = new NodeProbe().fetchCluster("http://127.0.0.1:" + ports.get(1));
             }
             return ExitCodes.OK;
         } catch (TimeoutException e) {
             throw new CommandException(ExitCodes.FAILED, String.valueOf(e.getMessage()));
         } finally {
-            delete(directory);
+            deleteRecursively(directory);
         }
     }
 
@@ -90,7 +90,7 @@ final class PrepareCommand implements Callable<Integer> {
         }
     }
 
-    private static void delete(Path directory) throws IOException {
+    private static void deleteRecursively(Path directory) throws IOException {
         List<Path> paths;
         try (Stream<Path> tree = Files.walk(directory)) {
             paths = tree.sorted(Comparator.reverseOrder()).toList();

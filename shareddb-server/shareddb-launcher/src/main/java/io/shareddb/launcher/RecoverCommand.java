@@ -59,7 +59,7 @@ final class RecoverCommand implements Callable<Integer> {
     private List<Path> directories = List.of();
 
     @Option(names = "--yes", description = "Carry out the recovery.")
-    private boolean yes;
+    private boolean confirmed;
 
     @Option(
             names = "--without-asking",
@@ -72,30 +72,31 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Map<Setting, String> flags = SettingOptions.given(spec.commandLine().getParseResult());
+        Map<Setting, String> flags =
+                SettingOptions.specifiedValues(spec.commandLine().getParseResult());
         flags.putIfAbsent(Setting.CLUSTER_SIZE, "1"); // This makes PEERS optional; the members are already known.
         flags.putIfAbsent(Setting.LOG_LEVEL, "ERROR");
-        RemainingNodes others;
-        List<Path> places = new ArrayList<>(directories);
+        RemainingNodes otherNodes;
+        List<Path> dataDirectories = new ArrayList<>(directories);
         try {
             NodeConfig config = RecoverySettings.read(System.getenv(), flags, directories);
             LoggingSetup.apply(config.logging());
-            others = RemainingNodes.of(config);
-            if (places.isEmpty()) {
-                places.add(config.dataDirectory());
+            otherNodes = RemainingNodes.of(config);
+            if (dataDirectories.isEmpty()) {
+                dataDirectories.add(config.dataDirectory());
             }
         } catch (ConfigException e) {
-            if (places.isEmpty()) {
+            if (dataDirectories.isEmpty()) {
                 throw e;
             }
-            others = RemainingNodes.notAsked(String.join("; ", e.problems()));
+            otherNodes = RemainingNodes.notContacted(String.join("; ", e.problems()));
         }
-        try (Held held = new Held();
-                RemainingNodes remaining = others) {
-            for (Path place : places) {
-                held.open(place);
+        try (LockedSurvivors locked = new LockedSurvivors();
+                RemainingNodes remaining = otherNodes) {
+            for (Path dataDirectory : dataDirectories) {
+                locked.add(dataDirectory);
             }
-            return recover(held.survivors, remaining);
+            return recover(locked.survivors, remaining);
         } catch (RecoveryException | StateException e) {
             throw new CommandException(ExitCodes.REFUSED, String.valueOf(e.getMessage()));
         } catch (DirectoryInUseException e) {
@@ -108,54 +109,55 @@ final class RecoverCommand implements Callable<Integer> {
 
     private int recover(List<Survivor> survivors, RemainingNodes remaining) throws IOException {
         Terminal terminal = Terminal.of(spec);
-        remaining.ask(survivors);
+        remaining.probeAll(survivors);
         RecoveryReport report = new RecoveryReport(survivors, remaining);
-        terminal.print(report.found());
+        terminal.print(report.describeMembers());
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         Recovery recovery = Recovery.of(
-                survivors, remaining.aliveVoters(), UUID.randomUUID().toString(), now);
+                survivors, remaining.runningVoters(), UUID.randomUUID().toString(), now);
         if (recovery.resumes()) {
             terminal.print(
                     "Resuming the unfinished recovery of " + recovery.plan().at() + ".");
         } else {
-            remaining.checkNoneKnowsMore(recovery.chosen());
-            terminal.print(report.proposed(recovery));
-            Optional<String> unclear = withoutAsking ? Optional.empty() : remaining.unclear();
-            if (!yes) {
+            remaining.checkNoneIsAhead(recovery.chosen());
+            terminal.print(report.describePlan(recovery));
+            Optional<String> uncertainty = withoutAsking ? Optional.empty() : remaining.describeUncertainty();
+            if (!confirmed) {
                 terminal.print(
                         System.lineSeparator() + "Nothing was changed. To recover, repeat the command with --yes."
-                                + unclear.map(why -> " The command refuses --yes while " + why)
+                                + uncertainty
+                                        .map(reason -> " The command refuses --yes while " + reason)
                                         .orElse(""));
                 return ExitCodes.OK;
             }
-            unclear.ifPresent(why -> {
+            uncertainty.ifPresent(why -> {
                 throw new RecoveryException(why + " Nothing was changed.");
             });
         }
         recovery.apply();
         LoggerFactory.getLogger(RecoverCommand.class).info("recovered: {}", recovery.plan());
-        terminal.print(report.done(recovery));
+        terminal.print(report.describeResult(recovery));
         return ExitCodes.OK;
     }
 
     /** Holds the locks on the survivors' directories, in the same way as a running node. */
-    private static final class Held implements AutoCloseable {
+    private static final class LockedSurvivors implements AutoCloseable {
         private final Deque<Closeable> open = new ArrayDeque<>();
         private final List<Survivor> survivors = new ArrayList<>();
 
-        void open(Path place) throws IOException {
-            NodeLayout layout = new NodeLayout(place.toAbsolutePath().normalize());
+        void add(Path dataDirectory) throws IOException {
+            NodeLayout layout = new NodeLayout(dataDirectory.toAbsolutePath().normalize());
             if (!Files.isDirectory(layout.log())) {
                 throw new RecoveryException(
-                        place + " is not the data directory of a node, because it lacks " + layout.log());
+                        dataDirectory + " is not the data directory of a node, because it lacks " + layout.log());
             }
-            open.push(PidFile.take(layout.operatorPid())::close);
+            open.push(PidFile.acquire(layout.operatorPid())::close);
             Survivor survivor = Survivor.open(
-                    place.toString(),
+                    dataDirectory.toString(),
                     new FileStateStore(layout.directory()),
                     layout.log(),
                     layout.archive(),
-                    ManagedEngine.families());
+                    ManagedEngine.flavors());
             open.push(survivor::close);
             survivors.add(survivor);
         }

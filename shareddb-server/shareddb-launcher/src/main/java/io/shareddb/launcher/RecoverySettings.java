@@ -27,36 +27,39 @@ final class RecoverySettings {
      * @throws ConfigException if the settings are insufficient
      */
     static NodeConfig read(Map<String, String> environment, Map<Setting, String> flags, List<Path> directories) {
-        Map<Setting, String> more = new EnumMap<>(flags);
-        directories.forEach(directory -> addKept(directory, more));
-        drop(more, Setting.DB_INIT_PASS_FILE, environment, Setting.DB_INIT_PASS);
-        drop(more, Setting.CLUSTER_SECRET_FILE, environment, Setting.CLUSTER_SECRET);
+        Map<Setting, String> extendedFlags = new EnumMap<>(flags);
+        directories.forEach(directory -> addStoredSettings(directory, extendedFlags));
+        removeIfOverridden(extendedFlags, Setting.DB_INIT_PASS_FILE, environment, Setting.DB_INIT_PASS);
+        removeIfOverridden(extendedFlags, Setting.CLUSTER_SECRET_FILE, environment, Setting.CLUSTER_SECRET);
         try {
             NodeConfig given = NodeConfig.read(environment, flags);
-            return given.trust().secret().isPresent() ? given : NodeConfig.read(environment, more);
-        } catch (ConfigException lacking) {
+            return given.trust().secret().isPresent() ? given : NodeConfig.read(environment, extendedFlags);
+        } catch (ConfigException originalFailure) {
             try {
-                return NodeConfig.read(environment, more);
-            } catch (ConfigException still) {
-                throw still.problems().size() < lacking.problems().size() ? still : lacking;
+                return NodeConfig.read(environment, extendedFlags);
+            } catch (ConfigException retryFailure) {
+                throw retryFailure.problems().size()
+                                < originalFailure.problems().size()
+                        ? retryFailure
+                        : originalFailure;
             }
         }
     }
 
     /**
-     * Removes the setting {@code file} if the environment sets {@code text}. An explicit value takes precedence over a
+     * Removes the setting {@code file} if the environment sets {@code valueSetting}. An explicit value takes precedence over a
      * discovered file.
      */
-    private static void drop(
-            Map<Setting, String> settings, Setting file, Map<String, String> environment, Setting text) {
+    private static void removeIfOverridden(
+            Map<Setting, String> settings, Setting file, Map<String, String> environment, Setting valueSetting) {
         if (environment.keySet().stream()
-                .anyMatch(name -> Setting.ofVariable(name).equals(Optional.of(text)))) {
+                .anyMatch(name -> Setting.ofVariable(name).equals(Optional.of(valueSetting)))) {
             settings.remove(file);
         }
     }
 
-    private static void addKept(Path directory, Map<Setting, String> settings) {
-        Optional<Path> password = PasswordFile.ofNode(directory);
+    private static void addStoredSettings(Path directory, Map<Setting, String> settings) {
+        Optional<Path> password = PasswordFile.findForNode(directory);
         if (password.isPresent() && Files.isDirectory(directory)) {
             settings.putIfAbsent(Setting.DB_INIT_PASS_FILE, password.get().toString());
             // Nodes authenticate each other with keys derived from the cluster's name and secret.

@@ -30,117 +30,119 @@ final class RemainingNodes implements AutoCloseable {
      * @param member the member's identity and address; null if unknown
      * @param status the status that the member reported; null if it did not respond as a member of this cluster
      * @param problem the reason for a missing status; otherwise empty
-     * @param unclear whether the member may be running despite the missing status, because it was not contacted or did
+     * @param mayBeRunning whether the member may be running despite the missing status, because it was not contacted or did
      *     not accept the caller as a node
      */
-    record Answer(@Nullable Member member, @Nullable NodeStatus status, String problem, boolean unclear) {}
+    record ProbeResult(@Nullable Member member, @Nullable NodeStatus status, String problem, boolean mayBeRunning) {}
 
     private final @Nullable HttpPeerClient client;
-    private final String notAsked;
-    private final Map<NodeId, Answer> answers = new TreeMap<>();
+    private final String notContacted;
+    private final Map<NodeId, ProbeResult> results = new TreeMap<>();
     private final Set<NodeId> voters = new HashSet<>();
 
-    private RemainingNodes(@Nullable HttpPeerClient client, String notAsked) {
+    private RemainingNodes(@Nullable HttpPeerClient client, String notContacted) {
         this.client = client;
-        this.notAsked = notAsked;
+        this.notContacted = notContacted;
     }
 
     /** Returns an instance that contacts the members in the same way as a node with {@code config}. */
     static RemainingNodes of(NodeConfig config) throws IOException {
         if (config.trust().secret().isEmpty()) {
-            return notAsked("CLUSTER_SECRET: not set (expected: the secret of the cluster)");
+            return notContacted("CLUSTER_SECRET: not set (expected: the secret of the cluster)");
         }
         return new RemainingNodes(
                 new HttpPeerClient(new NodeId("recover"), NodeTrust.of(config).tls()), "");
     }
 
-    /** Returns an instance that contacts no node, for the reason {@code why}. */
-    static RemainingNodes notAsked(String why) {
-        return new RemainingNodes(null, why);
+    /** Returns an instance that contacts no node, for the reason {@code reason}. */
+    static RemainingNodes notContacted(String reason) {
+        return new RemainingNodes(null, reason);
     }
 
     /** Probes all remaining members in parallel. Blocks for at most a few seconds. */
-    void ask(List<Survivor> survivors) {
-        Set<NodeId> here = new HashSet<>();
+    void probeAll(List<Survivor> survivors) {
+        Set<NodeId> survivorIds = new HashSet<>();
         Set<NodeId> members = new TreeSet<>();
-        Map<NodeId, Member> places = new TreeMap<>();
+        Map<NodeId, Member> membersById = new TreeMap<>();
         for (Survivor survivor : survivors) {
-            here.add(survivor.id());
+            survivorIds.add(survivor.id());
             members.addAll(survivor.members().all());
             voters.addAll(survivor.members().voters());
-            survivor.known().forEach(member -> places.put(member.id(), member));
+            survivor.knownMembers().forEach(member -> membersById.put(member.id(), member));
         }
-        members.removeAll(here);
+        members.removeAll(survivorIds);
         String cluster = survivors.get(0).membership().clusterId();
-        Map<NodeId, CompletableFuture<PeerReport>> questions = new TreeMap<>();
+        Map<NodeId, CompletableFuture<PeerReport>> requests = new TreeMap<>();
         for (NodeId id : members) {
-            Member member = places.get(id);
+            Member member = membersById.get(id);
             if (client == null || member == null) {
-                String why = client == null ? "not contacted" : "its address is unknown";
-                answers.put(id, new Answer(member, null, why, true));
+                String reason = client == null ? "not contacted" : "its address is unknown";
+                results.put(id, new ProbeResult(member, null, reason, true));
             } else {
-                questions.put(id, client.report(member.api()).toCompletableFuture());
+                requests.put(id, client.fetchReport(member.apiAddress()).toCompletableFuture());
             }
         }
-        questions.forEach((id, question) -> answers.put(id, answer(id, places.get(id), cluster, question)));
+        requests.forEach((id, request) -> results.put(id, awaitResult(id, membersById.get(id), cluster, request)));
     }
 
-    private static Answer answer(
-            NodeId id, @Nullable Member member, String cluster, CompletableFuture<PeerReport> question) {
+    private static ProbeResult awaitResult(
+            NodeId id, @Nullable Member member, String cluster, CompletableFuture<PeerReport> request) {
         try {
-            PeerReport report = question.join();
-            boolean same = report.member().id().equals(id)
+            PeerReport report = request.join();
+            boolean isExpectedMember = report.member().id().equals(id)
                     && report.agreed() != null
                     && report.agreed().clusterId().equals(cluster);
-            return same
-                    ? new Answer(member, report.status(), "", false)
-                    : new Answer(
+            return isExpectedMember
+                    ? new ProbeResult(member, report.status(), "", false)
+                    : new ProbeResult(
                             member,
                             null,
                             "another node has its address: " + report.member().describe(),
                             false);
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            boolean silent = cause instanceof PeerException peer && peer.reason() == PeerException.Reason.UNREACHABLE;
-            return new Answer(member, null, String.valueOf(cause.getMessage()), !silent);
+            boolean unreachable =
+                    cause instanceof PeerException peer && peer.reason() == PeerException.Reason.UNREACHABLE;
+            return new ProbeResult(member, null, String.valueOf(cause.getMessage()), !unreachable);
         }
     }
 
     /** Returns the probe result of each member. */
-    Map<NodeId, Answer> answers() {
-        return answers;
+    Map<NodeId, ProbeResult> results() {
+        return results;
     }
 
     /** Returns the reason why no member was contacted, or an empty string if the members were contacted. */
-    String notAsked() {
-        return notAsked;
+    String notContacted() {
+        return notContacted;
     }
 
     /**
      * Explains why a quorum may still be running, and how to resolve the uncertainty. Returns empty if the state of
      * every member is known.
      */
-    Optional<String> unclear() {
-        List<String> some = answers.entrySet().stream()
-                .filter(entry -> entry.getValue().unclear())
+    Optional<String> describeUncertainty() {
+        List<String> unknownNodes = results.entrySet().stream()
+                .filter(entry -> entry.getValue().mayBeRunning())
                 .map(entry -> entry.getKey() + " (" + entry.getValue().problem() + ")")
                 .toList();
-        if (some.isEmpty()) {
+        if (unknownNodes.isEmpty()) {
             return Optional.empty();
         }
-        String what = notAsked.isEmpty()
-                ? "the state of these nodes is unknown: " + String.join(", ", some)
-                : "the other nodes cannot be contacted: " + notAsked;
-        return Optional.of(what + ". Provide this node's settings: DB_INIT_PASS or DB_INIT_PASS_FILE, CLUSTER_SECRET or"
-                + " CLUSTER_SECRET_FILE, and any CLUSTER_NAME and CLUSTER_TLS settings. If you are"
-                + " certain that the other nodes are lost, add --without-asking.");
+        String description = notContacted.isEmpty()
+                ? "the state of these nodes is unknown: " + String.join(", ", unknownNodes)
+                : "the other nodes cannot be contacted: " + notContacted;
+        return Optional.of(
+                description + ". Provide this node's settings: DB_INIT_PASS or DB_INIT_PASS_FILE, CLUSTER_SECRET or"
+                        + " CLUSTER_SECRET_FILE, and any CLUSTER_NAME and CLUSTER_TLS settings. If you are"
+                        + " certain that the other nodes are lost, add --without-asking.");
     }
 
     /** Returns the voters that responded. */
-    Set<NodeId> aliveVoters() {
+    Set<NodeId> runningVoters() {
         Set<NodeId> alive = new HashSet<>();
-        answers.forEach((id, answer) -> {
-            if (answer.status() != null && voters.contains(id)) {
+        results.forEach((id, result) -> {
+            if (result.status() != null && voters.contains(id)) {
                 alive.add(id);
             }
         });
@@ -152,16 +154,17 @@ final class RemainingNodes implements AutoCloseable {
      *
      * @throws RecoveryException if such a member exists; the message names it
      */
-    void checkNoneKnowsMore(Survivor chosen) {
-        Optional<Map.Entry<NodeId, Answer>> better = answers.entrySet().stream()
+    void checkNoneIsAhead(Survivor chosen) {
+        Optional<Map.Entry<NodeId, ProbeResult>> ahead = results.entrySet().stream()
                 .filter(entry -> entry.getValue().status() != null
-                        && entry.getValue().status().committedSeq() > chosen.seq())
+                        && entry.getValue().status().committedSeq() > chosen.lastSeq())
                 .findFirst();
-        if (better.isPresent()) {
-            NodeStatus status = better.get().getValue().status();
-            throw new RecoveryException(better.get().getKey() + " is running and has transactions up to "
-                    + (status == null ? 0 : status.committedSeq()) + ", but " + chosen.place() + " ends at transaction "
-                    + chosen.seq() + ". Stop that node, and recover from its directory instead.");
+        if (ahead.isPresent()) {
+            NodeStatus status = ahead.get().getValue().status();
+            throw new RecoveryException(ahead.get().getKey() + " is running and has transactions up to "
+                    + (status == null ? 0 : status.committedSeq()) + ", but " + chosen.location()
+                    + " ends at transaction "
+                    + chosen.lastSeq() + ". Stop that node, and recover from its directory instead.");
         }
     }
 

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
             ExitCodes.Help.REFUSED
         })
 final class ResetPasswordCommand implements Callable<Integer> {
-    private static final int LIMIT_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
     private static final long POLL_MILLIS = 50;
 
     @Option(
@@ -79,16 +79,16 @@ final class ResetPasswordCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        int at = user.lastIndexOf('@');
-        String name = at < 0 ? user : user.substring(0, at);
-        String host = at < 0 ? "%" : user.substring(at + 1);
+        int separator = user.lastIndexOf('@');
+        String name = separator < 0 ? user : user.substring(0, separator);
+        String host = separator < 0 ? "%" : user.substring(separator + 1);
         if (name.isEmpty() || host.isEmpty()) {
             throw new CommandException(ExitCodes.USAGE, "--user: " + user + " (expected: a name, or name@host)");
         }
-        PasswordInbox inbox = new PasswordInbox(runningNode());
-        Optional<String> given = given();
-        String chosen = given.orElseGet(PasswordFile::random);
-        PasswordInbox.Answer answer = ask(inbox, new PasswordRequest(name, host, chosen));
+        PasswordInbox inbox = new PasswordInbox(findRunningNode());
+        Optional<String> specified = specifiedPassword();
+        String newPassword = specified.orElseGet(PasswordFile::generate);
+        PasswordInbox.ResetResponse answer = submitAndAwait(inbox, new PasswordRequest(name, host, newPassword));
         if (answer.error() != null) {
             throw new CommandException(ExitCodes.REFUSED, answer.error());
         }
@@ -97,13 +97,13 @@ final class ResetPasswordCommand implements Callable<Integer> {
                 answer.created()
                         ? "Created the account " + name + "@" + host + " with all privileges."
                         : "Changed the password of " + name + "@" + host + ".");
-        if (given.isEmpty()) {
-            terminal.print("Password: " + chosen);
+        if (specified.isEmpty()) {
+            terminal.print("Password: " + newPassword);
         }
         return ExitCodes.OK;
     }
 
-    private Optional<String> given() throws IOException {
+    private Optional<String> specifiedPassword() throws IOException {
         if (passwordFile != null) {
             List<String> lines = Files.readAllLines(passwordFile);
             if (lines.isEmpty() || lines.get(0).isEmpty()) {
@@ -118,34 +118,34 @@ final class ResetPasswordCommand implements Callable<Integer> {
         return Optional.ofNullable(password).map(String::new);
     }
 
-    private static PasswordInbox.Answer ask(PasswordInbox inbox, PasswordRequest request)
+    private static PasswordInbox.ResetResponse submitAndAwait(PasswordInbox inbox, PasswordRequest request)
             throws IOException, InterruptedException {
-        inbox.ask(request);
-        long began = System.nanoTime();
-        while (System.nanoTime() - began < TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) {
-            Optional<PasswordInbox.Answer> answer = inbox.answer();
+        inbox.submit(request);
+        long startNanos = System.nanoTime();
+        while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
+            Optional<PasswordInbox.ResetResponse> answer = inbox.pollResponse();
             if (answer.isPresent()) {
                 return answer.get();
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        boolean untouched = inbox.withdraw();
+        boolean withdrawn = inbox.withdraw();
         throw new CommandException(
                 ExitCodes.NOT_READY,
-                "the node did not answer within " + LIMIT_SECONDS + " s. "
-                        + (untouched
+                "the node did not answer within " + TIMEOUT_SECONDS + " s. "
+                        + (withdrawn
                                 ? "Nothing was changed. See the node's log."
                                 : "The new password may already be in effect."));
     }
 
-    private NodeLayout runningNode() throws IOException {
+    private NodeLayout findRunningNode() throws IOException {
         NodeDirectories directories = NodeDirectories.of(directory);
         return directories.nodes().stream()
-                .filter(node -> PidFile.taken(node.operatorPid()))
+                .filter(node -> PidFile.isLocked(node.operatorPid()))
                 .findFirst()
                 .orElseThrow(() -> new CommandException(
                         ExitCodes.CANNOT_START,
-                        "--dir: no node is running in " + directories.places()
+                        "--dir: no node is running in " + directories.roots()
                                 + " (expected: the DATA_DIR of a running node on this machine)"));
     }
 }

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
 final class ServerCommand implements Callable<Integer> {
     static final String STOP_WITH_STANDARD_INPUT = "--stop-with-standard-input";
 
-    private static final Duration POLL_READY = Duration.ofMillis(100);
+    private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(100);
 
     @Option(
             names = STOP_WITH_STANDARD_INPUT,
@@ -62,15 +62,15 @@ final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         shortenDnsCache();
-        NodeConfig config = config();
+        NodeConfig config = readConfig();
         LoggingSetup.apply(config.logging());
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
-        CompletableFuture<Void> ending = new CompletableFuture<>();
+        CompletableFuture<Void> stopRequested = new CompletableFuture<>();
         CompletableFuture<Integer> exitCode = new CompletableFuture<>();
         Thread hook = new Thread(
                 () -> {
                     boolean signalled = !exitCode.isDone();
-                    ending.complete(null);
+                    stopRequested.complete(null);
                     int code = exitCode.join();
                     LoggingSetup.close();
                     if (signalled) {
@@ -81,11 +81,11 @@ final class ServerCommand implements Callable<Integer> {
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         if (stopWithStandardInput) {
-            StandardInputWatch.start(() -> ending.complete(null));
+            StandardInputWatcher.start(() -> stopRequested.complete(null));
         }
         try {
             while (true) {
-                Optional<Throwable> failure = run(config, ending);
+                Optional<Throwable> failure = run(config, stopRequested);
                 if (failure.isEmpty()) {
                     exitCode.complete(ExitCodes.OK);
                     return ExitCodes.OK;
@@ -118,19 +118,20 @@ final class ServerCommand implements Callable<Integer> {
      *
      * @return the cause of the failure, or empty if a stop was requested
      */
-    private static Optional<Throwable> run(NodeConfig config, CompletableFuture<Void> ending) throws IOException {
+    private static Optional<Throwable> run(NodeConfig config, CompletableFuture<Void> stopRequested)
+            throws IOException {
         try (SharedDbNode node = SharedDbNode.start(config)) {
-            node.onChange(now -> LoggingSetup.setLevel(now.logging()));
-            CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
-            var unused = ending.thenAccept(stop -> end.complete(Optional.empty()));
-            var unusedToo = node.failure().thenAccept(cause -> end.complete(Optional.of(cause)));
-            while (!end.isDone() && !node.isReady()) {
-                LockSupport.parkNanos(POLL_READY.toNanos());
+            node.onChange(newConfig -> LoggingSetup.setLevel(newConfig.logging()));
+            CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+            var unused = stopRequested.thenAccept(stop -> outcome.complete(Optional.empty()));
+            var unusedToo = node.failure().thenAccept(cause -> outcome.complete(Optional.of(cause)));
+            while (!outcome.isDone() && !node.isReady()) {
+                LockSupport.parkNanos(READY_POLL_INTERVAL.toNanos());
             }
-            if (!end.isDone()) {
+            if (!outcome.isDone()) {
                 LoggerFactory.getLogger(ServerCommand.class).info(readyMessage(config));
             }
-            return end.join();
+            return outcome.join();
         }
     }
 
@@ -151,15 +152,16 @@ final class ServerCommand implements Callable<Integer> {
                 "%s is ready. Connect with: mysql -h %s -P %d -u %s -p. Web UI: %s://%s/",
                 config.nodeName(),
                 ports.advertiseHost(),
-                ports.advertisedMysql(),
+                ports.advertisedClient(),
                 config.access().user(),
                 https ? "https" : "http",
-                NetUtil.toSocketAddressString(ports.advertiseHost(), ports.ui()));
+                NetUtil.toSocketAddressString(ports.advertiseHost(), ports.admin()));
     }
 
-    private NodeConfig config() {
+    private NodeConfig readConfig() {
         NodeConfig config = NodeConfig.read(
-                System.getenv(), SettingOptions.given(spec.commandLine().getParseResult()));
+                System.getenv(),
+                SettingOptions.specifiedValues(spec.commandLine().getParseResult()));
         return config.engine().jar().isPresent() ? config : config.withEngineJar(distribution.engineJar());
     }
 }

@@ -25,7 +25,7 @@ final class SettingOptions {
 
     private static void add(CommandSpec command, boolean hidden) {
         for (Setting setting : Setting.values()) {
-            if (!setting.secret()) {
+            if (!setting.isSecret()) {
                 String choices =
                         setting.choices().isEmpty() ? "" : " Values: " + String.join(", ", setting.choices()) + ".";
                 String defaultText = setting.defaultText().isEmpty() ? "" : " Default: " + setting.defaultText() + ".";
@@ -33,16 +33,16 @@ final class SettingOptions {
                         .paramLabel("VALUE")
                         .type(String.class)
                         .hidden(hidden)
-                        .description(setting.meaning() + choices + defaultText)
+                        .description(setting.description() + choices + defaultText)
                         .build());
             }
         }
     }
 
-    static Map<Setting, String> given(ParseResult parsed) {
+    static Map<Setting, String> specifiedValues(ParseResult parsed) {
         Map<Setting, String> values = new EnumMap<>(Setting.class);
         for (Setting setting : Setting.values()) {
-            if (!setting.secret()) {
+            if (!setting.isSecret()) {
                 String value = parsed.matchedOptionValue(setting.flag(), (String) null);
                 if (value != null) {
                     values.put(setting, value);

@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 /** Restarts operators that exit. The delay doubles from 1 s up to 30 s, and is reset after a minute of uptime.
  * Thread-safe: one thread handles all process events. */
 final class Supervisor {
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
-    private static final Duration STABLE = Duration.ofMinutes(1);
-    private static final Duration GRACE = Duration.ofSeconds(20);
+    private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(30);
+    private static final Duration STABLE_UPTIME = Duration.ofMinutes(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private final List<OperatorProcess> operators;
     private final Terminal terminal;
     private final NodeProbe probe;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread made = new Thread(task, "supervisor");
-        made.setDaemon(true);
-        return made;
+    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "supervisor");
+        thread.setDaemon(true);
+        return thread;
     });
     private final Map<OperatorProcess, Run> runs = new HashMap<>(); // Accessed by the supervisor thread only.
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -49,7 +49,7 @@ final class Supervisor {
     }
 
     void start() {
-        thread.execute(() -> operators.forEach(operator -> start(operator, 0)));
+        executor.execute(() -> operators.forEach(operator -> start(operator, 0)));
     }
 
     private void start(OperatorProcess operator, int failures) {
@@ -58,41 +58,41 @@ final class Supervisor {
         }
         runs.put(operator, new Run(System.nanoTime(), failures));
         try {
-            var unused = operator.start().thenAcceptAsync(code -> ended(operator, code), thread);
+            var unused = operator.start().thenAcceptAsync(code -> onExit(operator, code), executor);
             if (failures > 0) {
-                terminal.event(operator.node().name() + ": operator restarted (pid " + operator.pid() + ")");
+                terminal.printTimestamped(operator.node().name() + ": operator restarted (pid " + operator.pid() + ")");
             }
         } catch (IOException e) {
-            terminal.event(operator.node().name() + ": cannot start the operator: " + IoErrors.describe(e));
-            again(operator);
+            terminal.printTimestamped(operator.node().name() + ": cannot start the operator: " + IoErrors.describe(e));
+            scheduleRestart(operator);
         }
     }
 
-    private void ended(OperatorProcess operator, int code) {
+    private void onExit(OperatorProcess operator, int code) {
         if (!stopping) {
-            terminal.event(operator.node().name() + ": operator exited (" + describe(code) + "); see "
+            terminal.printTimestamped(operator.node().name() + ": operator exited (" + describeExit(code) + "); see "
                     + operator.node().layout().operatorLog());
-            again(operator);
+            scheduleRestart(operator);
         }
     }
 
-    private void again(OperatorProcess operator) {
+    private void scheduleRestart(OperatorProcess operator) {
         Run run = runs.getOrDefault(operator, new Run(System.nanoTime(), 0));
-        boolean lasted = System.nanoTime() - run.startedNanos() > STABLE.toNanos();
-        int failures = lasted ? 1 : run.failures() + 1;
-        long seconds = Math.min(MAX_PAUSE.toSeconds(), 1L << Math.min(failures - 1, 10));
-        terminal.event(operator.node().name() + ": restarting in " + seconds + " s");
-        var unused = thread.schedule(() -> start(operator, failures), seconds, TimeUnit.SECONDS);
+        boolean wasStable = System.nanoTime() - run.startedNanos() > STABLE_UPTIME.toNanos();
+        int failures = wasStable ? 1 : run.failures() + 1;
+        long delaySeconds = Math.min(MAX_RESTART_DELAY.toSeconds(), 1L << Math.min(failures - 1, 10));
+        terminal.printTimestamped(operator.node().name() + ": restarting in " + delaySeconds + " s");
+        var unused = executor.schedule(() -> start(operator, failures), delaySeconds, TimeUnit.SECONDS);
     }
 
-    private static String describe(int code) {
+    private static String describeExit(int code) {
         return code > 128 ? "killed by signal " + (code - 128) : "exit code " + code;
     }
 
     /** Returns whether any operator has exited {@code attempts} times in a row. */
-    boolean keepsFailing(int attempts) throws InterruptedException {
+    boolean isCrashLooping(int attempts) throws InterruptedException {
         try {
-            return thread.submit(() -> runs.values().stream().anyMatch(run -> run.failures() >= attempts))
+            return executor.submit(() -> runs.values().stream().anyMatch(run -> run.failures() >= attempts))
                     .get();
         } catch (java.util.concurrent.ExecutionException | java.util.concurrent.RejectedExecutionException e) {
             return false; // The supervisor is stopping.
@@ -114,13 +114,13 @@ final class Supervisor {
             return;
         }
         try {
-            Optional<OperatorProcess> leader = leader();
+            Optional<OperatorProcess> leader = findLeader();
             List<OperatorProcess> followers = new ArrayList<>(operators);
             leader.ifPresent(followers::remove);
             stopAll(followers);
             stopAll(leader.map(List::of).orElse(List.of()));
         } finally {
-            thread.shutdownNow();
+            executor.shutdownNow();
             stopped.countDown();
         }
     }
@@ -131,7 +131,7 @@ final class Supervisor {
             Thread stopper = new Thread(
                     () -> {
                         try {
-                            operator.stop(GRACE);
+                            operator.stop(STOP_TIMEOUT);
                         } catch (InterruptedException e) {
                             Thread.currentThread().interrupt();
                         }
@@ -145,10 +145,10 @@ final class Supervisor {
         }
     }
 
-    private Optional<OperatorProcess> leader() throws InterruptedException {
+    private Optional<OperatorProcess> findLeader() throws InterruptedException {
         for (OperatorProcess operator : operators) {
             NodePlan node = operator.node();
-            if (operator.alive() && probe.answers(node.url(), "/primary")) {
+            if (operator.isAlive() && probe.respondsOk(node.url(), "/primary")) {
                 return Optional.of(operator);
             }
         }

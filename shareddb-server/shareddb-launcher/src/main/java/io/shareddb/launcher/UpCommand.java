@@ -48,13 +48,13 @@ import picocli.CommandLine.Spec;
             ExitCodes.Help.SIGNAL
         })
 final class UpCommand implements Callable<Integer> {
-    private static final Duration EARLIER_OPERATORS = Duration.ofSeconds(45);
+    private static final Duration EARLIER_OPERATORS_TIMEOUT = Duration.ofSeconds(45);
 
     @Option(
             names = "--nodes",
             paramLabel = "COUNT",
             description = "The number of nodes, 1 to 9. Default: the number in --dir, or 3 for a new cluster.")
-    private Optional<Integer> nodes = Optional.empty();
+    private Optional<Integer> nodeCount = Optional.empty();
 
     @Option(
             names = "--dir",
@@ -70,7 +70,7 @@ final class UpCommand implements Callable<Integer> {
             defaultValue = "3307",
             showDefaultValue = Visibility.ALWAYS,
             description = "The CLIENT_PORT of the first node. The other nodes use the following ports.")
-    private int mysqlPort;
+    private int clientPort;
 
     @Option(
             names = "--admin-port",
@@ -78,7 +78,7 @@ final class UpCommand implements Callable<Integer> {
             defaultValue = "8008",
             showDefaultValue = Visibility.ALWAYS,
             description = "The ADMIN_PORT of the first node. The other nodes use the following ports.")
-    private int uiPort;
+    private int adminPort;
 
     @Option(
             names = "--cluster-port",
@@ -86,7 +86,7 @@ final class UpCommand implements Callable<Integer> {
             defaultValue = "7071",
             showDefaultValue = Visibility.ALWAYS,
             description = "The CLUSTER_PORT of the first node. The other nodes use the following ports.")
-    private int apiPort;
+    private int clusterPort;
 
     @Option(
             names = "--password",
@@ -135,26 +135,27 @@ final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Terminal terminal = Terminal.of(spec);
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         Path home = directory.toAbsolutePath().normalize();
         Preflight.checkWritable(home);
-        PidFile lock = take(home);
+        PidFile lock = lockDirectory(home);
         try (lock) {
             ClusterPlan plan = plan(home);
             awaitEarlierOperators(plan.nodes(), terminal);
             Preflight.checkPorts(plan.nodes());
-            Password secret = PasswordFile.of(home, password);
-            ClusterSecretFile.findOrMake(home);
+            Password rootPassword = PasswordFile.readOrCreate(home, password);
+            ClusterSecretFile.findOrCreate(home);
             checkEngine(
-                    NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), secret.text()))
+                    NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), rootPassword.text()))
                             .engine(),
                     terminal);
             terminal.print(
                     "Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ") + home);
-            if (secret.generated()) {
-                terminal.print("Password of root: " + secret.text() + "   (saved in " + home.resolve("password") + ")");
+            if (rootPassword.generated()) {
+                terminal.print(
+                        "Password of root: " + rootPassword.text() + "   (saved in " + home.resolve("password") + ")");
             }
-            run(plan, secret, terminal, began);
+            run(plan, rootPassword, terminal, startNanos);
             return ExitCodes.OK;
         }
     }
@@ -172,19 +173,19 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private static PidFile take(Path home) throws IOException {
+    private static PidFile lockDirectory(Path home) throws IOException {
         try {
-            return PidFile.take(home.resolve("up.pid"));
+            return PidFile.acquire(home.resolve("up.pid"));
         } catch (DirectoryInUseException e) {
             throw new CommandException(ExitCodes.CANNOT_START, "--dir: " + e.getMessage());
         }
     }
 
     private ClusterPlan plan(Path home) {
-        int present = Preflight.nodesIn(home);
-        int count = nodes.orElse(present == 0 ? 3 : present);
-        if (count < 1 || count > 9 || (present > 0 && count != present)) {
-            String expected = present > 0 ? present + ", the number of nodes in " + home : "1 to 9";
+        int existingNodes = Preflight.countNodes(home);
+        int count = nodeCount.orElse(existingNodes == 0 ? 3 : existingNodes);
+        if (count < 1 || count > 9 || (existingNodes > 0 && count != existingNodes)) {
+            String expected = existingNodes > 0 ? existingNodes + ", the number of nodes in " + home : "1 to 9";
             throw new CommandException(ExitCodes.USAGE, "--nodes: " + count + " (expected: " + expected + ")");
         }
         Optional<Path> binary = engineBinary.map(path -> path.toAbsolutePath().normalize());
@@ -196,7 +197,7 @@ final class UpCommand implements Callable<Integer> {
         Map<Setting, String> settings = commonSettings();
         binary.ifPresent(path -> settings.put(Setting.ENGINE_BINARY, path.toString()));
         database.ifPresent(name -> settings.put(Setting.INIT_DB_NAME, name));
-        return new ClusterPlan(home, ClusterPlan.nodes(home, count, mysqlPort, uiPort, apiPort), settings);
+        return new ClusterPlan(home, ClusterPlan.nodes(home, count, clientPort, adminPort, clusterPort), settings);
     }
 
     private Map<Setting, String> commonSettings() {
@@ -220,28 +221,29 @@ final class UpCommand implements Callable<Integer> {
      * some time to do so.
      */
     private static void awaitEarlierOperators(List<NodePlan> nodes, Terminal terminal) throws InterruptedException {
-        long began = System.nanoTime();
-        List<String> live = Preflight.liveOperators(nodes);
-        if (!live.isEmpty()) {
-            terminal.print("Waiting for the operators of an earlier start to exit: " + String.join(", ", live));
+        long startNanos = System.nanoTime();
+        List<String> running = Preflight.runningOperators(nodes);
+        if (!running.isEmpty()) {
+            terminal.print("Waiting for the operators of an earlier start to exit: " + String.join(", ", running));
         }
-        while (!live.isEmpty()) {
-            if (System.nanoTime() - began > EARLIER_OPERATORS.toNanos()) {
+        while (!running.isEmpty()) {
+            if (System.nanoTime() - startNanos > EARLIER_OPERATORS_TIMEOUT.toNanos()) {
                 throw new CommandException(
                         ExitCodes.CANNOT_START,
-                        "--dir: operators of an earlier start are still running: " + String.join(", ", live)
+                        "--dir: operators of an earlier start are still running: " + String.join(", ", running)
                                 + ". Stop them first.");
             }
             TimeUnit.MILLISECONDS.sleep(200);
-            live = Preflight.liveOperators(nodes);
+            running = Preflight.runningOperators(nodes);
         }
     }
 
-    private void run(ClusterPlan plan, Password secret, Terminal terminal, long began) throws InterruptedException {
+    private void run(ClusterPlan plan, Password rootPassword, Terminal terminal, long startNanos)
+            throws InterruptedException {
         NodeProbe probe = new NodeProbe();
         Supervisor supervisor = new Supervisor(
                 plan.nodes().stream()
-                        .map(node -> new OperatorProcess(node, plan.settings(node, secret.text()), distribution))
+                        .map(node -> new OperatorProcess(node, plan.settings(node, rootPassword.text()), distribution))
                         .toList(),
                 terminal,
                 probe);
@@ -252,14 +254,14 @@ final class UpCommand implements Callable<Integer> {
             JsonNode cluster = new StartProgress(plan.nodes(), probe, terminal)
                     .await(supervisor, Duration.ofSeconds(timeoutSeconds));
             terminal.print("");
-            terminal.print(ClusterSummary.of(cluster, terminal));
+            terminal.print(ClusterSummary.format(cluster, terminal));
             terminal.print("");
             terminal.print(String.format(
                     java.util.Locale.ROOT,
                     "Ready after %.1f s. Press Ctrl-C to stop the cluster. Connect to any node:",
-                    (System.nanoTime() - began) / 1e9));
+                    (System.nanoTime() - startNanos) / 1e9));
             terminal.print("  mariadb -h " + ClusterPlan.HOST + " -P "
-                    + plan.nodes().get(0).mysqlPort() + " -u root -p\"$(cat '"
+                    + plan.nodes().get(0).clientPort() + " -u root -p\"$(cat '"
                     + plan.directory().resolve("password") + "')\"");
             terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
                     + " shareddb account reset-password --dir '" + plan.directory() + "'");
@@ -272,9 +274,9 @@ final class UpCommand implements Callable<Integer> {
 
     private static void stop(Supervisor supervisor, Terminal terminal) {
         try {
-            terminal.event("stopping the followers, then the leader");
+            terminal.printTimestamped("stopping the followers, then the leader");
             supervisor.stop();
-            terminal.event("stopped");
+            terminal.printTimestamped("stopped");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

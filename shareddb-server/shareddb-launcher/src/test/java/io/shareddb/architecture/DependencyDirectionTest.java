@@ -86,7 +86,7 @@ class DependencyDirectionTest {
     }
 
     @Test
-    void onlyTheWiringNamesAFlavor() {
+    void onlyWiringCodeDependsOnAFlavor() {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(
@@ -136,10 +136,10 @@ class DependencyDirectionTest {
                 .callMethod(Instant.class, "isBefore", Instant.class));
     }
 
-    private static void forbid(String user, String... dependencies) {
+    private static void forbid(String dependent, String... dependencies) {
         check(noClasses()
                 .that()
-                .resideInAPackage(user)
+                .resideInAPackage(dependent)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(dependencies));

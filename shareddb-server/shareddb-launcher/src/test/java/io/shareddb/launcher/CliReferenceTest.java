@@ -51,7 +51,7 @@ class CliReferenceTest {
     /** Returns the executable commands of {@code section}, without the command groups. */
     private Stream<CommandSpec> commands(HelpLayout.Section section) {
         return section.commands().stream()
-                .flatMap(name -> CommandLineTest.tree(command(name)))
+                .flatMap(name -> CommandLineTest.commandTree(command(name)))
                 .filter(command -> command.getSubcommands().isEmpty())
                 .map(CommandLine::getCommandSpec);
     }

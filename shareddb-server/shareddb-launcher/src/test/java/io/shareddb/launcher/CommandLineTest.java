@@ -37,12 +37,12 @@ class CommandLineTest {
     }
 
     /** Returns {@code command} and all visible commands below it. */
-    static Stream<CommandLine> tree(CommandLine command) {
+    static Stream<CommandLine> commandTree(CommandLine command) {
         return Stream.concat(
                 Stream.of(command),
                 command.getSubcommands().values().stream()
                         .filter(child -> !child.getCommandSpec().usageMessage().hidden())
-                        .flatMap(CommandLineTest::tree));
+                        .flatMap(CommandLineTest::commandTree));
     }
 
     @Test
@@ -50,7 +50,7 @@ class CommandLineTest {
         CommandLine shareddb = Main.commandLine();
 
         assertThat(HelpLayout.SECTIONS.stream().flatMap(section -> section.commands().stream()))
-                .containsExactlyInAnyOrderElementsOf(tree(shareddb)
+                .containsExactlyInAnyOrderElementsOf(commandTree(shareddb)
                         .filter(command -> shareddb.equals(command.getParent()))
                         .map(CommandLine::getCommandName)
                         .toList());
@@ -61,14 +61,14 @@ class CommandLineTest {
 
     @Test
     void everyCommandHasHelpWithItsExitCodes() {
-        assertThat(tree(Main.commandLine())
+        assertThat(commandTree(Main.commandLine())
                         .filter(command -> command.getSubcommands().isEmpty()))
                 .allSatisfy(command ->
                         assertThat(command.getUsageMessage()).contains("Usage: shareddb ", "--help", "Exit codes:"));
     }
 
     @Test
-    void nounWithoutAVerbPrintsItsHelp() {
+    void commandGroupWithoutSubcommandPrintsItsHelp() {
         Outcome outcome = run("node");
 
         assertThat(outcome.exitCode()).isZero();
@@ -85,7 +85,7 @@ class CommandLineTest {
     }
 
     @Test
-    void missingFileIsNamedWithTheReason() {
+    void missingFileErrorContainsPathAndReason() {
         Path file = directory.resolve("ca.pem");
 
         assertThat(run("status", "--ca", file.toString()).err()).contains(file + ": no such file or directory");
@@ -93,7 +93,7 @@ class CommandLineTest {
 
     @Test
     void everyOptionHasADescription() {
-        for (CommandLine command : tree(Main.commandLine()).toList()) {
+        for (CommandLine command : commandTree(Main.commandLine()).toList()) {
             assertThat(command.getCommandSpec().options()).allSatisfy(option -> assertThat(option.description())
                     .as("%s %s", command.getCommandName(), option.longestName())
                     .isNotEmpty());
@@ -105,7 +105,7 @@ class CommandLineTest {
         String help = run("server", "--help").out();
 
         for (Setting setting : Setting.values()) {
-            if (setting.secret()) {
+            if (setting.isSecret()) {
                 assertThat(help).doesNotContain(setting.flag() + "=");
             } else {
                 assertThat(help).contains(setting.flag() + "=");
@@ -114,12 +114,12 @@ class CommandLineTest {
     }
 
     @Test
-    void wrongOptionIsAUsageError() {
+    void unknownOptionIsAUsageError() {
         assertThat(run("up", "--nodse", "3").exitCode()).isEqualTo(ExitCodes.USAGE);
     }
 
     @Test
-    void nodeThatDoesNotAnswerHasAnExitCodeOfItsOwn() {
+    void unreachableNodeHasItsOwnExitCode() {
         Outcome outcome = run("status", "--url", "http://127.0.0.1:1");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.UNREACHABLE);
@@ -127,7 +127,7 @@ class CommandLineTest {
     }
 
     @Test
-    void nodeThatRefusesToAnswerIsNotTakenForOneThatIsDown() throws IOException {
+    void forbiddenResponseIsNotReportedAsUnreachable() throws IOException {
         byte[] problem = "{\"detail\":\"only the node's own machine\"}".getBytes(StandardCharsets.UTF_8);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
@@ -152,7 +152,7 @@ class CommandLineTest {
     }
 
     @Test
-    void serverNamesEveryWrongSetting() {
+    void serverReportsEveryInvalidSetting() {
         Outcome outcome = run("server", "--admin-port", "x", "--cluster-size", "10");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
@@ -160,7 +160,7 @@ class CommandLineTest {
     }
 
     @Test
-    void upRefusesAnotherNumberOfNodesThanTheDirectoryHolds() throws java.io.IOException {
+    void upRejectsNodeCountThatDiffersFromTheDirectory() throws java.io.IOException {
         java.nio.file.Files.createDirectory(directory.resolve("node1"));
 
         Outcome outcome = run("up", "--dir", directory.toString(), "--nodes", "3");
@@ -171,7 +171,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"NODE_NAME=x", "CLUSTER_SECRET=x", "PEERS=a:1", "LEADER_TIMEUOT=1s"})
-    void upSetsOnlyWhatIsASettingOfAllNodes(String setting) {
+    void upRejectsUnknownAndReservedSettings(String setting) {
         Outcome outcome = run("up", "--dir", directory.toString(), "--set", setting);
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
@@ -179,7 +179,7 @@ class CommandLineTest {
     }
 
     @Test
-    void upNamesWrongValuesBeforeItStartsAnything() {
+    void upReportsInvalidValuesBeforeStartingNodes() {
         Outcome outcome = run("up", "--dir", directory.toString(), "--set", "LEADER_WAIT=soon");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);

@@ -13,7 +13,7 @@ import java.util.Objects;
 
 /** A page of {@code docs/reference} that is generated from a template in the test resources. */
 final class GeneratedPage {
-    private static final String WRITE = "shareddb.docs.write";
+    private static final String WRITE_PROPERTY = "shareddb.docs.write";
 
     private GeneratedPage() {}
 
@@ -21,20 +21,21 @@ final class GeneratedPage {
      * Asserts that the committed page equals the generated text. With {@code -Dshareddb.docs.write=true}, this method
      * writes the page first.
      *
-     * @param parts the text for each placeholder of the template, keyed by the name between its double braces
+     * @param replacements the text for each placeholder of the template, keyed by the name between its double braces
      */
-    static void verify(String name, Class<?> test, Map<String, String> parts) throws IOException {
+    static void verify(String name, Class<?> test, Map<String, String> replacements) throws IOException {
         String command = "mvn test -pl :shareddb-launcher -am -Dtest=" + test.getSimpleName()
-                + " -Dsurefire.failIfNoSpecifiedTests=false -D" + WRITE + "=true";
+                + " -Dsurefire.failIfNoSpecifiedTests=false -D" + WRITE_PROPERTY + "=true";
         String text = template(name);
-        for (Map.Entry<String, String> part : parts.entrySet()) {
-            text = text.replace("{{" + part.getKey() + "}}", part.getValue().strip());
+        for (Map.Entry<String, String> replacement : replacements.entrySet()) {
+            text = text.replace(
+                    "{{" + replacement.getKey() + "}}", replacement.getValue().strip());
         }
         text += "\n<!-- This page is generated from the code and from " + name + ".template. To update it, run:\n"
                 + command + " -->\n";
 
         Path page = Path.of("..", "..", "docs", "reference", name);
-        if (Boolean.getBoolean(WRITE)) {
+        if (Boolean.getBoolean(WRITE_PROPERTY)) {
             Files.writeString(page, text);
         }
         assertThat(page)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.shareddb.launcher.CommandLineTest.Outcome;
-import io.shareddb.launcher.client.RecordedApi;
+import io.shareddb.launcher.client.StubApiServer;
 import io.shareddb.launcher.terminal.ExitCodes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManagementCommandsTest {
-    private static final String CLUSTER = """
+    private static final String CLUSTER_JSON = """
             {"name": "shop", "epoch": "7", "leader": "node1",
              "health": {"level": "warn", "sentence": "1 of 2 nodes healthy", "advice": "Look."},
              "nodes": [
@@ -25,15 +25,15 @@ class ManagementCommandsTest {
               {"id": "node2", "role": "none", "state": "STARTING", "votes": null, "reason": "waits for its engine"}]}
             """;
 
-    private RecordedApi api;
+    private StubApiServer api;
 
     ManagementCommandsTest() throws IOException {
-        api = new RecordedApi();
+        api = new StubApiServer();
     }
 
     @BeforeEach
-    void answer() {
-        api.on("GET /v1/cluster", 200, CLUSTER);
+    void stubClusterResponse() {
+        api.on("GET /v1/cluster", 200, CLUSTER_JSON);
     }
 
     @AfterEach
@@ -42,13 +42,13 @@ class ManagementCommandsTest {
     }
 
     private Outcome run(String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--url", api.url()));
-        return CommandLineTest.run(all.toArray(String[]::new));
+        List<String> allArguments = new ArrayList<>(List.of(arguments));
+        allArguments.addAll(List.of("--url", api.url()));
+        return CommandLineTest.run(allArguments.toArray(String[]::new));
     }
 
     @Test
-    void statusSaysHowTheClusterIsAndWhyANodeDoesNotServe() {
+    void statusShowsClusterHealthAndWhyANodeIsNotServing() {
         Outcome status = run("status");
 
         assertThat(status.exitCode()).isZero();
@@ -57,9 +57,9 @@ class ManagementCommandsTest {
     }
 
     @Test
-    void statusOfAClusterWithoutALeaderHasAnExitCodeOfItsOwn() throws IOException {
-        try (RecordedApi leaderless =
-                new RecordedApi().on("GET /v1/cluster", 200, "{\"leader\": null, \"nodes\": []}")) {
+    void statusOfLeaderlessClusterExitsAsUnreachable() throws IOException {
+        try (StubApiServer leaderless =
+                new StubApiServer().on("GET /v1/cluster", 200, "{\"leader\": null, \"nodes\": []}")) {
             assertThat(CommandLineTest.run("status", "--url", leaderless.url(), "-o", "json")
                             .exitCode())
                     .isEqualTo(ExitCodes.UNREACHABLE);
@@ -68,7 +68,7 @@ class ManagementCommandsTest {
 
     @ParameterizedTest
     @CsvSource({"400,7", "401,8", "403,8", "404,7", "409,7", "500,1", "503,6"})
-    void exitCodeTellsWhatKindOfErrorItWas(int status, int exitCode) {
+    void httpStatusMapsToExitCode(int status, int exitCode) {
         api.on("POST /v1/nodes/node2/drain", status, "{\"title\": \"No\", \"detail\": \"because\"}");
 
         Outcome outcome = run("node", "drain", "node2");
@@ -78,7 +78,7 @@ class ManagementCommandsTest {
     }
 
     @Test
-    void dryRunChangesNothingAndSaysWhatStandsAgainstIt() {
+    void dryRunChangesNothingAndPrintsFailedChecks() {
         api.on(
                 "DELETE /v1/nodes/node2?dryRun=true",
                 200,
@@ -88,21 +88,21 @@ class ManagementCommandsTest {
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(outcome.out()).contains("not possible", "error: node1 is down");
-        assertThat(api.requests()).containsExactly("DELETE /v1/nodes/node2?dryRun=true");
+        assertThat(api.requestLines()).containsExactly("DELETE /v1/nodes/node2?dryRun=true");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"node remove node2", "node reseed node2", "secret delete x"})
-    void nothingIsDestroyedWithoutBeingAskedFor(String command) {
+    void destructiveCommandRequiresConfirmation(String command) {
         Outcome outcome = run(command.split(" "));
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
         assertThat(outcome.err()).contains("Add --yes");
-        assertThat(api.asked()).isEmpty();
+        assertThat(api.recordedRequests()).isEmpty();
     }
 
     @Test
-    void waitingEndsWithTheOperation() {
+    void waitReturnsWhenTheOperationCompletes() {
         String running =
                 "{\"id\": \"op-1\", \"title\": \"Reseed node2\", \"state\": \"running\", \"phase\": \"copying\", \"percent\": 10}";
         api.on("POST /v1/nodes/node2/reseed", 202, "{\"operation\": " + running + "}")
@@ -117,7 +117,7 @@ class ManagementCommandsTest {
     }
 
     @Test
-    void operationThatFailsSaysWhy() {
+    void failedOperationPrintsTheReason() {
         api.on(
                         "POST /v1/cluster/switchover",
                         202,
@@ -134,7 +134,7 @@ class ManagementCommandsTest {
     }
 
     @Test
-    void queryPrintsRowsAsTheyComeAndExactly() {
+    void queryPrintsExactValuesInEachFormat() {
         api.on("POST /v1/query", 200, """
                 {"columns":[{"name":"id","type":"bigint unsigned"},{"name":"price","type":"decimal(10,2)"},{"name":"pic","type":"blob"}]}
                 ["18446744073709551615","1.10","AQ8="]
@@ -148,11 +148,11 @@ class ManagementCommandsTest {
                 .isEqualTo("id,price,pic\n18446744073709551615,1.10,0x010F\n2,,\n");
         assertThat(run("query", "SELECT 1", "-o", "json").out())
                 .contains(",\"rows\":[", "[2,null,null]", "\"seq\":\"77\"}");
-        assertThat(api.asked().get(0).body()).contains("\"parameters\":{\"a\":\"b=c\"}", "\"write\":false");
+        assertThat(api.recordedRequests().get(0).body()).contains("\"parameters\":{\"a\":\"b=c\"}", "\"write\":false");
     }
 
     @Test
-    void resultThatBreaksOffIsAnError() {
+    void truncatedResultIsAnError() {
         api.on("POST /v1/query", 200, "{\"columns\":[{\"name\":\"a\",\"type\":\"int\"}]}\n[1]\n");
 
         Outcome outcome = run("query", "SELECT 1");
@@ -207,12 +207,12 @@ class ManagementCommandsTest {
                 "token create --name ci --scope read --days 90",
                 "token revoke t-1"
             })
-    void commandsThatTheWebUiShowsCanBeTyped(String command) {
+    void commandsShownInTheWebUiAreValid(String command) {
         assertThatCode(() -> Main.commandLine().parseArgs(command.split(" "))).doesNotThrowAnyException();
     }
 
     @Test
-    void shellsCompleteEveryCommand() {
+    void completionScriptCoversCommandsAndOptions() {
         assertThat(CommandLineTest.run("completion").out())
                 .contains("complete -F", "switchover", "support-bundle", "--dry-run");
     }

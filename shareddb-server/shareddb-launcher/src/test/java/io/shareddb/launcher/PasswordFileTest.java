@@ -17,9 +17,9 @@ class PasswordFileTest {
     Path directory;
 
     @Test
-    void generatedPasswordIsKeptForItsOwnerAlone() throws IOException {
-        Password first = PasswordFile.of(directory, "");
-        Password second = PasswordFile.of(directory, "");
+    void generatedPasswordIsStoredWithOwnerOnlyPermissions() throws IOException {
+        Password first = PasswordFile.readOrCreate(directory, "");
+        Password second = PasswordFile.readOrCreate(directory, "");
 
         assertThat(first.generated()).isTrue();
         assertThat(first.text()).hasSize(20);
@@ -29,16 +29,16 @@ class PasswordFileTest {
     }
 
     @Test
-    void givenPasswordIsKept() throws IOException {
-        assertThat(PasswordFile.of(directory, "given")).isEqualTo(new Password("given", false));
-        assertThat(PasswordFile.of(directory, "").text()).isEqualTo("given");
+    void givenPasswordIsStored() throws IOException {
+        assertThat(PasswordFile.readOrCreate(directory, "given")).isEqualTo(new Password("given", false));
+        assertThat(PasswordFile.readOrCreate(directory, "").text()).isEqualTo("given");
     }
 
     @Test
-    void anotherPasswordThanTheKeptOneIsRefused() throws IOException {
-        PasswordFile.of(directory, "given");
+    void passwordThatDiffersFromTheStoredOneIsRejected() throws IOException {
+        PasswordFile.readOrCreate(directory, "given");
 
-        assertThatThrownBy(() -> PasswordFile.of(directory, "other"))
+        assertThatThrownBy(() -> PasswordFile.readOrCreate(directory, "other"))
                 .isInstanceOf(CommandException.class)
                 .hasMessageNotContaining("given");
     }

@@ -17,9 +17,9 @@ class PreflightTest {
     Path directory;
 
     @Test
-    void portInUseIsNamedWithItsNodeAndOption() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            int port = taken.getLocalPort();
+    void portInUseIsReportedWithItsNodeAndOption() throws IOException {
+        try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int port = occupied.getLocalPort();
 
             assertThatThrownBy(() -> Preflight.checkPorts(ClusterPlan.nodes(directory, 1, 1, 2, port)))
                     .isInstanceOf(CommandException.class)
@@ -28,14 +28,14 @@ class PreflightTest {
     }
 
     @Test
-    void portsThatOverlapAreNamed() {
+    void overlappingPortsAreReported() {
         assertThatThrownBy(() -> Preflight.checkPorts(ClusterPlan.nodes(directory, 3, 21_600, 21_602, 21_610)))
                 .hasMessageContaining(
                         "--client-port: 21602 for node3 conflicts with --admin-port: 21602 for node1 (expected: ports");
     }
 
     @Test
-    void directoryThatCannotBeMadeIsNamed() throws IOException {
+    void directoryThatCannotBeCreatedIsReported() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
 
         assertThatThrownBy(() -> Preflight.checkWritable(file.resolve("cluster")))
@@ -44,10 +44,10 @@ class PreflightTest {
     }
 
     @Test
-    void nodesOfAnEarlierStartAreCounted() throws IOException {
-        assertThat(Preflight.nodesIn(directory)).isZero();
+    void existingNodeDirectoriesAreCounted() throws IOException {
+        assertThat(Preflight.countNodes(directory)).isZero();
         Files.createDirectory(directory.resolve("node1"));
         Files.createDirectory(directory.resolve("node2"));
-        assertThat(Preflight.nodesIn(directory)).isEqualTo(2);
+        assertThat(Preflight.countNodes(directory)).isEqualTo(2);
     }
 }

@@ -14,8 +14,8 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.peer.AccountAnswer;
 import io.shareddb.cluster.peer.AccountQuery;
+import io.shareddb.cluster.peer.AccountResponse;
 import io.shareddb.cluster.peer.DrainRequest;
 import io.shareddb.cluster.peer.JoinRequest;
 import io.shareddb.cluster.peer.JoinResult;
@@ -27,7 +27,7 @@ import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.launcher.CommandLineTest.Outcome;
 import io.shareddb.launcher.terminal.ExitCodes;
@@ -61,20 +61,20 @@ import org.slf4j.LoggerFactory;
  * tests also run a second node.
  */
 class RecoverCommandTest {
-    private static final NodeId OTHER = new NodeId("node2-00000000000b");
-    private static final NodeId GONE = new NodeId("node3-00000000000c");
-    private static final int NOBODY = 1; // No process listens on this port.
+    private static final NodeId SECOND_NODE = new NodeId("node2-00000000000b");
+    private static final NodeId LOST_NODE = new NodeId("node3-00000000000c");
+    private static final int CLOSED_PORT = 1; // No process listens on this port.
 
     @TempDir
-    Path cluster;
+    Path clusterDirectory;
 
-    private Path directory;
+    private Path nodeDirectory;
     private @Nullable ClusterServer server;
     private @Nullable PeerReport report;
 
     @BeforeEach
-    void place() {
-        directory = cluster.resolve("node1");
+    void resolveNodeDirectory() {
+        nodeDirectory = clusterDirectory.resolve("node1");
     }
 
     @AfterEach
@@ -92,24 +92,24 @@ class RecoverCommandTest {
      *
      * @param port the cluster port of the second node
      */
-    private Membership survivor(int port) throws IOException {
-        FileStateStore store = new FileStateStore(directory);
+    private Membership createSurvivor(int port) throws IOException {
+        FileStateStore store = new FileStateStore(nodeDirectory);
         LocalNode local = LocalNode.open(store, "node1");
-        Membership formation = new Membership(
+        Membership membership = new Membership(
                 "c1",
                 "shop",
                 List.of(
-                        member(local.id(), "node1", NOBODY),
-                        member(OTHER, "node2", port),
-                        member(GONE, "node3", NOBODY)));
-        local.agree(formation);
-        local.markFormed(formation);
-        try (Disk disk = DirectoryDisk.open(new NodeLayout(directory).log())) {
+                        member(local.id(), "node1", CLOSED_PORT),
+                        member(SECOND_NODE, "node2", port),
+                        member(LOST_NODE, "node3", CLOSED_PORT)));
+        local.acceptPlan(membership);
+        local.markFormed(membership);
+        try (Disk disk = DirectoryDisk.open(new NodeLayout(nodeDirectory).log())) {
             TermStore.open(disk)
                     .save(new TermStore.State(
-                            "c1", local.id(), true, formation.ids(), formation.ids(), 1, Optional.empty()));
+                            "c1", local.id(), true, membership.ids(), membership.ids(), 1, Optional.empty()));
         }
-        return formation;
+        return membership;
     }
 
     private static Member member(NodeId id, String name, int port) {
@@ -121,138 +121,141 @@ class RecoverCommandTest {
      *
      * @return the cluster port of the node
      */
-    private int runs(String secret) throws IOException {
+    private int startSecondNode(String secret) throws IOException {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "any", "CLUSTER_SECRET", secret, "CLUSTER_NAME", "shop", "CLUSTER_SIZE", "1"),
                 Map.of());
         Optional<NodeTls> tls = NodeTrust.of(config).tls();
         ClusterServer started = new ClusterServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "node2", tls, new Reports());
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "node2", tls, new ReportOnlyService());
         server = started;
         return started.address().getPort();
     }
 
-    private void says(Membership formation, int port) {
+    private void stubPeerReport(Membership membership, int port) {
         report = new PeerReport(
                 "shop",
                 3,
-                member(OTHER, "node2", port),
-                formation,
+                member(SECOND_NODE, "node2", port),
+                membership,
                 true,
                 null,
                 null,
                 NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0),
                 null,
-                formation.members(),
+                membership.members(),
                 null);
     }
 
-    private void keptByUp(String secret) throws IOException {
-        Files.writeString(cluster.resolve("password"), "of clients\n");
-        Files.writeString(cluster.resolve("cluster.secret"), secret + "\n");
+    private void writeUpCredentials(String secret) throws IOException {
+        Files.writeString(clusterDirectory.resolve("password"), "of clients\n");
+        Files.writeString(clusterDirectory.resolve("cluster.secret"), secret + "\n");
     }
 
-    private Outcome recover(String... more) {
-        String[] arguments = new String[more.length + 3];
+    private Outcome recover(String... options) {
+        String[] arguments = new String[options.length + 3];
         arguments[0] = "cluster";
         arguments[1] = "recover";
-        arguments[2] = directory.toString();
-        System.arraycopy(more, 0, arguments, 3, more.length);
+        arguments[2] = nodeDirectory.toString();
+        System.arraycopy(options, 0, arguments, 3, options.length);
         return CommandLineTest.run(arguments);
     }
 
-    private boolean unchanged() {
-        return Files.notExists(directory.resolve("recovery.json"));
+    private boolean isUnchanged() {
+        return Files.notExists(nodeDirectory.resolve("recovery.json"));
     }
 
     @Test
-    void withoutThePasswordItShowsWhatIsThereAndDoesNothing() throws IOException {
-        survivor(NOBODY);
+    void withoutPasswordShowsTheStateAndChangesNothing() throws IOException {
+        createSurvivor(CLOSED_PORT);
 
-        Outcome shown = recover();
+        Outcome preview = recover();
         Outcome refused = recover("--yes");
 
-        assertThat(shown.exitCode()).as(shown.err()).isZero();
-        assertThat(shown.out())
+        assertThat(preview.exitCode()).as(preview.err()).isZero();
+        assertThat(preview.out())
                 .contains("unknown: not contacted", "Chosen: node1-")
                 .contains(
                         "Nothing was changed.",
                         "refuses --yes while the other nodes cannot be contacted: DB_INIT_PASS: not set");
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(refused.err()).contains("DB_INIT_PASS_FILE", "--without-asking", "Nothing was changed");
-        assertThat(unchanged()).isTrue();
+        assertThat(isUnchanged()).isTrue();
     }
 
     @Test
-    void whoKnowsThatTheOthersAreLostCanSaySo() throws IOException {
-        survivor(NOBODY);
+    void withoutAskingOptionSkipsThePeerCheck() throws IOException {
+        createSurvivor(CLOSED_PORT);
 
-        Outcome done = recover("--yes", "--without-asking");
+        Outcome recovered = recover("--yes", "--without-asking");
 
-        assertThat(done.exitCode()).as(done.err()).isZero();
-        assertThat(done.out()).contains("Done: [node1-");
-        assertThat(unchanged()).isFalse();
+        assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+        assertThat(recovered.out()).contains("Done: [node1-");
+        assertThat(isUnchanged()).isFalse();
     }
 
     @Test
-    void secretThatUpKeepsIsEnoughToAsk() throws IOException {
-        int port = runs("kept by up");
-        says(survivor(port), port);
-        keptByUp("kept by up");
+    void secretStoredByUpIsUsedToContactPeers() throws IOException {
+        int port = startSecondNode("kept by up");
+        stubPeerReport(createSurvivor(port), port);
+        writeUpCredentials("kept by up");
 
         Outcome refused = recover("--yes");
 
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
-        assertThat(refused.out()).contains("running: FOLLOWING").contains("unreachable: 127.0.0.1:" + NOBODY);
+        assertThat(refused.out()).contains("running: FOLLOWING").contains("unreachable: 127.0.0.1:" + CLOSED_PORT);
         assertThat(refused.err()).contains("2 of the 3 voters", "no recovery is needed");
-        assertThat(unchanged()).isTrue();
+        assertThat(isUnchanged()).isTrue();
     }
 
     @Test
-    void nodesThatDoNotAnswerAreTakenForLost() throws IOException {
-        survivor(NOBODY);
-        keptByUp("kept by up");
+    void unreachableNodesAreTreatedAsLost() throws IOException {
+        createSurvivor(CLOSED_PORT);
+        writeUpCredentials("kept by up");
 
-        Outcome done = recover("--yes");
+        Outcome recovered = recover("--yes");
 
-        assertThat(done.exitCode()).as(done.err()).isZero();
-        assertThat(done.out()).contains("Done: [node1-");
+        assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+        assertThat(recovered.out()).contains("Done: [node1-");
     }
 
     @Test
-    void nodeThatRefusesTheQuestionMayLive() throws IOException {
-        int port = runs("another one");
-        says(survivor(port), port);
-        keptByUp("kept by up");
+    void nodeThatRejectsTheRequestIsNotTreatedAsLost() throws IOException {
+        int port = startSecondNode("another one");
+        stubPeerReport(createSurvivor(port), port);
+        writeUpCredentials("kept by up");
 
-        Outcome shown = recover();
+        Outcome preview = recover();
         Outcome refused = recover("--yes");
 
-        assertThat(shown.out()).contains("unknown: 127.0.0.1:" + port);
+        assertThat(preview.out()).contains("unknown: 127.0.0.1:" + port);
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(refused.err())
-                .contains("the state of these nodes is unknown: " + OTHER, "--without-asking", "Nothing was changed")
-                .doesNotContain(GONE.value());
-        assertThat(unchanged()).isTrue();
+                .contains(
+                        "the state of these nodes is unknown: " + SECOND_NODE,
+                        "--without-asking",
+                        "Nothing was changed")
+                .doesNotContain(LOST_NODE.value());
+        assertThat(isUnchanged()).isTrue();
     }
 
     @Test
-    void directoryThatIsNotThereIsNotMade() throws IOException {
-        keptByUp("kept by up");
+    void missingDirectoryIsNotCreated() throws IOException {
+        writeUpCredentials("kept by up");
 
         assertThat(recover("--yes").exitCode()).isEqualTo(ExitCodes.REFUSED);
-        assertThat(directory).doesNotExist();
+        assertThat(nodeDirectory).doesNotExist();
     }
 
     /** A cluster service that supports only status reports. */
-    private final class Reports implements ClusterService {
+    private final class ReportOnlyService implements ClusterService {
         @Override
         public PeerReport report() {
             return Objects.requireNonNull(report);
         }
 
         @Override
-        public Membership agree(Membership plan) {
+        public Membership acceptPlan(Membership plan) {
             throw new UnsupportedOperationException();
         }
 
@@ -262,12 +265,12 @@ class RecoverCommandTest {
         }
 
         @Override
-        public CompletionStage<AccountAnswer> accounts(AccountQuery query) {
+        public CompletionStage<AccountResponse> accounts(AccountQuery query) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public CompletionStage<PasswordResult> password(PasswordRequest request) {
+        public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
             throw new UnsupportedOperationException();
         }
 
@@ -277,12 +280,12 @@ class RecoverCommandTest {
         }
 
         @Override
-        public ForwardedResponse manage(ForwardedRequest request) {
+        public ForwardedResponse handleForwarded(ForwardedRequest request) {
             throw new ProblemException(Problem.notFound(request.path()));
         }
 
         @Override
-        public Optional<SnapshotSource> snapshot(CopyForm form) {
+        public Optional<SnapshotSource> snapshot(SnapshotFormat form) {
             return Optional.empty();
         }
 

@@ -27,32 +27,32 @@ class SettingsReferenceTest {
                 .filter(setting -> setting.group() == group)
                 .map(setting -> List.of(
                         code(setting.name()),
-                        codes(List.of(setting.defaultText().split(",", -1))),
+                        codeList(List.of(setting.defaultText().split(",", -1))),
                         description(setting)))
                 .toList();
         return "## " + group.title() + "\n\n" + GeneratedPage.table(List.of("Setting", "Default", "Description"), rows);
     }
 
     private static String description(Setting setting) {
-        List<String> parts = new ArrayList<>(List.of(GeneratedPage.markdown(setting.meaning())));
+        List<String> parts = new ArrayList<>(List.of(GeneratedPage.markdown(setting.description())));
         if (!setting.choices().isEmpty()) {
-            parts.add("Values: " + codes(setting.choices()) + ".");
+            parts.add("Values: " + codeList(setting.choices()) + ".");
         }
         if (!setting.aliases().isEmpty()) {
-            parts.add("Alias: " + codes(setting.aliases()) + ".");
+            parts.add("Alias: " + codeList(setting.aliases()) + ".");
         }
         Setting.ofVariable(setting.name() + "_FILE")
                 .ifPresent(file -> parts.add("File form: " + code(file.name()) + "."));
-        if (setting.secret()) {
+        if (setting.isSecret()) {
             parts.add("**Secret.**");
         }
-        if (setting.changeable()) {
+        if (setting.isChangeable()) {
             parts.add("**Live.**");
         }
         return String.join(" ", parts);
     }
 
-    private static String codes(List<String> values) {
+    private static String codeList(List<String> values) {
         return values.stream().map(GeneratedPage::code).collect(Collectors.joining(", "));
     }
 }

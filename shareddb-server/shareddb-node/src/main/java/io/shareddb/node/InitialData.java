@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Creates {@code INIT_DB_NAME} and runs the files of {@code INIT_SQL_DIR} when this node is the first leader of a new
  * cluster. The statements pass through the node's own proxy, like those of any client. Thread-safe.
  *
- * <p>The database {@value #MARKER} exists while the files run. It is replicated, so every node stays unready until
+ * <p>The database {@value #MARKER_DATABASE} exists while the files run. It is replicated, so every node stays unready until
  * the files have finished, and neither a restart nor a failover can hide a database that was only partly loaded.
  */
 final class InitialData implements AutoCloseable {
@@ -44,8 +44,8 @@ final class InitialData implements AutoCloseable {
     /** Undoes the settings of internal sessions that would change the meaning of a user's SQL. */
     private static final String CLIENT_DEFAULTS = "SET NAMES utf8mb4, sql_mode=DEFAULT, time_zone=DEFAULT";
 
-    private static final String MARKER = "shareddb_initial_load";
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final String MARKER_DATABASE = "shareddb_initial_load";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private enum State {
         WAITING,
@@ -55,25 +55,25 @@ final class InitialData implements AutoCloseable {
 
     private final NodeConfig config;
     private final MySqlProxy proxy;
-    private final Consumer<Throwable> failed;
+    private final Consumer<Throwable> onFailure;
     private final List<Path> scripts;
-    private final ScheduledExecutorService thread;
+    private final ScheduledExecutorService executor;
     private final AtomicReference<State> state;
 
     /**
      * Prepares the initial load, which {@link #watch} starts.
      *
-     * @param failed receives the error if a script fails
+     * @param onFailure receives the error if a script fails
      * @throws IOException if the script directory cannot be listed
      */
-    InitialData(NodeConfig config, MySqlProxy proxy, Consumer<Throwable> failed) throws IOException {
+    InitialData(NodeConfig config, MySqlProxy proxy, Consumer<Throwable> onFailure) throws IOException {
         this.config = config;
         this.proxy = proxy;
-        this.failed = failed;
-        this.scripts = scripts(config.access().initialScripts());
-        boolean wanted = config.access().initialDatabase().isPresent() || !scripts.isEmpty();
-        this.state = new AtomicReference<>(wanted ? State.WAITING : State.DONE);
-        this.thread = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("initial-data", true));
+        this.onFailure = onFailure;
+        this.scripts = listScripts(config.access().initialScripts());
+        boolean configured = config.access().initialDatabase().isPresent() || !scripts.isEmpty();
+        this.state = new AtomicReference<>(configured ? State.WAITING : State.DONE);
+        this.executor = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("initial-data", true));
     }
 
     /**
@@ -88,30 +88,32 @@ final class InitialData implements AutoCloseable {
                     && member.beganEmpty()
                     && member.archive().committed().seq() == 0
                     && state.compareAndSet(State.WAITING, State.RUNNING)) {
-                thread.execute(this::run);
+                executor.execute(this::run);
             }
         });
-        var unused = thread.scheduleWithFixedDelay(() -> poll(member), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
+        var unused =
+                executor.scheduleWithFixedDelay(() -> poll(member), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Detects that another node, or an earlier run of this node, has finished the initial load. */
     private void poll(ClusterMember member) {
         NodeStatus status = member.roleStatus();
-        boolean serves = status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING;
+        boolean serving = status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING;
         if (state.get() == State.WAITING
-                && serves
+                && serving
                 && (status.appliedSeq() > 0 || !member.beganEmpty())
                 && (scripts.isEmpty() || !hasMarker())) {
             state.compareAndSet(State.WAITING, State.DONE);
         }
         if (state.get() == State.DONE) {
-            thread.shutdown();
+            executor.shutdown();
         }
     }
 
     private boolean hasMarker() {
         try (BulkConnection session = connectAsCluster()) {
-            return !session.rows("SELECT 1 FROM information_schema.schemata WHERE schema_name = '" + MARKER + "'")
+            return !session.rows(
+                            "SELECT 1 FROM information_schema.schemata WHERE schema_name = '" + MARKER_DATABASE + "'")
                     .isEmpty();
         } catch (IOException | RuntimeException e) {
             log.debug("cannot tell whether the initial data is complete", e);
@@ -120,7 +122,7 @@ final class InitialData implements AutoCloseable {
     }
 
     /** Returns the reason why the initial load is incomplete, or empty if it is complete. */
-    Optional<String> pending() {
+    Optional<String> pendingReason() {
         return switch (state.get()) {
             case DONE -> Optional.empty();
             case RUNNING -> Optional.of(NodeStatus.INITIALIZING);
@@ -129,7 +131,7 @@ final class InitialData implements AutoCloseable {
                         + (scripts.isEmpty()
                                 ? ""
                                 : " (if a file of INIT_SQL_DIR failed, start over with empty nodes and engines, or run"
-                                        + " DROP DATABASE " + MARKER + " to keep the partial data)"));
+                                        + " DROP DATABASE " + MARKER_DATABASE + " to keep the partial data)"));
         };
     }
 
@@ -139,10 +141,10 @@ final class InitialData implements AutoCloseable {
             Optional<String> database = config.access().initialDatabase();
             try (BulkConnection session = connectAsUser()) {
                 if (!scripts.isEmpty()) {
-                    session.execute("CREATE DATABASE " + MARKER);
+                    session.execute("CREATE DATABASE " + MARKER_DATABASE);
                 }
                 if (database.isPresent()) {
-                    session.execute("CREATE DATABASE IF NOT EXISTS " + Quoting.name(database.get()));
+                    session.execute("CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database.get()));
                     log.info("created the database {}", database.get());
                 }
             }
@@ -152,16 +154,16 @@ final class InitialData implements AutoCloseable {
             }
             if (!scripts.isEmpty()) {
                 try (BulkConnection session = connectAsCluster()) {
-                    session.execute("DROP DATABASE " + MARKER);
+                    session.execute("DROP DATABASE " + MARKER_DATABASE);
                 }
             }
             state.set(State.DONE);
         } catch (IOException | RuntimeException e) {
-            failed.accept(new InitialDataException("cannot load the initial data: " + e.getMessage(), e));
+            onFailure.accept(new InitialDataException("cannot load the initial data: " + e.getMessage(), e));
         }
     }
 
-    private static List<Path> scripts(Optional<Path> directory) throws IOException {
+    private static List<Path> listScripts(Optional<Path> directory) throws IOException {
         if (directory.isEmpty()) {
             return List.of();
         }
@@ -179,12 +181,12 @@ final class InitialData implements AutoCloseable {
                 Spool statement = new Spool(config.dataDirectory())) {
             session.execute(CLIENT_DEFAULTS);
             if (database.isPresent()) {
-                session.execute("USE " + Quoting.name(database.get()));
+                session.execute("USE " + Quoting.identifier(database.get()));
             }
             SqlScript script = new SqlScript(sql);
             while (script.next(statement)) {
                 session.execute(statement.read(0), statement.size(), file + ", line " + script.line())
-                        .ifPresent(ok -> script.backslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
+                        .ifPresent(ok -> script.setBackslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
             }
         }
     }
@@ -199,7 +201,7 @@ final class InitialData implements AutoCloseable {
      * password of {@code DB_USER}.
      */
     private BulkConnection connectAsCluster() throws IOException {
-        return connect(new Credentials(ApiLogin.CLUSTER, proxy.apiLogin().key()));
+        return connect(new Credentials(ApiLogin.CLUSTER_USER, proxy.apiLogin().key()));
     }
 
     private BulkConnection connect(Credentials account) throws IOException {
@@ -211,6 +213,6 @@ final class InitialData implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

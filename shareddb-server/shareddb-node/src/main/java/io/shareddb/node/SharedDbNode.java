@@ -7,8 +7,8 @@ import io.shareddb.api.http.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
 import io.shareddb.api.peer.ClusterService;
 import io.shareddb.api.peer.HttpPeerClient;
-import io.shareddb.cluster.bootstrap.Formation;
-import io.shareddb.cluster.bootstrap.FormationConfig;
+import io.shareddb.cluster.bootstrap.Bootstrap;
+import io.shareddb.cluster.bootstrap.BootstrapConfig;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
@@ -17,8 +17,8 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.member.StateException;
-import io.shareddb.cluster.peer.AccountAnswer;
 import io.shareddb.cluster.peer.AccountQuery;
+import io.shareddb.cluster.peer.AccountResponse;
 import io.shareddb.cluster.peer.DrainRequest;
 import io.shareddb.cluster.peer.JoinRequest;
 import io.shareddb.cluster.peer.JoinResult;
@@ -31,11 +31,11 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.Members;
 import io.shareddb.log.RemovedException;
@@ -44,18 +44,18 @@ import io.shareddb.log.raft.RaftReplicatedLog;
 import io.shareddb.log.tls.PendingConnections;
 import io.shareddb.log.transport.SharedPort;
 import io.shareddb.node.accounts.AccountOperations;
-import io.shareddb.node.accounts.PasswordDesk;
+import io.shareddb.node.accounts.PasswordResetWatcher;
 import io.shareddb.node.admin.RuntimeSettings;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Ports;
 import io.shareddb.node.config.TlsConfig;
-import io.shareddb.node.engine.AdministrationPool;
-import io.shareddb.node.engine.EngineChoice;
-import io.shareddb.node.engine.EngineExamination;
+import io.shareddb.node.engine.AdminPoolFactory;
+import io.shareddb.node.engine.EngineProbe;
+import io.shareddb.node.engine.NodeEngineFactory;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.node.layout.PidFile;
-import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.management.ManagementApi;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.node.member.Operations;
@@ -64,18 +64,18 @@ import io.shareddb.node.member.RetiredLog;
 import io.shareddb.node.proxy.ProxySettings;
 import io.shareddb.node.proxy.ProxyView;
 import io.shareddb.node.tls.CertificateFiles;
-import io.shareddb.node.tls.ClientCertificate;
 import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.node.tls.PeerTls;
+import io.shareddb.node.tls.ServerCertificate;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.accounts.LeaderOnlyAccounts;
 import io.shareddb.proxy.mysql.accounts.LoginCheck;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import io.shareddb.proxy.mysql.auth.ClientAddresses;
 import io.shareddb.proxy.mysql.auth.ClientTls;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
-import io.shareddb.proxy.mysql.auth.Whitelist;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -128,96 +128,98 @@ public final class SharedDbNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedDbNode.class);
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost", "127.0.0.0/8");
 
-    private static final int MAX_CALLERS = 20;
-    private static final Duration LOOK_AROUND = Duration.ofMillis(200);
+    private static final int MAX_ANNOUNCED_PEERS = 20;
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofMillis(200);
 
     private final RuntimeSettings settings;
     private final NodeConfig config; // The configuration at startup.
     private final NodeLayout layout;
-    private final Cleanup cleanup = new Cleanup();
+    private final Closer closer = new Closer();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final LocalNode local;
-    private final Member own;
+    private final Member self;
     private final FileStateStore store;
     private final NodeTrust trust;
     // Members of a cluster that is adding this node.
-    private final Set<PeerAddress> callers = ConcurrentHashMap.newKeySet();
+    private final Set<PeerAddress> announcedPeers = ConcurrentHashMap.newKeySet();
     private final Discovery discovery;
     private final HttpPeerClient peerClient;
-    private final EngineChoice choice;
-    private final EngineExamination examination;
-    private final Formation formation;
+    private final NodeEngineFactory engineChoice;
+    private final EngineProbe engineProbe;
+    private final Bootstrap bootstrap;
     private final ProxyView view;
-    private final Thread joining;
+    private final Thread joinThread;
     private final ClientAddresses clients;
-    private final Optional<ClientCertificate> certificate;
+    private final Optional<ServerCertificate> certificate;
     private final MySqlProxy proxy;
     private final ManagementApi management;
     private final SharedPort clusterPort;
     private final InitialData initialData;
-    private volatile ClientAddresses listed;
+    private volatile ClientAddresses allowList;
     private volatile @Nullable ClusterMember member;
     private volatile @Nullable Operations operations;
-    private volatile @Nullable LoginCheck logins;
+    private volatile @Nullable LoginCheck loginCheck;
     private volatile @Nullable AccountOperations accountOperations;
-    private volatile String waitsFor = "looking for its cluster";
-    private volatile @Nullable String refusal; // Why this node is inactive. It keeps running to report the reason.
+    private volatile String waitReason = "looking for its cluster";
+    private volatile @Nullable String
+            inactiveReason; // Why this node is inactive. It keeps running to report the reason.
     private boolean closed; // guarded by this
 
-    private SharedDbNode(NodeConfig given) throws IOException {
-        this.layout = new NodeLayout(given.dataDirectory());
+    private SharedDbNode(NodeConfig initialConfig) throws IOException {
+        this.layout = new NodeLayout(initialConfig.dataDirectory());
         DurableFiles.createDirectories(layout.directory());
-        cleanup.add("lock", PidFile.take(layout.operatorPid()));
+        closer.register("lock", PidFile.acquire(layout.operatorPid()));
         try {
             store = new FileStateStore(layout.directory());
-            settings = new RuntimeSettings(given, store);
-            config = settings.now();
-            listed = Whitelist.of(config.access().whitelist());
+            settings = new RuntimeSettings(initialConfig, store);
+            config = settings.current();
+            allowList = AddressAllowList.of(config.access().allowedClients());
             local = LocalNode.open(store, config.nodeName());
-            own = own(config, local);
+            self = self(config, local);
             trust = NodeTrust.of(config);
-            Discovery listedPeers = Peers.discovery(config.cluster(), cleanup);
+            Discovery listedPeers = Peers.discovery(config.cluster(), closer);
             discovery = () -> {
                 Set<PeerAddress> all = new HashSet<>(listedPeers.addresses());
-                all.addAll(callers);
+                all.addAll(announcedPeers);
                 return all;
             };
-            peerClient = cleanup.add("peer client", new HttpPeerClient(own.id(), trust.tls()));
-            choice = new EngineChoice(config, layout, new AdministrationPool());
-            examination = cleanup.add(
-                    "examination", witness() ? EngineExamination.known(FoundEngine.NONE) : choice.examine(local));
-            formation = new Formation(
+            peerClient = closer.register("peer client", new HttpPeerClient(self.id(), trust.tls()));
+            engineChoice = new NodeEngineFactory(config, layout, new AdminPoolFactory());
+            engineProbe = closer.register(
+                    "examination",
+                    isWitness() ? EngineProbe.fixed(EngineProbeResult.NONE) : engineChoice.startProbe(local));
+            bootstrap = new Bootstrap(
                     local,
-                    own,
-                    new FormationConfig(
+                    self,
+                    new BootstrapConfig(
                             config.cluster().name(),
                             config.cluster().size(),
-                            LOOK_AROUND,
+                            DISCOVERY_INTERVAL,
                             config.cluster().adopt()),
                     discovery,
                     peerClient,
                     () -> UUID.randomUUID().toString(),
-                    examination,
+                    engineProbe,
                     peerClient,
                     store,
                     start -> RaftReplicatedLog.reset(layout.log(), start.position(), start.members(), start.payload()));
-            view = new ProxyView(own.id());
+            view = new ProxyView(self.id());
 
             clients = clientAddresses();
             certificate = clientCertificate();
-            checkFree(config.ports().mysql());
-            proxy = cleanup.add("proxy", createProxy());
-            if (config.ports().mysql() == 0) {
+            checkPortAvailable(config.ports().client());
+            proxy = closer.register("proxy", createProxy());
+            if (config.ports().client() == 0) {
                 proxy.listen(); // The management API needs the port number.
             }
             view.onChange(role -> listenIfServing(role.state(), role.readable()));
-            settings.onChange(this::change);
-            initialData = cleanup.add("initial data", new InitialData(config, proxy, failure::complete));
+            settings.onChange(this::applyConfig);
+            initialData = closer.register("initial data", new InitialData(config, proxy, failure::complete));
 
             management = ManagementApi.start(
                     new ManagementApi.Node(
                             settings,
-                            new Management(),
+                            new ManagementServiceHandler(),
                             () -> Optional.ofNullable(member),
                             proxy,
                             view,
@@ -225,28 +227,29 @@ public final class SharedDbNode implements AutoCloseable {
                             trust,
                             clients,
                             uiTls()),
-                    cleanup);
-            cleanup.add(
+                    closer);
+            closer.register(
                     "password requests",
-                    new PasswordDesk(
+                    new PasswordResetWatcher(
                             new PasswordInbox(layout),
-                            request -> accounts(known -> known.password(request)),
+                            request -> withAccountOperations(delegate -> delegate.resetPassword(request)),
                             management.audit()));
             PendingConnections pending = new PendingConnections(SharedPort.MAX_PENDING);
-            ClusterServer clusterApi = cleanup.add(
+            ClusterServer clusterApi = closer.register(
                     "cluster API",
-                    ClusterServer.behindSharedPort(pending, config.nodeName(), trust.tls(), new Cluster()));
-            clusterPort = cleanup.add(
-                    "cluster port", new SharedPort(address(config.ports().api()), clusterApi.address(), pending));
+                    ClusterServer.behindSharedPort(
+                            pending, config.nodeName(), trust.tls(), new ClusterServiceHandler()));
+            clusterPort = closer.register(
+                    "cluster port", new SharedPort(address(config.ports().cluster()), clusterApi.address(), pending));
         } catch (HttpBindException e) {
-            cleanup.close();
+            closer.close();
             throw new IOException(e.getMessage(), e);
         } catch (IOException | RuntimeException e) {
-            cleanup.close();
+            closer.close();
             throw e;
         }
-        joining = new Thread(this::join, config.nodeName() + "-join");
-        joining.setDaemon(true);
+        joinThread = new Thread(this::join, config.nodeName() + "-join");
+        joinThread.setDaemon(true);
     }
 
     /** Returns a builder for a node. Nothing runs before {@link SharedDbNodeBuilder#start} is called. */
@@ -265,20 +268,20 @@ public final class SharedDbNode implements AutoCloseable {
         try {
             node = new SharedDbNode(config);
         } catch (IOException | UncheckedIOException | StateException e) {
-            requireRoom(config.dataDirectory(), e);
+            requireFreeSpace(config.dataDirectory(), e);
             requireWritable(config.dataDirectory(), e);
             throw e;
         }
         log.info(
                 "{} starts: id={} directory={} client={} cluster={} admin={}",
                 config.nodeName(),
-                node.own.id(),
+                node.self.id(),
                 config.dataDirectory(),
-                config.ports().mysql(),
-                config.ports().api(),
-                config.ports().ui());
+                config.ports().client(),
+                config.ports().cluster(),
+                config.ports().admin());
         node.management.monitor().start();
-        node.joining.start();
+        node.joinThread.start();
         return node;
     }
 
@@ -286,7 +289,7 @@ public final class SharedDbNode implements AutoCloseable {
      * Throws an error that names the directory if a full disk explains {@code failure}. The operating system's message
      * does not name it.
      */
-    private static void requireRoom(Path directory, Exception failure) throws IOException {
+    private static void requireFreeSpace(Path directory, Exception failure) throws IOException {
         File folder = directory.toFile();
         if (folder.getTotalSpace() > 0 && folder.getUsableSpace() < 1 << 20) {
             throw new IOException(
@@ -321,15 +324,15 @@ public final class SharedDbNode implements AutoCloseable {
         }
     }
 
-    private static Member own(NodeConfig config, LocalNode local) {
+    private static Member self(NodeConfig config, LocalNode local) {
         Ports ports = config.ports();
         return new Member(
                 local.id(),
                 config.nodeName(),
                 ports.advertiseHost(),
-                ports.advertisedMysql(),
-                ports.advertisedApi(),
-                ports.ui(),
+                ports.advertisedClient(),
+                ports.advertisedCluster(),
+                ports.admin(),
                 config.cluster().kind());
     }
 
@@ -351,7 +354,7 @@ public final class SharedDbNode implements AutoCloseable {
     }
 
     /** Fails at startup if the port is in use, although the proxy binds it only later. */
-    private void checkFree(int port) throws IOException {
+    private void checkPortAvailable(int port) throws IOException {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(address(port));
@@ -365,14 +368,14 @@ public final class SharedDbNode implements AutoCloseable {
                 ? user -> true
                 : config.access().user()::equals;
         EngineAccounts all =
-                cleanup.add("accounts", new EngineAccounts(admitted, view::accounts, this::accountsElsewhere));
+                closer.register("accounts", new EngineAccounts(admitted, view::accounts, this::fetchAccountsFromPeers));
         view.onChange(role -> all.engineChanged());
-        logins = cleanup.add(
+        loginCheck = closer.register(
                 "login check",
                 new LoginCheck(
                         admitted,
                         () -> !config.ports().isLoopback()
-                                && settings.now().access().whitelist().stream()
+                                && settings.current().access().allowedClients().stream()
                                         .anyMatch(address -> !LOOPBACK.contains(address)),
                         view::accounts,
                         () -> view.history().accountsSeq()));
@@ -392,26 +395,26 @@ public final class SharedDbNode implements AutoCloseable {
         return cause + "; to create an account, run 'shareddb account reset-password' on a node's machine";
     }
 
-    private List<AccountReader.Account> accountsElsewhere(String user) throws IOException {
-        AccountOperations known = accountOperations;
-        if (known == null) {
-            throw new IOException("this node is not a member yet: " + waitsFor);
+    private List<AccountReader.Account> fetchAccountsFromPeers(String user) throws IOException {
+        AccountOperations delegate = accountOperations;
+        if (delegate == null) {
+            throw new IOException("this node is not a member yet: " + waitReason);
         }
-        return known.elsewhere(user);
+        return delegate.findOnPeers(user);
     }
 
     private ClientAddresses clientAddresses() {
-        ClientAddresses now = address -> listed.allows(address);
+        ClientAddresses current = address -> allowList.allows(address);
         return config.access()
                 .flux()
-                .map(application -> now.or(Peers.clients(application, cleanup)))
-                .orElse(now);
+                .map(application -> current.or(Peers.clients(application, closer)))
+                .orElse(current);
     }
 
     /** Applies settings that were changed at runtime. */
-    private void change(NodeConfig now) {
-        listed = Whitelist.of(now.access().whitelist());
-        proxy.change(ProxySettings.of(now, listed, ClientTls.NONE));
+    private void applyConfig(NodeConfig current) {
+        allowList = AddressAllowList.of(current.access().allowedClients());
+        proxy.reconfigure(ProxySettings.of(current, allowList, ClientTls.NONE));
     }
 
     /**
@@ -422,25 +425,25 @@ public final class SharedDbNode implements AutoCloseable {
         settings.onChange(listener);
     }
 
-    private Optional<ClientCertificate> clientCertificate() throws IOException {
+    private Optional<ServerCertificate> clientCertificate() throws IOException {
         TlsConfig tls = config.access().tls();
         if (tls.mode() == TlsConfig.Mode.OFF
                 && (!tls.adminRequired() || config.ports().isLoopback())) {
             return Optional.empty();
         }
         Optional<PeerTls> peers = trust.tls().map(nodes -> new PeerTls(nodes, PeerCredentials.USER));
-        ClientCertificate certificate = tls.files().isPresent()
-                ? ClientCertificate.given(
+        ServerCertificate certificate = tls.files().isPresent()
+                ? ServerCertificate.fromFiles(
                         new CertificateFiles(
                                 tls.files().get().certificate(),
                                 tls.files().get().key()),
                         peers)
-                : ClientCertificate.selfMade(
+                : ServerCertificate.selfSigned(
                         new CertificateFiles(layout.clientCertificate(), layout.clientKey()),
                         config.nodeName(),
-                        ClientCertificate.hosts(config.ports().advertiseHost()),
+                        ServerCertificate.hosts(config.ports().advertiseHost()),
                         peers);
-        return Optional.of(cleanup.add("certificate", certificate));
+        return Optional.of(closer.register("certificate", certificate));
     }
 
     private ClientTls clientTls() {
@@ -451,42 +454,46 @@ public final class SharedDbNode implements AutoCloseable {
         ClientTls clients = ClientTls.of(certificate.orElseThrow().context(), mode == TlsConfig.Mode.REQUIRE);
         return trust.tls()
                 .map(nodes -> new PeerTls(nodes, PeerCredentials.USER))
-                .map(PeerTls::client)
+                .map(PeerTls::clientContext)
                 .map(clients::withPeers)
                 .orElse(clients);
     }
 
     private Optional<SSLContext> uiTls() {
-        return certificate.filter(made -> config.access().tls().adminRequired()).map(ClientCertificate::jdkContext);
+        return certificate
+                .filter(loaded -> config.access().tls().adminRequired())
+                .map(ServerCertificate::jdkContext);
     }
 
     /** Joins or bootstraps the cluster, and starts the components of a member. */
     private void join() {
         // Closes a partly constructed member, to which no other code has a reference.
-        try (Cleanup unfinished = new Cleanup()) {
-            if (!witness()) {
-                choice.check();
+        try (Closer unfinished = new Closer()) {
+            if (!isWitness()) {
+                engineChoice.checkBinaries();
             }
-            if (local.removed().isPresent()) {
-                refusal = new RemovedException(own.id(), local.removed().get()).getMessage();
-                log.error("{} is inactive: {}", config.nodeName(), refusal);
+            if (local.removalReason().isPresent()) {
+                inactiveReason =
+                        new RemovedException(self.id(), local.removalReason().get()).getMessage();
+                log.error("{} is inactive: {}", config.nodeName(), inactiveReason);
                 return;
             }
-            if (local.agreed().isEmpty()) {
-                choice.checkFresh();
+            if (local.acceptedPlan().isEmpty()) {
+                engineChoice.checkNoExistingData();
             }
-            if (local.returning()) {
-                new RetiredLog(layout).layAside(local.former().orElseThrow());
+            if (local.isRejoining()) {
+                new RetiredLog(layout).moveAside(local.formerIdentity().orElseThrow());
             }
-            Membership membership =
-                    formation.form(reason -> waitsFor = examination.trouble().orElse(reason));
-            examination.close();
-            Optional<MySqlProcess> engine =
-                    witness() ? Optional.empty() : Optional.of(choice.of(membership, local, what -> waitsFor = what));
+            Membership membership = bootstrap.form(
+                    reason -> waitReason = engineProbe.statusReason().orElse(reason));
+            engineProbe.close();
+            Optional<MySqlProcess> engine = isWitness()
+                    ? Optional.empty()
+                    : Optional.of(engineChoice.create(membership, local, what -> waitReason = what));
             ClusterMember joined = new ClusterMember(
                     config,
                     membership,
-                    own,
+                    self,
                     local,
                     store,
                     discovery,
@@ -498,11 +505,11 @@ public final class SharedDbNode implements AutoCloseable {
                     failure::complete,
                     unfinished);
             member = joined;
-            unfinished.forget();
+            unfinished.releaseOwnership();
 
-            operations = new Operations(own, joined, peerClient);
+            operations = new Operations(self, joined, peerClient);
             accountOperations = new AccountOperations(joined, view::accounts, peerClient);
-            view.joined(joined);
+            view.onJoined(joined);
             initialData.watch(joined);
             joined.role().addListener(management.monitor().roleListener());
             joined.start();
@@ -520,16 +527,16 @@ public final class SharedDbNode implements AutoCloseable {
      * @throws TimeoutException if the node is not ready in time; the message states what it is waiting for
      * @throws IllegalStateException if the node has failed
      */
-    public void awaitReady(Duration limit) throws InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + limit.toNanos();
+    public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!isReady()) {
             if (failure.isDone()) {
                 throw new IllegalStateException("node failed", failure.join());
             }
             if (System.nanoTime() > deadline) {
-                NodeStatus now = status();
-                throw new TimeoutException(config.nodeName() + " is not ready within " + limit.toMillis() + "ms: state="
-                        + now.state() + " " + now.reason());
+                NodeStatus current = status();
+                throw new TimeoutException(config.nodeName() + " is not ready within " + timeout.toMillis()
+                        + "ms: state=" + current.state() + " " + current.reason());
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }
@@ -537,13 +544,16 @@ public final class SharedDbNode implements AutoCloseable {
 
     /** Returns whether clients can use this node now. Does not block. */
     public boolean isReady() {
-        NodeStatus now = status();
-        boolean elected = now.state() == NodeState.LEADING || own.id().equals(now.leader());
-        boolean serving = elected ? now.writable() : now.state() == NodeState.FOLLOWING;
-        return serving && initialData.pending().isEmpty() && (now.readable() || witness()) && now.leader() != null;
+        NodeStatus current = status();
+        boolean elected = current.state() == NodeState.LEADING || self.id().equals(current.leader());
+        boolean serving = elected ? current.writable() : current.state() == NodeState.FOLLOWING;
+        return serving
+                && initialData.pendingReason().isEmpty()
+                && (current.readable() || isWitness())
+                && current.leader() != null;
     }
 
-    private boolean witness() {
+    private boolean isWitness() {
         return config.cluster().kind() == NodeKind.WITNESS;
     }
 
@@ -551,24 +561,32 @@ public final class SharedDbNode implements AutoCloseable {
     public NodeStatus status() {
         ClusterMember joined = member;
         if (joined != null) {
-            NodeStatus now = joined.status();
-            listenIfServing(now.state(), now.readable()); // A node that reports itself as serving must accept clients.
-            if (now.readable()) {
-                now = initialData.pending().map(now::because).orElse(now);
+            NodeStatus current = joined.status();
+            listenIfServing(
+                    current.state(), current.readable()); // A node that reports itself as serving must accept clients.
+            if (current.readable()) {
+                current = initialData
+                        .pendingReason()
+                        .map(current::withAddedReason)
+                        .orElse(current);
             }
-            if (now.writable() && view.fence().isClosed()) {
-                now = now.because(NodeStatus.RESTORING);
+            if (current.writable() && view.fence().isClosed()) {
+                current = current.withAddedReason(NodeStatus.RESTORING);
             }
-            return Optional.ofNullable(logins)
-                    .flatMap(LoginCheck::trouble)
+            return Optional.ofNullable(loginCheck)
+                    .flatMap(LoginCheck::problem)
                     .map(SharedDbNode::describe)
-                    .map(now::because)
-                    .orElse(now);
+                    .map(current::withAddedReason)
+                    .orElse(current);
         }
         Throwable cause = failure.getNow(null);
-        String why = cause == null ? refusal : String.valueOf(cause.getMessage());
+        String reason = cause == null ? inactiveReason : String.valueOf(cause.getMessage());
         return NodeStatus.withoutEngine(
-                why == null ? NodeState.STARTING : NodeState.FAILED, why == null ? waitsFor : why, 0, null, 0);
+                reason == null ? NodeState.STARTING : NodeState.FAILED,
+                reason == null ? waitReason : reason,
+                0,
+                null,
+                0);
     }
 
     /** Returns the port for clients, which opens when the node has started; see {@link #awaitReady}. */
@@ -599,9 +617,9 @@ public final class SharedDbNode implements AutoCloseable {
             }
             closed = true;
         }
-        joining.interrupt();
+        joinThread.interrupt();
         try {
-            joining.join();
+            joinThread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -609,7 +627,7 @@ public final class SharedDbNode implements AutoCloseable {
         if (joined != null) {
             joined.close();
         }
-        cleanup.close();
+        closer.close();
         log.info("{} stopped", config.nodeName());
     }
 
@@ -618,100 +636,105 @@ public final class SharedDbNode implements AutoCloseable {
         return Optional.ofNullable(member).map(ClusterMember::members).orElse(List.of());
     }
 
-    private Optional<Members> log() {
-        return Optional.ofNullable(member).flatMap(joined -> joined.keeper().members());
+    private Optional<Members> raftMembers() {
+        return Optional.ofNullable(member)
+                .flatMap(joined -> joined.membershipManager().members());
     }
 
-    private <T> CompletionStage<T> operations(Function<Operations, CompletionStage<T>> operation) {
-        Operations known = operations;
-        return known == null
-                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitsFor))
-                : operation.apply(known);
+    private <T> CompletionStage<T> withOperations(Function<Operations, CompletionStage<T>> operation) {
+        Operations delegate = operations;
+        return delegate == null
+                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitReason))
+                : operation.apply(delegate);
     }
 
-    private <T> CompletionStage<T> accounts(Function<AccountOperations, CompletionStage<T>> operation) {
-        AccountOperations known = accountOperations;
-        return known == null
-                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitsFor))
-                : operation.apply(known);
+    private <T> CompletionStage<T> withAccountOperations(Function<AccountOperations, CompletionStage<T>> operation) {
+        AccountOperations delegate = accountOperations;
+        return delegate == null
+                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitReason))
+                : operation.apply(delegate);
     }
 
     /** Serves requests from other nodes. */
-    private final class Cluster implements ClusterService {
+    private final class ClusterServiceHandler implements ClusterService {
         @Override
         public PeerReport report() {
             return new PeerReport(
                     config.cluster().name(),
                     config.cluster().size(),
-                    own,
-                    local.agreed().orElse(null),
-                    local.formed().isPresent(),
-                    local.agreed().isPresent() ? null : examination.found().orElse(null),
+                    self,
+                    local.acceptedPlan().orElse(null),
+                    local.formedCluster().isPresent(),
+                    local.acceptedPlan().isPresent()
+                            ? null
+                            : engineProbe.probeResult().orElse(null),
                     config.cluster().adopt(),
                     status(),
-                    log().orElse(null),
+                    raftMembers().orElse(null),
                     members(),
                     trust.fingerprint());
         }
 
         @Override
-        public Membership agree(Membership plan) {
-            return formation.agree(plan);
+        public Membership acceptPlan(Membership plan) {
+            return bootstrap.acceptPlan(plan);
         }
 
         @Override
         public CompletionStage<TransferResult> transfer(TransferRequest request) {
-            return operations(known -> known.transferHere(request));
+            return withOperations(delegate -> delegate.transferLocally(request));
         }
 
         @Override
         public CompletionStage<DrainRequest> drain(DrainRequest request) {
-            return operations(known -> known.drainHere(request));
+            return withOperations(delegate -> delegate.drainLocally(request));
         }
 
         @Override
         public CompletionStage<RemoveRequest> remove(RemoveRequest request) {
-            return operations(known -> known.removeHere(request));
+            return withOperations(delegate -> delegate.removeLocally(request));
         }
 
         @Override
         public CompletionStage<JoinResult> join(JoinRequest request) {
-            return operations(known -> known.join(request));
+            return withOperations(delegate -> delegate.join(request));
         }
 
         @Override
-        public CompletionStage<AccountAnswer> accounts(AccountQuery query) {
-            return SharedDbNode.this.accounts(known -> CompletableFuture.completedFuture(known.here(query)));
+        public CompletionStage<AccountResponse> accounts(AccountQuery query) {
+            return SharedDbNode.this.withAccountOperations(
+                    delegate -> CompletableFuture.completedFuture(delegate.findLocal(query)));
         }
 
         @Override
-        public CompletionStage<PasswordResult> password(PasswordRequest request) {
-            return SharedDbNode.this.accounts(known -> CompletableFuture.completedFuture(known.passwordHere(request)));
+        public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
+            return SharedDbNode.this.withAccountOperations(
+                    delegate -> CompletableFuture.completedFuture(delegate.resetPasswordLocally(request)));
         }
 
         @Override
-        public void announce(Member said) {
+        public void announce(Member announced) {
             ClusterMember joined = member;
             if (joined != null) {
-                joined.keeper().announced(said);
-            } else if (callers.size() < MAX_CALLERS) {
-                callers.add(said.api());
+                joined.membershipManager().onAnnouncement(announced);
+            } else if (announcedPeers.size() < MAX_ANNOUNCED_PEERS) {
+                announcedPeers.add(announced.apiAddress());
             }
         }
 
         @Override
-        public ForwardedResponse manage(ForwardedRequest request) throws Exception {
-            return management.server().answer(request);
+        public ForwardedResponse handleForwarded(ForwardedRequest request) throws Exception {
+            return management.server().handleForwarded(request);
         }
 
         @Override
-        public Optional<SnapshotSource> snapshot(CopyForm form) {
+        public Optional<SnapshotSource> snapshot(SnapshotFormat form) {
             return Optional.ofNullable(member).flatMap(joined -> joined.snapshot(form));
         }
     }
 
     /** Serves requests from the management API. */
-    private final class Management implements ManagementService {
+    private final class ManagementServiceHandler implements ManagementService {
         @Override
         public String clusterName() {
             return config.cluster().name();
@@ -719,12 +742,12 @@ public final class SharedDbNode implements AutoCloseable {
 
         @Override
         public Optional<String> clusterId() {
-            return local.formed().map(Membership::clusterId);
+            return local.formedCluster().map(Membership::clusterId);
         }
 
         @Override
         public Member member() {
-            return own;
+            return self;
         }
 
         @Override
@@ -733,13 +756,13 @@ public final class SharedDbNode implements AutoCloseable {
         }
 
         @Override
-        public Optional<Members> log() {
-            return SharedDbNode.this.log();
+        public Optional<Members> logMembers() {
+            return SharedDbNode.this.raftMembers();
         }
 
         @Override
         public CompletionStage<RemoveRequest> remove(RemoveRequest request) {
-            return operations(known -> known.remove(request));
+            return withOperations(delegate -> delegate.remove(request));
         }
 
         @Override
@@ -750,12 +773,12 @@ public final class SharedDbNode implements AutoCloseable {
 
         @Override
         public CompletionStage<TransferResult> transfer(TransferRequest request) {
-            return operations(known -> known.transfer(request));
+            return withOperations(delegate -> delegate.transfer(request));
         }
 
         @Override
         public CompletionStage<DrainRequest> drain(DrainRequest request) {
-            return operations(known -> known.drain(request));
+            return withOperations(delegate -> delegate.drain(request));
         }
 
         @Override
@@ -763,18 +786,18 @@ public final class SharedDbNode implements AutoCloseable {
             ClusterMember joined = member;
             return joined == null
                     ? CompletableFuture.failedFuture(
-                            new OperationException("this node is not a member yet: " + waitsFor))
+                            new OperationException("this node is not a member yet: " + waitReason))
                     : joined.role().reseed(reason);
         }
 
         @Override
         public CompletionStage<PeerReport> report(String address) {
-            return peerClient.report(PeerAddress.parse(address, own.apiPort()));
+            return peerClient.fetchReport(PeerAddress.parse(address, self.apiPort()));
         }
 
         @Override
         public CompletionStage<Member> announce(String address) {
-            return peerClient.announce(PeerAddress.parse(address, own.apiPort()), own);
+            return peerClient.announce(PeerAddress.parse(address, self.apiPort()), self);
         }
     }
 }

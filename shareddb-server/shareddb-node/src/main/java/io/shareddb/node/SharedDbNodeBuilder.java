@@ -41,14 +41,14 @@ public final class SharedDbNodeBuilder {
     /**
      * Sets the ports of this node.
      *
-     * @param mysql the port for MySQL clients
-     * @param ui the port of the web UI and the management API
-     * @param api the port for other nodes
+     * @param clientPort the port for MySQL clients
+     * @param adminPort the port of the web UI and the management API
+     * @param clusterPort the port for other nodes
      */
-    public SharedDbNodeBuilder ports(int mysql, int ui, int api) {
-        set(Setting.CLIENT_PORT, String.valueOf(mysql));
-        set(Setting.ADMIN_PORT, String.valueOf(ui));
-        return set(Setting.CLUSTER_PORT, String.valueOf(api));
+    public SharedDbNodeBuilder ports(int clientPort, int adminPort, int clusterPort) {
+        set(Setting.CLIENT_PORT, String.valueOf(clientPort));
+        set(Setting.ADMIN_PORT, String.valueOf(adminPort));
+        return set(Setting.CLUSTER_PORT, String.valueOf(clusterPort));
     }
 
     /** Sets any setting. The value has the same syntax as in an environment variable. */

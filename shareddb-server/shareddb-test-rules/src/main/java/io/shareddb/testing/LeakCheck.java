@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class LeakCheck implements AfterAllCallback {
     private static final int MAX_REPORTS = 10;
-    private static final long ENQUEUE_MILLIS = 10_000;
+    private static final long ENQUEUE_TIMEOUT_MILLIS = 10_000;
 
     private final BlockingQueue<String> reports = new LinkedBlockingQueue<>(MAX_REPORTS);
 
@@ -48,7 +48,7 @@ public final class LeakCheck implements AfterAllCallback {
         WeakReference<Object> marker = new WeakReference<>(new Object(), queue);
         try {
             System.gc();
-            queue.remove(ENQUEUE_MILLIS);
+            queue.remove(ENQUEUE_TIMEOUT_MILLIS);
         } finally {
             Reference.reachabilityFence(marker);
         }

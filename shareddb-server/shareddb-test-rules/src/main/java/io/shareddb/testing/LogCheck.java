@@ -52,9 +52,10 @@ public final class LogCheck implements BeforeAllCallback, AfterEachCallback, Aft
             root.addAppender(appender);
             Thread.setDefaultUncaughtExceptionHandler(
                     (thread, thrown) -> root.error("thread {} has died", thread.getName(), thrown));
-            ExtensionContext run = context.getRoot();
-            AutoCloseable lastCheck = () -> failOnUnexpected(run); // JUnit closes this after the last shared cluster.
-            run.getStore(ExtensionContext.Namespace.GLOBAL).put(LogCheck.class, lastCheck);
+            ExtensionContext rootContext = context.getRoot();
+            AutoCloseable lastCheck =
+                    () -> failOnUnexpected(rootContext); // JUnit closes this after the last shared cluster.
+            rootContext.getStore(ExtensionContext.Namespace.GLOBAL).put(LogCheck.class, lastCheck);
         }
     }
 
@@ -71,10 +72,10 @@ public final class LogCheck implements BeforeAllCallback, AfterEachCallback, Aft
     private void failOnUnexpected(ExtensionContext context) {
         List<String> logged = new ArrayList<>();
         entries.drainTo(logged);
-        for (Optional<ExtensionContext> at = Optional.of(context);
-                at.isPresent();
-                at = at.get().getParent()) {
-            AnnotationSupport.findAnnotation(at.get().getElement(), ExpectedLog.class).stream()
+        for (Optional<ExtensionContext> scope = Optional.of(context);
+                scope.isPresent();
+                scope = scope.get().getParent()) {
+            AnnotationSupport.findAnnotation(scope.get().getElement(), ExpectedLog.class).stream()
                     .flatMap(expected -> Stream.of(expected.value()))
                     .forEach(regex -> logged.removeIf(
                             Pattern.compile(regex).asPredicate().and(entry -> !entry.contains("LEAK:"))));

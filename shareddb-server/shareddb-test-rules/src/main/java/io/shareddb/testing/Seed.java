@@ -13,10 +13,10 @@ public final class Seed {
 
     /**
      * Prints and returns the seed. It is {@code shareddb.test.seed} if that is set, a random seed under {@code -Psoak},
-     * and {@code usual} otherwise.
+     * and {@code defaultSeed} otherwise.
      */
-    public static long of(long usual) {
-        long seed = Long.getLong(PROPERTY, Depth.current() == Depth.SOAK ? SOAK_SEED : usual);
+    public static long of(long defaultSeed) {
+        long seed = Long.getLong(PROPERTY, Depth.current() == Depth.SOAK ? SOAK_SEED : defaultSeed);
         System.out.println("Repeat this test with -D" + PROPERTY + "=" + seed);
         return seed;
     }

@@ -20,11 +20,11 @@ public record ApiToken(
         String createdAt,
         @Nullable String expiresAt,
         @Nullable String usedAt) {
-    static @Nullable String time(long millis) {
+    static @Nullable String formatTime(long millis) {
         return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
     }
 
-    public Scope granted() {
+    public Scope grantedScope() {
         return Scope.valueOf(scope.toUpperCase(Locale.ROOT));
     }
 }

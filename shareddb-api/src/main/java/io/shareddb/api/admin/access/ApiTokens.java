@@ -32,20 +32,21 @@ public final class ApiTokens {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** While the database is available, a revoked token remains valid for at most this long. */
-    private static final long FRESH_MILLIS = Duration.ofSeconds(5).toMillis();
+    private static final long CACHE_TTL_MILLIS = Duration.ofSeconds(5).toMillis();
 
-    private static final long USABLE_MILLIS = Duration.ofHours(1).toMillis();
-    private static final long NOTE_USE_MILLIS = Duration.ofMinutes(10).toMillis();
-    private static final long STUCK_MILLIS = 500;
-    private static final int MAX_KNOWN = 1000;
+    private static final long MAX_STALE_MILLIS = Duration.ofHours(1).toMillis();
+    private static final long RECORD_USE_INTERVAL_MILLIS =
+            Duration.ofMinutes(10).toMillis();
+    private static final long REFRESH_STALL_MILLIS = 500;
+    private static final int MAX_CACHE_SIZE = 1000;
 
     private final TokenRecords records;
     private final Clock clock;
-    private final Map<String, Known> known = new ConcurrentHashMap<>(); // The key is the token's hash.
+    private final Map<String, CachedToken> cache = new ConcurrentHashMap<>(); // The key is the token's hash.
     // Maps a token's hash to the start time of its refresh.
     private final Map<String, Long> refreshing = new ConcurrentHashMap<>();
 
-    private record Known(Token row, long sinceMillis) {}
+    private record CachedToken(Token row, long loadedMillis) {}
 
     /** A newly created token. Its secret value cannot be retrieved again later. */
     public record Created(ApiToken about, String token) {}
@@ -66,79 +67,81 @@ public final class ApiTokens {
         }
         String hash = hash(text);
         long now = clock.millis();
-        Known before = known.get(hash);
-        if (before == null) {
-            before = ask(hash, null, now);
-        } else if (now - before.sinceMillis() > FRESH_MILLIS) {
-            before = refresh(hash, before, now);
+        CachedToken cached = cache.get(hash);
+        if (cached == null) {
+            cached = load(hash, null, now);
+        } else if (now - cached.loadedMillis() > CACHE_TTL_MILLIS) {
+            cached = refresh(hash, cached, now);
         }
-        return Optional.ofNullable(before)
-                .map(Known::row)
+        return Optional.ofNullable(cached)
+                .map(CachedToken::row)
                 .filter(row -> row.expiresMillis() == 0 || row.expiresMillis() > now)
                 .map(ApiTokens::describe);
     }
 
     /** Reloads a cached token. While one request is stalled on the database, other requests use the cached entry. */
-    private @Nullable Known refresh(String hash, Known before, long now) {
-        Long began = refreshing.putIfAbsent(hash, now);
-        if (began != null && now - began > STUCK_MILLIS && now - before.sinceMillis() < USABLE_MILLIS) {
-            return before;
+    private @Nullable CachedToken refresh(String hash, CachedToken cached, long now) {
+        Long refreshStartMillis = refreshing.putIfAbsent(hash, now);
+        if (refreshStartMillis != null
+                && now - refreshStartMillis > REFRESH_STALL_MILLIS
+                && now - cached.loadedMillis() < MAX_STALE_MILLIS) {
+            return cached;
         }
         try {
-            return ask(hash, before, now);
+            return load(hash, cached, now);
         } finally {
             refreshing.remove(hash, now);
         }
     }
 
-    private @Nullable Known ask(String hash, @Nullable Known before, long now) {
+    private @Nullable CachedToken load(String hash, @Nullable CachedToken cached, long now) {
         Optional<Token> found;
         try {
             found = records.find(hash);
         } catch (ProblemException e) { // Fall back to the cached entry if it is recent enough.
-            if (before != null && now - before.sinceMillis() < USABLE_MILLIS) {
-                return before;
+            if (cached != null && now - cached.loadedMillis() < MAX_STALE_MILLIS) {
+                return cached;
             }
             throw e;
         }
         if (found.isEmpty()) {
-            known.remove(hash);
+            cache.remove(hash);
             return null;
         }
-        if (known.size() >= MAX_KNOWN) {
-            known.clear();
+        if (cache.size() >= MAX_CACHE_SIZE) {
+            cache.clear();
         }
-        Known next = new Known(found.get(), now);
-        known.put(hash, next);
-        if (now - next.row().usedMillis() > NOTE_USE_MILLIS) {
+        CachedToken loaded = new CachedToken(found.get(), now);
+        cache.put(hash, loaded);
+        if (now - loaded.row().usedMillis() > RECORD_USE_INTERVAL_MILLIS) {
             records.recordUse(hash, now);
         }
-        return next;
+        return loaded;
     }
 
     /**
      * Creates and stores a token.
      *
-     * @param life the token's lifetime; null if it is valid until it is revoked
+     * @param lifetime the token's lifetime; null if it is valid until it is revoked
      */
-    public Created add(String name, Scope scope, @Nullable Duration life, String by) {
+    public Created add(String name, Scope scope, @Nullable Duration lifetime, String createdBy) {
         byte[] random = new byte[RANDOM_BYTES];
         RANDOM.nextBytes(random);
         String text = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         String hash = hash(text);
         String id = "t-" + hash.substring(0, 8);
         long now = clock.millis();
-        long expires = life == null ? 0 : now + life.toMillis();
-        Token token = new Token(id, name, scope.label(), by, now, expires, 0);
+        long expires = lifetime == null ? 0 : now + lifetime.toMillis();
+        Token token = new Token(id, name, scope.label(), createdBy, now, expires, 0);
         records.add(hash, token);
         return new Created(describe(token), text);
     }
 
     public void revoke(String id) {
         boolean deleted = records.delete(id);
-        known.clear();
+        cache.clear();
         if (!deleted) {
-            throw missing(id);
+            throw noSuchToken(id);
         }
     }
 
@@ -151,10 +154,10 @@ public final class ApiTokens {
         return list().stream()
                 .filter(token -> token.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> missing(id));
+                .orElseThrow(() -> noSuchToken(id));
     }
 
-    private static ProblemException missing(String id) {
+    private static ProblemException noSuchToken(String id) {
         return new ProblemException(new Problem(
                 404,
                 "no-such-token",
@@ -168,9 +171,9 @@ public final class ApiTokens {
                 token.name(),
                 token.scope(),
                 token.createdBy(),
-                String.valueOf(ApiToken.time(token.createdMillis())),
-                ApiToken.time(token.expiresMillis()),
-                ApiToken.time(token.usedMillis()));
+                String.valueOf(ApiToken.formatTime(token.createdMillis())),
+                ApiToken.formatTime(token.expiresMillis()),
+                ApiToken.formatTime(token.usedMillis()));
     }
 
     private static String hash(String token) {

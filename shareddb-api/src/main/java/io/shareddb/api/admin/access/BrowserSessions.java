@@ -18,36 +18,36 @@ import java.util.Optional;
  * Thread-safe.
  */
 public final class BrowserSessions {
-    public static final Duration LIFE = Duration.ofHours(12);
-    private static final String ABOUT = "browser session";
+    public static final Duration LIFETIME = Duration.ofHours(12);
+    private static final String ASSOCIATED_DATA = "browser session";
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Sealer sealer;
+    private final AeadCipher cipher;
     private final Clock clock;
-    private final Logouts logouts;
+    private final RevokedSessions revokedSessions;
 
-    public BrowserSessions(Sealer sealer, LogoutRecords records, Clock clock) {
-        this.logouts = new Logouts(records, clock);
-        this.sealer = sealer;
+    public BrowserSessions(AeadCipher cipher, LogoutRecords records, Clock clock) {
+        this.revokedSessions = new RevokedSessions(records, clock);
+        this.cipher = cipher;
         this.clock = clock;
     }
 
-    public BrowserSession begin(Caller.Login login, Scope scope) {
-        long expires = clock.millis() + LIFE.toMillis();
-        return new BrowserSession(random(), random(), login.user(), login.password(), scope, expires);
+    public BrowserSession create(Caller.Login login, Scope scope) {
+        long expires = clock.millis() + LIFETIME.toMillis();
+        return new BrowserSession(randomToken(), randomToken(), login.user(), login.password(), scope, expires);
     }
 
-    private static String random() {
+    private static String randomToken() {
         byte[] bytes = new byte[18];
         RANDOM.nextBytes(bytes);
         return Base64.getUrlEncoder().encodeToString(bytes);
     }
 
-    public String cookie(BrowserSession session) {
+    public String toCookie(BrowserSession session) {
         try {
             return Base64.getUrlEncoder()
                     .withoutPadding()
-                    .encodeToString(sealer.seal(ClusterJson.mapper().writeValueAsBytes(session), ABOUT));
+                    .encodeToString(cipher.encrypt(ClusterJson.mapper().writeValueAsBytes(session), ASSOCIATED_DATA));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot serialize the login as JSON", e);
         }
@@ -57,22 +57,23 @@ public final class BrowserSessions {
      * Returns the session in {@code cookie}, or empty if the session is not from this cluster, has expired or was
      * revoked. May block.
      */
-    public Optional<BrowserSession> open(String cookie) {
+    public Optional<BrowserSession> fromCookie(String cookie) {
         try {
-            Optional<byte[]> content = sealer.open(Base64.getUrlDecoder().decode(cookie), ABOUT);
+            Optional<byte[]> content = cipher.decrypt(Base64.getUrlDecoder().decode(cookie), ASSOCIATED_DATA);
             if (content.isEmpty()) {
                 return Optional.empty();
             }
             BrowserSession session = ClusterJson.mapper().readValue(content.get(), BrowserSession.class);
             return Optional.of(session)
-                    .filter(open -> open.expiresMillis() > clock.millis() && !logouts.contains(open));
+                    .filter(candidate ->
+                            candidate.expiresMillis() > clock.millis() && !revokedSessions.contains(candidate));
         } catch (IllegalArgumentException | IOException e) {
             return Optional.empty(); // The cookie is malformed or was written by another version.
         }
     }
 
     /** Revokes {@code session}. This node rejects it immediately. */
-    public void end(BrowserSession session) {
-        logouts.add(session);
+    public void revoke(BrowserSession session) {
+        revokedSessions.add(session);
     }
 }

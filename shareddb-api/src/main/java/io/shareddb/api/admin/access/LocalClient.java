@@ -18,9 +18,9 @@ public final class LocalClient {
      * A node closes the connection on a larger unauthenticated upload, so a small probe request locates the token file
      * first.
      */
-    private static final int REPEATABLE_BYTES = 4096;
+    private static final int MAX_RETRYABLE_BODY_BYTES = 4096;
 
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
     private LocalClient() {}
 
@@ -28,28 +28,29 @@ public final class LocalClient {
      * Sends a request like {@link HttpClient#send}. If the node requires authentication and names its token file, the
      * request is retried with that token. If the file cannot be read, this method returns the node's 401 response.
      */
-    public static <T> HttpResponse<T> send(HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> body)
+    public static <T> HttpResponse<T> send(
+            HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> bodyHandler)
             throws IOException, InterruptedException {
         if (request.bodyPublisher()
-                        .filter(file -> file.contentLength() > REPEATABLE_BYTES)
+                        .filter(file -> file.contentLength() > MAX_RETRYABLE_BODY_BYTES)
                         .isPresent()
                 && request.headers().firstValue("Authorization").isEmpty()) {
             HttpRequest probe = HttpRequest.newBuilder(request.uri().resolve("/v1/cluster"))
-                    .timeout(PROBE_LIMIT)
+                    .timeout(PROBE_TIMEOUT)
                     .build();
-            Optional<String> token = token(request, http.send(probe, HttpResponse.BodyHandlers.discarding()));
-            return http.send(token.map(found -> withToken(request, found)).orElse(request), body);
+            Optional<String> token = readToken(request, http.send(probe, HttpResponse.BodyHandlers.discarding()));
+            return http.send(token.map(found -> withToken(request, found)).orElse(request), bodyHandler);
         }
-        HttpResponse<T> answer = http.send(request, body);
-        if (answer.statusCode() != 401
+        HttpResponse<T> response = http.send(request, bodyHandler);
+        if (response.statusCode() != 401
                 || request.headers().firstValue("Authorization").isPresent()) {
-            return answer;
+            return response;
         }
-        Optional<String> token = token(request, answer);
+        Optional<String> token = readToken(request, response);
         if (token.isEmpty()) {
-            return answer;
+            return response;
         }
-        return http.send(withToken(request, token.get()), body);
+        return http.send(withToken(request, token.get()), bodyHandler);
     }
 
     private static HttpRequest withToken(HttpRequest request, String token) {
@@ -58,9 +59,9 @@ public final class LocalClient {
                 .build();
     }
 
-    private static Optional<String> token(HttpRequest request, HttpResponse<?> refusal) {
+    private static Optional<String> readToken(HttpRequest request, HttpResponse<?> unauthorized) {
         try {
-            Optional<Path> file = LocalToken.fileIn(refusal);
+            Optional<Path> file = LocalToken.findTokenFile(unauthorized);
             return file.isPresent()
                             && InetAddress.getByName(request.uri().getHost()).isLoopbackAddress()
                     ? LocalToken.read(file.get(), request.uri())

@@ -35,11 +35,11 @@ public record LocalToken(String text, Path file) {
     static final String PREFIX = "local-";
     private static final String SCHEME = "Shareddb-Local";
     private static final Pattern CHALLENGE = Pattern.compile(SCHEME + " file=\"([^\"]+)\"");
-    private static final Pattern TEXT = Pattern.compile(PREFIX + "([0-9]+)-[A-Za-z0-9_-]{43}");
+    private static final Pattern TOKEN_PATTERN = Pattern.compile(PREFIX + "([0-9]+)-[A-Za-z0-9_-]{43}");
     private static final int RANDOM_BYTES = 32;
 
     /** Creates a token for the management API on {@code port} and writes it to {@code file}. */
-    public static LocalToken make(Path file, int port) throws IOException {
+    public static LocalToken create(Path file, int port) throws IOException {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         String text =
@@ -48,8 +48,8 @@ public record LocalToken(String text, Path file) {
         return new LocalToken(text, file.toAbsolutePath());
     }
 
-    public boolean matches(String shown) {
-        return MessageDigest.isEqual(text.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));
+    public boolean matches(String presented) {
+        return MessageDigest.isEqual(text.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the {@code WWW-Authenticate} value that directs a client to the token file. */
@@ -58,12 +58,12 @@ public record LocalToken(String text, Path file) {
     }
 
     /** Returns the token file that a node names in its response, or empty if the response names none. */
-    static Optional<Path> fileIn(HttpResponse<?> refusal) {
-        for (String challenge : refusal.headers().allValues("WWW-Authenticate")) {
-            Matcher found = CHALLENGE.matcher(challenge);
-            if (found.find()) {
+    static Optional<Path> findTokenFile(HttpResponse<?> response) {
+        for (String challenge : response.headers().allValues("WWW-Authenticate")) {
+            Matcher matcher = CHALLENGE.matcher(challenge);
+            if (matcher.find()) {
                 try {
-                    return Optional.of(Path.of(URI.create(found.group(1))));
+                    return Optional.of(Path.of(URI.create(matcher.group(1))));
                 } catch (IllegalArgumentException e) {
                     return Optional.empty(); // The server is not a Shared DB node.
                 }
@@ -79,7 +79,7 @@ public record LocalToken(String text, Path file) {
      */
     public static Optional<String> read(Path file, URI url) throws IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        Matcher token = TEXT.matcher(text);
+        Matcher token = TOKEN_PATTERN.matcher(text);
         return token.matches() && token.group(1).equals(String.valueOf(url.getPort()))
                 ? Optional.of(text)
                 : Optional.empty();

@@ -23,7 +23,7 @@ public record DigestTotals(
         List<Latency> latencies,
         List<Double> trend) {
     /** The number of buckets in a trend. */
-    public static final int TREND = 12;
+    public static final int TREND_BUCKETS = 12;
 
     public DigestTotals {
         latencies = List.copyOf(latencies);

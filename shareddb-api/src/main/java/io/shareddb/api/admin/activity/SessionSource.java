@@ -15,5 +15,5 @@ public interface SessionSource {
      * @throws io.shareddb.api.admin.ProblemException if {@code caller} lacks the permission, or if the termination
      *     fails
      */
-    boolean end(Caller caller, long id, boolean queryOnly);
+    boolean kill(Caller caller, long id, boolean queryOnly);
 }

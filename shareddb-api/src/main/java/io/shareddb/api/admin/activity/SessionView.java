@@ -57,21 +57,21 @@ public record SessionView(
     }
 
     /** Returns a copy of this view, merged with the view from the node that executes the session's statements. */
-    public SessionView at(SessionView there, @Nullable String blocker) {
+    public SessionView mergeRemote(SessionView remote, @Nullable String blocker) {
         return new SessionView(
                 id,
                 user,
                 client,
                 program,
                 node,
-                there.engineNode,
+                remote.engineNode,
                 database,
-                isIdle() || there.isIdle() ? state : there.state,
-                there.engineState,
+                isIdle() || remote.isIdle() ? state : remote.state,
+                remote.engineState,
                 seconds,
                 statement,
-                there.rowsRead,
-                there.transaction == null ? transaction : there.transaction,
+                remote.rowsRead,
+                remote.transaction == null ? transaction : remote.transaction,
                 tiedBy,
                 blocker);
     }

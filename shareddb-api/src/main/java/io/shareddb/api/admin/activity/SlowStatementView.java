@@ -27,7 +27,8 @@ public record SlowStatementView(
         long rowsChanged,
         boolean failed,
         @Nullable String reason) {
-    public SlowStatementView explained(@Nullable String why, @Nullable Long read) {
-        return new SlowStatementView(at, millis, user, node, database, text, read, rowsSent, rowsChanged, failed, why);
+    public SlowStatementView withReason(@Nullable String newReason, @Nullable Long newRowsRead) {
+        return new SlowStatementView(
+                at, millis, user, node, database, text, newRowsRead, rowsSent, rowsChanged, failed, newReason);
     }
 }

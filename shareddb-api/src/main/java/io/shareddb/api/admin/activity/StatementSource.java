@@ -14,5 +14,5 @@ public interface StatementSource {
     List<DigestTotals> statements(Caller caller, Duration range);
 
     /** Returns the slow statements that {@code caller} may see. */
-    List<NodeSlowStatement> slow(Caller caller, Duration range);
+    List<NodeSlowStatement> slowStatements(Caller caller, Duration range);
 }

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuditChain {
     /** The hash that precedes the first entry. */
-    static final String START = AuditRecords.START_HASH;
+    static final String START_HASH = AuditRecords.START_HASH;
 
-    private String last = START;
+    private String lastHash = START_HASH;
     private long entries;
     private long number;
     private @Nullable String problem;
@@ -46,16 +46,16 @@ public final class AuditChain {
         AuditChain chain = new AuditChain();
         BufferedReader lines = new BufferedReader(export);
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            int blank = line.indexOf(' ');
-            if (!chain.add(line.substring(0, Math.max(0, blank)), line.substring(blank + 1))) {
+            int separator = line.indexOf(' ');
+            if (!chain.add(line.substring(0, Math.max(0, separator)), line.substring(separator + 1))) {
                 break;
             }
         }
         return chain.result();
     }
 
-    static String hash(String before, String entry) {
-        return Digests.sha256Hex(before + "\n" + entry);
+    static String hash(String previousHash, String entry) {
+        return Digests.sha256Hex(previousHash + "\n" + entry);
     }
 
     /**
@@ -63,23 +63,23 @@ public final class AuditChain {
      * not match.
      */
     boolean add(String hash, String entry) {
-        long next = number(entry);
-        if (next != number + 1) {
-            problem = next < 0
+        long entryNumber = parseNumber(entry);
+        if (entryNumber != number + 1) {
+            problem = entryNumber < 0
                     ? "the line after entry " + number + " is not a valid entry"
-                    : "entry " + (number + 1) + " is missing: entry " + next + " follows entry " + number;
-        } else if (!hash(last, entry).equals(hash)) {
-            problem = "entry " + next + " was altered, or an earlier entry was replaced";
+                    : "entry " + (number + 1) + " is missing: entry " + entryNumber + " follows entry " + number;
+        } else if (!hash(lastHash, entry).equals(hash)) {
+            problem = "entry " + entryNumber + " was altered, or an earlier entry was replaced";
         } else {
-            last = hash;
-            number = next;
+            lastHash = hash;
+            number = entryNumber;
             entries++;
             return true;
         }
         return false;
     }
 
-    private static long number(String entry) {
+    private static long parseNumber(String entry) {
         try {
             return ClusterJson.mapper().readTree(entry).path("number").asLong(-1);
         } catch (JsonProcessingException e) {
@@ -88,6 +88,6 @@ public final class AuditChain {
     }
 
     Result result() {
-        return new Result(entries, last, problem);
+        return new Result(entries, lastHash, problem);
     }
 }

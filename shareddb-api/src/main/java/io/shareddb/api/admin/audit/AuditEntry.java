@@ -30,7 +30,7 @@ public record AuditEntry(
         String result,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String reason,
         String request) {
-    AuditEntry numbered(long next) {
-        return new AuditEntry(next, at, user, address, client, node, action, result, reason, request);
+    AuditEntry withNumber(long newNumber) {
+        return new AuditEntry(newNumber, at, user, address, client, node, action, result, reason, request);
     }
 }

@@ -2,7 +2,7 @@ package io.shareddb.api.admin.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.metadata.AuditRecords;
 import io.shareddb.api.admin.metadata.AuditRecords.Batch;
 import io.shareddb.api.admin.metadata.AuditRecords.Entry;
@@ -18,11 +18,11 @@ import java.util.Optional;
  * hash is also stored encrypted with a key that only nodes have. Thread-safe; methods block.
  */
 public final class AuditLog {
-    private static final String ABOUT = "audit head";
-    private static final int PAGE = 1000;
+    private static final String ASSOCIATED_DATA = "audit head";
+    private static final int PAGE_SIZE = 1000;
 
     private final AuditRecords records;
-    private final Sealer sealer;
+    private final AeadCipher cipher;
 
     /** A stored entry and its hash. */
     public record Line(String hash, String entry) {
@@ -35,9 +35,9 @@ public final class AuditLog {
         }
     }
 
-    public AuditLog(AuditRecords records, Sealer sealer) {
+    public AuditLog(AuditRecords records, AeadCipher cipher) {
         this.records = records;
-        this.sealer = sealer;
+        this.cipher = cipher;
     }
 
     /** Appends {@code entries} in order, and returns once a quorum has stored them. */
@@ -48,15 +48,15 @@ public final class AuditLog {
             String hash = head.hash();
             for (AuditEntry entry : entries) {
                 number++;
-                String text = text(entry.numbered(number));
+                String text = toJson(entry.withNumber(number));
                 hash = AuditChain.hash(hash, text);
                 chained.add(new Entry(number, hash, text));
             }
-            return new Batch(chained, newHead(number, hash, head.number() == 0 || isSealed(head)));
+            return new Batch(chained, newHead(number, hash, head.number() == 0 || hasValidSeal(head)));
         });
     }
 
-    private static String text(AuditEntry entry) {
+    private static String toJson(AuditEntry entry) {
         try {
             return ClusterJson.mapper().writeValueAsString(entry);
         } catch (JsonProcessingException e) {
@@ -71,7 +71,8 @@ public final class AuditLog {
      *     seal would vouch for a forged chain
      */
     private Head newHead(long number, String hash, boolean genuine) {
-        return new Head(number, hash, genuine ? sealer.seal(sealedText(number, hash), ABOUT) : new byte[0]);
+        return new Head(
+                number, hash, genuine ? cipher.encrypt(sealedText(number, hash), ASSOCIATED_DATA) : new byte[0]);
     }
 
     private static byte[] sealedText(long number, String hash) {
@@ -79,15 +80,15 @@ public final class AuditLog {
     }
 
     /** Re-encrypts the last hash if the cluster secret has changed. The leader calls this method periodically. */
-    public void renew() {
+    public void reencryptHead() {
         Head head = records.head();
-        if (head.number() > 0 && !sealer.isCurrent(head.seal(), ABOUT) && isSealed(head)) {
-            records.updateHead(locked -> newHead(locked.number(), locked.hash(), isSealed(locked)));
+        if (head.number() > 0 && !cipher.usesCurrentKey(head.seal(), ASSOCIATED_DATA) && hasValidSeal(head)) {
+            records.updateHead(locked -> newHead(locked.number(), locked.hash(), hasValidSeal(locked)));
         }
     }
 
-    private boolean isSealed(Head head) {
-        return sealer.open(head.seal(), ABOUT)
+    private boolean hasValidSeal(Head head) {
+        return cipher.decrypt(head.seal(), ASSOCIATED_DATA)
                 .filter(text -> java.util.Arrays.equals(text, sealedText(head.number(), head.hash())))
                 .isPresent();
     }
@@ -97,19 +98,19 @@ public final class AuditLog {
     }
 
     /** Returns up to {@code limit} entries with numbers below {@code before}, newest first. */
-    public List<Line> page(long before, int limit) {
-        return lines(records.before(before, limit));
+    public List<Line> pageBefore(long before, int limit) {
+        return toLines(records.before(before, limit));
     }
 
     /**
      * Returns the next page of entries with numbers above {@code after}, oldest first. The list is empty at the end of
      * the log.
      */
-    public List<Line> next(long after) {
-        return lines(records.after(after, PAGE));
+    public List<Line> pageAfter(long after) {
+        return toLines(records.after(after, PAGE_SIZE));
     }
 
-    private static List<Line> lines(List<Entry> entries) {
+    private static List<Line> toLines(List<Entry> entries) {
         return entries.stream()
                 .map(entry -> new Line(entry.hash(), entry.text()))
                 .toList();
@@ -120,9 +121,9 @@ public final class AuditLog {
         Head head = records.head();
         AuditChain chain = new AuditChain();
         while (chain.result().entries() < head.number()) {
-            List<Line> lines = next(chain.result().entries());
+            List<Line> lines = pageAfter(chain.result().entries());
             if (lines.isEmpty()) {
-                return wrong(
+                return failure(
                         chain, "entries after " + chain.result().entries() + " are missing, up to " + head.number());
             }
             for (Line line : lines) {
@@ -131,16 +132,16 @@ public final class AuditLog {
                 }
             }
         }
-        boolean beyond = head.number() == 0 && !next(0).isEmpty();
-        if (beyond
+        boolean entriesWithoutHead = head.number() == 0 && !pageAfter(0).isEmpty();
+        if (entriesWithoutHead
                 || (head.number() > 0
-                        && (!isSealed(head) || !chain.result().hash().equals(head.hash())))) {
-            return wrong(chain, "the entire audit log was replaced: its last hash was not written by a node");
+                        && (!hasValidSeal(head) || !chain.result().hash().equals(head.hash())))) {
+            return failure(chain, "the entire audit log was replaced: its last hash was not written by a node");
         }
         return chain.result();
     }
 
-    private static AuditChain.Result wrong(AuditChain chain, String problem) {
+    private static AuditChain.Result failure(AuditChain chain, String problem) {
         return new AuditChain.Result(
                 chain.result().entries(),
                 chain.result().hash(),

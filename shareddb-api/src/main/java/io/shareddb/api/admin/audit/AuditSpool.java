@@ -53,8 +53,8 @@ final class AuditSpool {
     /** Adds {@code entry} and blocks until it is on disk. Returns false if the spool is full. */
     synchronized boolean add(AuditEntry entry) {
         // Refused requests must not crowd out actual changes.
-        int room = entry.reason() == null ? MAX_ENTRIES : MAX_ENTRIES / 2;
-        if (entries.size() >= room) {
+        int capacity = entry.reason() == null ? MAX_ENTRIES : MAX_ENTRIES / 2;
+        if (entries.size() >= capacity) {
             return false;
         }
         entries.add(entry);
@@ -82,19 +82,20 @@ final class AuditSpool {
     synchronized void remove(int count) {
         entries.subList(0, count).clear();
         try {
-            Path next = file.resolveSibling(file.getFileName() + ".new");
-            write(next, entries, StandardOpenOption.TRUNCATE_EXISTING);
-            DurableFiles.move(next, file);
+            Path temporary = file.resolveSibling(file.getFileName() + ".new");
+            write(temporary, entries, StandardOpenOption.TRUNCATE_EXISTING);
+            DurableFiles.move(temporary, file);
         } catch (IOException e) {
             log.warn("audit entries may be recorded twice after a restart: {}", FailureText.of(e));
         }
     }
 
     /** Writes each entry after a line break, so that a torn entry cannot damage the next one. */
-    private static void write(Path to, List<AuditEntry> some, StandardOpenOption mode) throws IOException {
+    private static void write(Path target, List<AuditEntry> batch, StandardOpenOption mode) throws IOException {
         try (OutputStream out = new BufferedOutputStream(
-                Files.newOutputStream(to, StandardOpenOption.CREATE, mode, StandardOpenOption.DSYNC), BUFFER_BYTES)) {
-            for (AuditEntry entry : some) {
+                Files.newOutputStream(target, StandardOpenOption.CREATE, mode, StandardOpenOption.DSYNC),
+                BUFFER_BYTES)) {
+            for (AuditEntry entry : batch) {
                 out.write('\n');
                 out.write(ClusterJson.mapper().writeValueAsBytes(entry));
             }

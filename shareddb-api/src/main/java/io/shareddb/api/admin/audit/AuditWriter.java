@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
 public final class AuditWriter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditWriter.class);
 
-    private static final int AT_ONCE = 100;
-    private static final long AGAIN_MILLIS = 1000;
-    private static final long CLOSE_MILLIS = 3000;
+    private static final int BATCH_SIZE = 100;
+    private static final long RETRY_DELAY_MILLIS = 1000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 3000;
 
-    private final AuditLog audit;
+    private final AuditLog auditLog;
     private final String node;
     private final AuditSpool spool;
     private final Thread thread;
@@ -32,9 +32,9 @@ public final class AuditWriter implements AutoCloseable {
      * @param node the name of this node
      * @param spoolFile the file that holds entries until a leader is available
      */
-    public AuditWriter(AuditLog audit, String node, Path spoolFile) throws IOException {
+    public AuditWriter(AuditLog auditLog, String node, Path spoolFile) throws IOException {
         this.spool = new AuditSpool(spoolFile);
-        this.audit = audit;
+        this.auditLog = auditLog;
         this.node = node;
         thread = new Thread(this::run, node + "-audit");
         thread.setDaemon(true);
@@ -76,26 +76,26 @@ public final class AuditWriter implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                List<AuditEntry> next = spool.peek(AT_ONCE);
-                write(next);
-                spool.remove(next.size());
+                List<AuditEntry> batch = spool.peek(BATCH_SIZE);
+                writeWithRetry(batch);
+                spool.remove(batch.size());
             }
         } catch (InterruptedException e) {
             log.debug("pending audit entries will be written after the next start");
         }
     }
 
-    private void write(List<AuditEntry> entries) throws InterruptedException {
+    private void writeWithRetry(List<AuditEntry> entries) throws InterruptedException {
         while (true) {
             try {
-                audit.append(entries);
+                auditLog.append(entries);
                 return;
             } catch (ProblemException e) {
                 log.debug("{} audit entries are pending: {}", entries.size(), e.getMessage());
             } catch (RuntimeException e) {
                 log.warn("{} audit entries are pending", entries.size(), e);
             }
-            TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
         }
     }
 
@@ -104,7 +104,7 @@ public final class AuditWriter implements AutoCloseable {
     public void close() {
         thread.interrupt();
         try {
-            thread.join(CLOSE_MILLIS);
+            thread.join(CLOSE_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

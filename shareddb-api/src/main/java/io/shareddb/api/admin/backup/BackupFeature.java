@@ -34,40 +34,40 @@ import org.slf4j.LoggerFactory;
 /** Provides backups, restores, branches and point-in-time queries on one node. Thread-safe. */
 public final class BackupFeature implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
-    private static final Duration TICK = Duration.ofMillis(250);
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
 
     private final BackupHost host;
-    private final Timeline timeline;
-    private final PastStates states;
-    private final PastStateCache cache;
+    private final RestorePointResolver resolver;
+    private final PointInTimeInstances instances;
+    private final PointInTimeCache cache;
     private final Backups backups;
     private final Restores restores;
     private final Branches branches;
     private final BackupStarter starter;
-    private final ScheduledExecutorService threads =
+    private final ScheduledExecutorService executor =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("backups", true));
 
     /** Deletes the files that an earlier process left, and starts the schedule. */
     public BackupFeature(BackupHost host, ClusterMonitor monitor, NodeRequests nodes, OperationRegistry operations) {
         this.host = host;
         DirectoryStore directory =
-                new DirectoryStore(monitor.own().name(), host.settings().directory());
+                new DirectoryStore(monitor.localMember().name(), host.settings().directory());
         deleteLeftovers(directory, host.scratchDirectory());
-        timeline = new Timeline(
+        resolver = new RestorePointResolver(
                 host,
                 new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name),
                 monitor);
-        states = new PastStates(timeline);
-        cache = new PastStateCache(states);
-        backups = new Backups(timeline, states);
-        restores = new Restores(timeline, cache, backups);
-        branches = new Branches(states, directory.name());
-        starter = new BackupStarter(timeline, backups, operations);
-        BackupScheduler scheduler = new BackupScheduler(timeline, starter);
-        RepeatedTask.schedule(threads, TICK, "complete a restore", restores::recover);
-        RepeatedTask.schedule(threads, TICK, "run the backup schedule", () -> {
+        instances = new PointInTimeInstances(resolver);
+        cache = new PointInTimeCache(instances);
+        backups = new Backups(resolver, instances);
+        restores = new Restores(resolver, cache, backups);
+        branches = new Branches(instances, directory.name());
+        starter = new BackupStarter(resolver, backups, operations);
+        BackupScheduler scheduler = new BackupScheduler(resolver, starter);
+        RepeatedTask.schedule(executor, TICK_INTERVAL, "complete a restore", restores::recover);
+        RepeatedTask.schedule(executor, TICK_INTERVAL, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
-            cache.dropExpired();
+            cache.evictExpired();
             scheduler.tick(Instant.now());
         });
     }
@@ -83,8 +83,8 @@ public final class BackupFeature implements AutoCloseable {
         }
     }
 
-    public Timeline timeline() {
-        return timeline;
+    public RestorePointResolver resolver() {
+        return resolver;
     }
 
     public Backups backups() {
@@ -107,16 +107,16 @@ public final class BackupFeature implements AutoCloseable {
      * Returns a source of read-only sessions on the data as of a sequence number, a time or a backup. That data has no
      * user accounts, so only administrators may connect.
      */
-    public SqlConnections at(String when) {
+    public SqlConnections connectionsAt(String pointInTime) {
         return (caller, options) -> {
             if (!caller.scope().includes(Scope.ADMIN)) {
                 throw new ProblemException(Problem.forbidden("a point-in-time query requires the scope admin"));
             }
-            RestorePoint point = await(job -> timeline.at(when));
+            RestorePoint point = runJob(job -> resolver.resolve(pointInTime));
             String seq = String.valueOf(point.seq().orElse(0));
-            PastStateCache.Lease lease = await(job -> cache.lease(point, job));
+            PointInTimeCache.Lease lease = runJob(job -> cache.lease(point, job));
             try {
-                EngineAccess engine = lease.state().engine().access();
+                EngineAccess engine = lease.instance().engine().access();
                 Caller reader = new Caller(
                         caller.name(),
                         Scope.READ,
@@ -126,9 +126,9 @@ public final class BackupFeature implements AutoCloseable {
                         new InetSocketAddress(engine.host(), engine.port()),
                         reader,
                         new SqlConnections.Options(options.database(), false, "", options.limit()));
-                return new PastSqlSession(
+                return new PointInTimeSession(
                         session,
-                        new SqlSession.Origin(timeline.monitor().own().name(), "branch", seq),
+                        new SqlSession.Origin(resolver.monitor().localMember().name(), "branch", seq),
                         lease,
                         new AtomicBoolean());
             } catch (SQLException | RuntimeException e) {
@@ -138,9 +138,9 @@ public final class BackupFeature implements AutoCloseable {
         };
     }
 
-    private <T> T await(Job.Body<T> work) {
+    private <T> T runJob(BackupJob.Body<T> work) {
         try {
-            return Job.run(host, Optional.empty(), work);
+            return BackupJob.run(host, Optional.empty(), work);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ProblemException(Problem.unavailable("this node is shutting down"));
@@ -149,7 +149,7 @@ public final class BackupFeature implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
-        states.close();
+        executor.shutdownNow();
+        instances.close();
     }
 }

@@ -34,7 +34,7 @@ public interface BackupHost {
     LogArchive archive();
 
     /** Returns false if the cluster adopted an existing database, whose content is not in the Raft log. */
-    boolean beganEmpty();
+    boolean startedEmpty();
 
     /**
      * Returns the node's engine. Fails if the engine's data is incomplete or the node is about to become the leader,
@@ -43,10 +43,10 @@ public interface BackupHost {
     MySqlProcess engine();
 
     /** Returns a server program of the same series as the node's engine. */
-    ScratchEngine.Program scratchProgram();
+    ScratchEngine.LaunchConfig scratchProgram();
 
     /** Returns whether this node is the leader and accepts writes. */
-    boolean leads();
+    boolean isLeader();
 
     RestoreFence fence();
 

@@ -19,14 +19,14 @@ import java.util.stream.Stream;
 public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Duration maxAge, long maxBytes) {
     /** Returns the latest scheduled time that is not after {@code now}. */
     Optional<Instant> previous(Instant now) {
-        return around(now).filter(time -> !time.isAfter(now)).max(Instant::compareTo);
+        return timesAround(now).filter(time -> !time.isAfter(now)).max(Instant::compareTo);
     }
 
     public Optional<Instant> next(Instant now) {
-        return around(now).filter(now::isBefore).min(Instant::compareTo);
+        return timesAround(now).filter(now::isBefore).min(Instant::compareTo);
     }
 
-    private Stream<Instant> around(Instant now) {
+    private Stream<Instant> timesAround(Instant now) {
         return Stream.of(-1, 0, 1).flatMap(days -> times.stream()
                 .map(time ->
                         now.atOffset(ZoneOffset.UTC).plusDays(days).with(time).toInstant()));
@@ -46,10 +46,10 @@ public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Du
             boolean failed = backup.verification().failed();
             count += failed ? 0 : 1;
             bytes += failed ? 0 : backup.bytes();
-            boolean beyond = count > keep
+            boolean exceedsLimit = count > keep
                     || bytes > maxBytes
                     || backup.time().plus(maxAge).isBefore(now);
-            if (failed ? count > 0 : count > 1 && beyond) {
+            if (failed ? count > 0 : count > 1 && exceedsLimit) {
                 expired.add(backup);
             }
         }

@@ -17,50 +17,52 @@ import org.jspecify.annotations.Nullable;
  * is down. Not thread-safe.
  */
 final class BackupScheduler {
-    private static final Duration LOOK = Duration.ofMinutes(1);
-    private static final Duration RETRY = Duration.ofMinutes(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(30);
 
-    private final Timeline timeline;
+    private final RestorePointResolver resolver;
     private final BackupStarter starter;
-    private @Nullable BackupSchedule known;
-    private Instant nextLook = Instant.MIN;
-    private Instant lastMade = Instant.MIN;
+    private @Nullable BackupSchedule lastSchedule;
+    private Instant nextPoll = Instant.MIN;
+    private Instant lastCompleted = Instant.MIN;
     private Instant lastAttempt = Instant.MIN;
 
-    BackupScheduler(Timeline timeline, BackupStarter starter) {
-        this.timeline = timeline;
+    BackupScheduler(RestorePointResolver resolver, BackupStarter starter) {
+        this.resolver = resolver;
         this.starter = starter;
     }
 
     void tick(Instant now) throws IOException {
-        BackupSchedule schedule = timeline.host().settings().schedule();
+        BackupSchedule schedule = resolver.host().settings().schedule();
         Optional<Instant> due = schedule.previous(now);
         if (due.isEmpty()) {
             return;
         }
-        if (timeline.monitor().operations().stream()
+        if (resolver.monitor().operations().stream()
                 .anyMatch(operation -> operation.running()
                         && operation.kind().equals("backup")
                         && Instant.parse(operation.startedAt()).isAfter(due.get()))) {
-            nextLook = now;
+            nextPoll = now;
             return;
         }
-        if (now.isBefore(nextLook) && schedule.equals(known)) {
+        if (now.isBefore(nextPoll) && schedule.equals(lastSchedule)) {
             return;
         }
-        known = schedule;
-        nextLook = now.plus(LOOK);
-        List<StoredBackup> scheduled = timeline.catalog().list().items().stream()
-                .filter(item -> item.backup().kind() == Backup.Kind.scheduled && timeline.isOwn(item.backup()))
+        lastSchedule = schedule;
+        nextPoll = now.plus(POLL_INTERVAL);
+        List<StoredBackup> scheduled = resolver.catalog().list().items().stream()
+                .filter(item ->
+                        item.backup().kind() == Backup.Kind.scheduled && resolver.isFromThisCluster(item.backup()))
                 .toList();
         if (scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
-            lastMade = due.get();
+            lastCompleted = due.get();
         }
-        if (!timeline.host().leads()) {
+        if (!resolver.host().isLeader()) {
             return;
         }
-        if (lastMade.isBefore(due.get())
-                && (lastAttempt.isBefore(due.get()) || lastAttempt.plus(RETRY).isBefore(now))) {
+        if (lastCompleted.isBefore(due.get())
+                && (lastAttempt.isBefore(due.get())
+                        || lastAttempt.plus(RETRY_DELAY).isBefore(now))) {
             starter.startScheduled(schedule.verify());
             lastAttempt = now;
         }
@@ -71,12 +73,12 @@ final class BackupScheduler {
     private static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now)
             throws IOException {
         Predicate<StoredBackup> inBucket = item -> item.stores().stream().anyMatch(S3Store.class::isInstance);
-        List<Backup> ofAll =
+        List<Backup> expiredOverall =
                 schedule.expired(scheduled.stream().map(StoredBackup::backup).toList(), now);
-        List<Backup> ofBucket = schedule.expired(
+        List<Backup> expiredInBucket = schedule.expired(
                 scheduled.stream().filter(inBucket).map(StoredBackup::backup).toList(), now);
         for (StoredBackup item : scheduled) {
-            if ((inBucket.test(item) ? ofBucket : ofAll).contains(item.backup())) {
+            if ((inBucket.test(item) ? expiredInBucket : expiredOverall).contains(item.backup())) {
                 item.delete();
             }
         }

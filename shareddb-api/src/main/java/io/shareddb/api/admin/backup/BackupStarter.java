@@ -19,55 +19,63 @@ import java.util.Optional;
 
 /** Chooses the node that creates a backup, and starts scheduled backups on it. Thread-safe. */
 public final class BackupStarter {
-    private static final Caller SCHEDULE = new Caller("schedule", Scope.ADMIN, "127.0.0.1", null);
+    private static final Caller SCHEDULER_CALLER = new Caller("schedule", Scope.ADMIN, "127.0.0.1", null);
 
-    private final Timeline timeline;
+    private final RestorePointResolver resolver;
     private final Backups backups;
     private final OperationRegistry operations;
 
-    BackupStarter(Timeline timeline, Backups backups, OperationRegistry operations) {
-        this.timeline = timeline;
+    BackupStarter(RestorePointResolver resolver, Backups backups, OperationRegistry operations) {
+        this.resolver = resolver;
         this.backups = backups;
         this.operations = operations;
     }
 
     /**
-     * Returns the node that should create a backup. If {@code wanted} is empty, this is the follower with the most free
+     * Returns the node that should create a backup. If {@code requestedNode} is empty, this is the follower with the most free
      * disk space, which spreads backups over the nodes, or the leader if no follower is available.
      */
-    public NodeView donor(String wanted) {
-        return timeline.monitor().view().nodes().stream()
+    public NodeView selectDonor(String requestedNode) {
+        return resolver.monitor().view().nodes().stream()
                 .filter(node -> node.serves() && !node.kind().equals("witness"))
-                .filter(node -> wanted.isEmpty() || wanted.equals(node.name()) || wanted.equals(node.memberId()))
+                .filter(node -> requestedNode.isEmpty()
+                        || requestedNode.equals(node.name())
+                        || requestedNode.equals(node.memberId()))
                 .max(Comparator.comparing((NodeView node) -> !node.role().equals("leader"))
                         .thenComparingLong(
                                 node -> node.disk() == null ? 0 : node.disk().freeBytes()))
                 .orElseThrow(() -> new ProblemException(Problem.conflict(
-                        wanted.isEmpty()
+                        requestedNode.isEmpty()
                                 ? "no node has a ready engine"
-                                : wanted + " is not a node with a ready engine")));
+                                : requestedNode + " is not a node with a ready engine")));
     }
 
     /** Returns the task that creates a backup on this node. */
-    public Task task(Backups.Order order, boolean verify) {
-        return Job.task(
-                timeline.host(), job -> backups.create(order, verify, job).view());
+    public Task task(Backups.BackupRequest request, boolean verify) {
+        return BackupJob.task(
+                resolver.host(), job -> backups.create(request, verify, job).view());
     }
 
     /** Starts a scheduled backup. Blocks until the donor has responded, but not until the backup is complete. */
     void startScheduled(boolean verify) {
-        NodeRequests nodes = timeline.catalog().nodes();
-        NodeId donor = new NodeId(donor("").memberId());
-        if (donor.equals(nodes.own())) {
-            Backups.Order order =
-                    new Backups.Order(Backup.Kind.scheduled.name(), Backup.Kind.scheduled, SCHEDULE.name());
+        NodeRequests nodes = resolver.catalog().nodes();
+        NodeId donor = new NodeId(selectDonor("").memberId());
+        if (donor.equals(nodes.localId())) {
+            Backups.BackupRequest request = new Backups.BackupRequest(
+                    Backup.Kind.scheduled.name(), Backup.Kind.scheduled, SCHEDULER_CALLER.name());
             operations.start(
-                    new OperationRegistry.Order(
-                            "backup", "Backup " + order.name(), null, SCHEDULE.name(), Optional.empty(), null),
-                    task(order, verify));
+                    new OperationRegistry.OperationRequest(
+                            "backup",
+                            "Backup " + request.name(),
+                            null,
+                            SCHEDULER_CALLER.name(),
+                            Optional.empty(),
+                            null),
+                    task(request, verify));
         } else {
             byte[] body = JsonBytes.of(Map.of("scheduled", true, "verify", verify, "node", donor.value()));
-            Futures.await(nodes.send(donor, new ForwardedRequest("POST", "/v1/backups", Map.of(), SCHEDULE, body)));
+            Futures.await(
+                    nodes.send(donor, new ForwardedRequest("POST", "/v1/backups", Map.of(), SCHEDULER_CALLER, body)));
         }
     }
 }

@@ -14,7 +14,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.mysql.dump.DumpException;
 import io.shareddb.engine.mysql.dump.DumpWriter;
 import io.shareddb.engine.mysql.dump.TableChecksum;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.Digests;
@@ -37,99 +37,100 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates, receives and verifies backups on this node. Thread-safe; methods block. */
 public final class Backups {
-    private static final int COPY_BYTES = 256 << 10;
+    private static final int COPY_BUFFER_BYTES = 256 << 10;
 
     private final BackupHost host;
     private final BackupCatalog catalog;
-    private final Timeline timeline;
-    private final PastStates states;
+    private final RestorePointResolver resolver;
+    private final PointInTimeInstances instances;
     private final ClusterMonitor monitor;
-    private final ReentrantLock dumping = new ReentrantLock(true);
+    private final ReentrantLock dumpLock = new ReentrantLock(true);
 
     /** A request for a backup, with the name of the user who made it. */
-    public record Order(String name, Backup.Kind kind, String by) {}
+    public record BackupRequest(String name, Backup.Kind kind, String requestedBy) {}
 
-    Backups(Timeline timeline, PastStates states) {
-        this.host = timeline.host();
-        this.catalog = timeline.catalog();
-        this.monitor = timeline.monitor();
-        this.timeline = timeline;
-        this.states = states;
+    Backups(RestorePointResolver resolver, PointInTimeInstances instances) {
+        this.host = resolver.host();
+        this.catalog = resolver.catalog();
+        this.monitor = resolver.monitor();
+        this.resolver = resolver;
+        this.instances = instances;
     }
 
     /** Dumps this node's engine and records the outcome as a cluster event. */
-    StoredBackup create(Order order, boolean verify, Job job) throws IOException, InterruptedException {
+    StoredBackup create(BackupRequest request, boolean verify, BackupJob job) throws IOException, InterruptedException {
         try {
-            StoredBackup stored = copyToBucket(local(dump(order, job)), job);
+            StoredBackup stored = copyToBucket(storedLocally(dump(request, job)), job);
             stored = verify ? verify(stored, job) : stored;
-            monitor.happened(
+            monitor.recordEvent(
                     "backup",
                     "info",
                     null,
-                    "Backup " + order.name() + " was created",
+                    "Backup " + request.name() + " was created",
                     stored.backup().id() + " contains the data as of transaction "
                             + stored.backup().seq() + ".");
             return stored;
         } catch (IOException | EngineException | ProblemException e) {
-            monitor.happened(
-                    "backup", "error", null, "Backup " + order.name() + " failed", String.valueOf(e.getMessage()));
+            monitor.recordEvent(
+                    "backup", "error", null, "Backup " + request.name() + " failed", String.valueOf(e.getMessage()));
             throw e;
         }
     }
 
-    private Backup dump(Order order, Job job) throws IOException, InterruptedException {
-        dumping.lockInterruptibly();
-        try (NewFile file = new NewFile(order)) {
+    private Backup dump(BackupRequest request, BackupJob job) throws IOException, InterruptedException {
+        dumpLock.lockInterruptibly();
+        try (PendingFile file = new PendingFile(request)) {
             MySqlProcess engine = host.engine();
-            Workspace workspace = new Workspace(host.scratchDirectory(), phase -> {
+            TaskContext workspace = new TaskContext(host.scratchDirectory(), phase -> {
                 var unused = host.engine(); // Throws if this node is about to become the leader.
                 job.report(phase, catalog.directory().directory());
             });
-            Engine administered = engine.administer();
+            Engine engineAdmin = engine.administer();
             EnginePosition committed = host.archive().committed().position();
-            while (!host.leads() && !holds(administered, committed)) {
+            while (!host.isLeader() && !hasApplied(engineAdmin, committed)) {
                 workspace.report("Waiting for the engine to catch up");
             }
             DumpWriter.Result dump = DumpWriter.dump(engine, () -> file.begin(true, true), workspace, job::percent);
-            EngineInfo info = administered.info();
+            EngineInfo info = engineAdmin.info();
             Backup.Source source = new Backup.Source(
                     String.valueOf(monitor.view().id()),
                     EngineKind.of(info.product(), info.version()).describe(),
                     dump.position().text());
-            String seq = String.valueOf(timeline.seqAt(dump.position()));
+            String seq = String.valueOf(resolver.seqAt(dump.position()));
             return file.finish(
-                    BackupCodec.COMPRESSED + host.settings().codec().suffix(), seq, source, "", dump.tables());
+                    BackupCodec.COMPRESSED_SUFFIX + host.settings().codec().suffix(), seq, source, "", dump.tables());
         } finally {
-            dumping.unlock();
+            dumpLock.unlock();
         }
     }
 
-    private static boolean holds(Engine engine, EnginePosition position) {
+    private static boolean hasApplied(Engine engine, EnginePosition position) {
         return engine.awaitApplied(position, Duration.ofMillis(200));
     }
 
     /** Stores an uploaded file unchanged, except that it is encrypted if a key is configured. */
-    public StoredBackup receive(Order order, String database, InputStream body, Job job) throws IOException {
-        try (NewFile file = new NewFile(order);
+    public StoredBackup receive(BackupRequest request, String database, InputStream body, BackupJob job)
+            throws IOException {
+        try (PendingFile file = new PendingFile(request);
                 BufferedInputStream in = new BufferedInputStream(body)) {
-            String layer = BackupCodec.layerOf(in);
-            boolean encrypt = !layer.equals(BackupCodec.ENCRYPTED);
+            String layer = BackupCodec.detectSuffix(in);
+            boolean encrypt = !layer.equals(BackupCodec.ENCRYPTED_SUFFIX);
             OutputStream out = file.begin(false, encrypt);
-            byte[] chunk = in.readNBytes(COPY_BYTES);
+            byte[] chunk = in.readNBytes(COPY_BUFFER_BYTES);
             if (chunk.length == 0) {
                 throw new DumpException("the file is empty");
             }
-            for (; chunk.length > 0; chunk = in.readNBytes(COPY_BYTES)) {
+            for (; chunk.length > 0; chunk = in.readNBytes(COPY_BUFFER_BYTES)) {
                 job.report("Receiving the file", catalog.directory().directory());
                 out.write(chunk);
             }
-            return local(file.finish(
+            return storedLocally(file.finish(
                     layer + (encrypt ? host.settings().codec().suffix() : ""), null, null, database, List.of()));
         }
     }
 
     /** Verifies an uploaded file and keeps it only if it can be loaded. */
-    public StoredBackup accept(StoredBackup received, Job job) throws IOException, InterruptedException {
+    public StoredBackup accept(StoredBackup received, BackupJob job) throws IOException, InterruptedException {
         StoredBackup verified;
         try {
             verified = verify(received, job);
@@ -144,11 +145,13 @@ public final class Backups {
      * Verifies a backup by loading it, and records the result in the manifest. A failure is recorded only if the file
      * caused it.
      */
-    public StoredBackup verify(StoredBackup stored, Job job) throws IOException, InterruptedException {
+    public StoredBackup verify(StoredBackup stored, BackupJob job) throws IOException, InterruptedException {
         Backup backup = stored.manifest();
-        try (PastState state = states.build(timeline.of(stored), job)) {
+        try (PointInTimeInstance instance = instances.build(resolver.ofBackup(stored), job)) {
             backup = backup.with(
-                    new Backup.Verification("ok", now().toString(), state.note().orElse(null)), state.tables());
+                    new Backup.Verification(
+                            "ok", now().toString(), instance.warning().orElse(null)),
+                    instance.tables());
         } catch (DumpException e) {
             catalog.update(
                     backup.with(new Backup.Verification("failed", now().toString(), e.getMessage()), backup.tables()),
@@ -159,7 +162,7 @@ public final class Backups {
         return new StoredBackup(backup.withoutTables(), stored.stores());
     }
 
-    private StoredBackup copyToBucket(StoredBackup stored, Job job) throws IOException {
+    private StoredBackup copyToBucket(StoredBackup stored, BackupJob job) throws IOException {
         if (catalog.bucket().isEmpty()) {
             return stored;
         }
@@ -175,7 +178,7 @@ public final class Backups {
         return new StoredBackup(stored.backup(), List.of(catalog.directory(), bucket));
     }
 
-    private StoredBackup local(Backup backup) {
+    private StoredBackup storedLocally(Backup backup) {
         return new StoredBackup(backup.withoutTables(), List.of(catalog.directory()));
     }
 
@@ -184,22 +187,22 @@ public final class Backups {
     }
 
     /** A backup file that is being written. Closing it deletes the file unless it was finished. */
-    private final class NewFile implements AutoCloseable {
-        private final Order order;
+    private final class PendingFile implements AutoCloseable {
+        private final BackupRequest request;
         private final Path path;
         private MessageDigest digest = Digests.newSha256();
-        private Instant begun = now();
+        private Instant startTime = now();
         private OutputStream disk = OutputStream.nullOutputStream();
         private OutputStream out = disk;
 
-        NewFile(Order order) throws IOException {
-            this.order = order;
+        PendingFile(BackupRequest request) throws IOException {
+            this.request = request;
             this.path = catalog.directory().newFile();
         }
 
         OutputStream begin(boolean compress, boolean encrypt) throws IOException {
             disk.close();
-            begun = now();
+            startTime = now();
             digest = Digests.newSha256();
             disk = new DigestOutputStream(new FileOutputStream(path.toFile()), digest);
             out = encrypt ? host.settings().codec().encrypt(disk) : disk;
@@ -215,21 +218,21 @@ public final class Backups {
                 List<TableChecksum> tables)
                 throws IOException {
             out.close();
-            String id = Backup.newId(begun);
+            String id = Backup.newId(startTime);
             Backup backup = new Backup(
                     id,
-                    order.name(),
-                    order.kind(),
-                    begun.toString(),
+                    request.name(),
+                    request.kind(),
+                    startTime.toString(),
                     seq,
                     source,
                     database,
                     id + ".sql" + suffix,
                     Files.size(path),
                     HexFormat.of().formatHex(digest.digest()),
-                    Duration.between(begun, now()).toMillis() / 1000.0,
+                    Duration.between(startTime, now()).toMillis() / 1000.0,
                     catalog.directory().name(),
-                    order.by(),
+                    request.requestedBy(),
                     Backup.Verification.NONE,
                     tables);
             catalog.directory().add(backup, path);

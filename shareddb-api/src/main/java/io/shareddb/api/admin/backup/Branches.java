@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** The branches of this node. A branch is deleted when it expires or the node stops. Thread-safe. */
 public final class Branches {
     /** Leaves two scratch engines available for restores. */
-    private static final int MAX_BRANCHES = PastStates.MAX_ENGINES - 2;
+    private static final int MAX_BRANCHES = PointInTimeInstances.MAX_ENGINES - 2;
 
-    private final PastStates states;
+    private final PointInTimeInstances instances;
     private final String node;
-    private final Semaphore free = new Semaphore(MAX_BRANCHES);
-    private final List<Running> running = new CopyOnWriteArrayList<>();
+    private final Semaphore permits = new Semaphore(MAX_BRANCHES);
+    private final List<RunningBranch> running = new CopyOnWriteArrayList<>();
 
     public record Branch(
             String id,
@@ -35,27 +35,28 @@ public final class Branches {
             String password,
             String expiresAt) {}
 
-    private record Running(Branch branch, PastState state) {}
+    private record RunningBranch(Branch branch, PointInTimeInstance instance) {}
 
-    Branches(PastStates states, String node) {
-        this.states = states;
+    Branches(PointInTimeInstances instances, String node) {
+        this.instances = instances;
         this.node = node;
     }
 
     /** Creates a branch and returns its id. Blocks until the branch is ready. */
-    public String create(RestorePoint point, Duration life, Job job) throws IOException, InterruptedException {
-        if (!free.tryAcquire()) {
+    public String create(RestorePoint point, Duration lifetime, BackupJob job)
+            throws IOException, InterruptedException {
+        if (!permits.tryAcquire()) {
             throw new IOException(node + " already has " + MAX_BRANCHES + " branches; delete one first");
         }
-        PastState state = null;
+        PointInTimeInstance instance = null;
         try {
-            state = states.build(point, job);
-            Credentials account = state.engine().addAccount("branch", "ALL");
-            state.engine().execute("DROP DATABASE IF EXISTS " + MetadataStore.DATABASE);
-            job.commit("Opening the branch");
-            EngineAccess access = state.engine().access();
+            instance = instances.build(point, job);
+            Credentials account = instance.engine().addAccount("branch", "ALL");
+            instance.engine().execute("DROP DATABASE IF EXISTS " + MetadataStore.DATABASE);
+            job.beginUncancellable("Opening the branch");
+            EngineAccess access = instance.engine().access();
             String id = "branch-" + UUID.randomUUID().toString().substring(0, 6);
-            running.add(new Running(
+            running.add(new RunningBranch(
                     new Branch(
                             id,
                             node,
@@ -65,36 +66,36 @@ public final class Branches {
                             account.user(),
                             account.password(),
                             Instant.now()
-                                    .plus(life)
+                                    .plus(lifetime)
                                     .truncatedTo(ChronoUnit.MILLIS)
                                     .toString()),
-                    state));
+                    instance));
             return id;
         } catch (IOException | InterruptedException | RuntimeException e) {
-            Optional.ofNullable(state).ifPresent(PastState::close);
-            free.release();
+            Optional.ofNullable(instance).ifPresent(PointInTimeInstance::close);
+            permits.release();
             throw e;
         }
     }
 
     public List<Branch> list() {
-        return running.stream().map(Running::branch).toList();
+        return running.stream().map(RunningBranch::branch).toList();
     }
 
     public void delete(String id) {
-        end(one -> one.branch().id().equals(id));
+        deleteIf(entry -> entry.branch().id().equals(id));
     }
 
     void deleteExpired(Instant now) {
-        end(one -> Instant.parse(one.branch().expiresAt()).isBefore(now)
-                || !one.state().engine().alive());
+        deleteIf(entry -> Instant.parse(entry.branch().expiresAt()).isBefore(now)
+                || !entry.instance().engine().isAlive());
     }
 
-    private void end(Predicate<Running> which) {
-        for (Running one : List.copyOf(running)) {
-            if (which.test(one) && running.remove(one)) {
-                one.state().close();
-                free.release();
+    private void deleteIf(Predicate<RunningBranch> condition) {
+        for (RunningBranch entry : List.copyOf(running)) {
+            if (condition.test(entry) && running.remove(entry)) {
+                entry.instance().close();
+                permits.release();
             }
         }
     }

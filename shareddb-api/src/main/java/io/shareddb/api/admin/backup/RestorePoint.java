@@ -25,7 +25,7 @@ public record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> repl
     }
 
     /** Returns whether the transaction history contains all transactions since this point. */
-    boolean isInLog() {
+    boolean isInHistory() {
         return replay.isPresent() || base.isEmpty();
     }
 
@@ -34,7 +34,7 @@ public record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> repl
     }
 
     /** Returns whether this state covers all databases. */
-    boolean isWhole() {
+    boolean coversAllDatabases() {
         return base.filter(stored -> stored.backup().kind() == Backup.Kind.uploaded)
                 .isEmpty();
     }

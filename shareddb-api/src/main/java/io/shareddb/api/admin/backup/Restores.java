@@ -31,18 +31,18 @@ public final class Restores {
     /** Limits the size of an operation's result, which every status report between nodes includes. */
     private static final int MAX_LISTED = 200;
 
-    private static final int PREVIEWS_KEPT = 4;
+    private static final int MAX_PREVIEWS = 4;
 
     private final BackupHost host;
-    private final Timeline timeline;
-    private final PastStateCache cache;
+    private final RestorePointResolver resolver;
+    private final PointInTimeCache cache;
     private final Backups backups;
-    private final ReentrantLock restoring = new ReentrantLock();
-    private final ReentrantLock inverting = new ReentrantLock();
+    private final ReentrantLock restoreLock = new ReentrantLock();
+    private final ReentrantLock rollbackLock = new ReentrantLock();
 
-    private final Deque<Previewed> previews = new ConcurrentLinkedDeque<>(); // Newest first.
+    private final Deque<PreviewResponse> previews = new ConcurrentLinkedDeque<>(); // Newest first.
 
-    public record Previewed(
+    public record PreviewResponse(
             String id,
             boolean allowed,
             List<Preview.Check> checks,
@@ -52,8 +52,8 @@ public final class Restores {
             double seconds,
             List<TableChange> tables,
             List<String> definitions) {
-        public Previewed withoutExamples() {
-            return new Previewed(
+        public PreviewResponse withoutExamples() {
+            return new PreviewResponse(
                     id,
                     allowed,
                     checks,
@@ -66,92 +66,95 @@ public final class Restores {
         }
     }
 
-    public record Restored(String seq, String undoSeq, List<TableChange> tables, List<String> definitions) {}
+    public record RestoreResponse(String seq, String undoSeq, List<TableChange> tables, List<String> definitions) {}
 
-    Restores(Timeline timeline, PastStateCache cache, Backups backups) {
-        this.host = timeline.host();
-        this.timeline = timeline;
+    Restores(RestorePointResolver resolver, PointInTimeCache cache, Backups backups) {
+        this.host = resolver.host();
+        this.resolver = resolver;
         this.cache = cache;
         this.backups = backups;
     }
 
-    public Previewed preview(RestorePoint point, List<String> only, Job job) throws IOException, InterruptedException {
-        long begun = System.nanoTime();
-        Optional<RestorePreview> quick = fromLog(point, only, job, LogRollback::preview);
-        if (quick.isPresent()) {
-            return keep(
+    public PreviewResponse preview(RestorePoint point, List<String> selection, BackupJob job)
+            throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        Optional<RestorePreview> fromHistory = tryFromHistory(point, selection, job, LogRollback::preview);
+        if (fromHistory.isPresent()) {
+            return savePreview(
                     point,
-                    quick.get(),
+                    fromHistory.get(),
                     new Preview.Builder().ok("Only rows have changed, so the restore needs no backup."),
-                    begun);
+                    startNanos);
         }
-        try (PastStateCache.Lease lease = cache.lease(point, job)) {
-            long built = System.nanoTime();
+        try (PointInTimeCache.Lease lease = cache.lease(point, job)) {
+            long builtNanos = System.nanoTime();
             Preview.Builder checks = new Preview.Builder();
-            lease.state().note().ifPresent(checks::warn);
-            return keep(point, restore(point, lease, only, job).preview(), checks, built);
+            lease.instance().warning().ifPresent(checks::warn);
+            return savePreview(point, newRestore(point, lease, selection, job).preview(), checks, builtNanos);
         }
     }
 
-    private interface Attempt<T> {
-        T with(LogRollback rollback) throws IOException;
+    private interface RollbackAction<T> {
+        T run(LogRollback rollback) throws IOException;
     }
 
     /**
-     * Runs {@code attempt} using only the transaction history. Returns empty if a scratch engine is needed. Only one
+     * Runs {@code action} using only the transaction history. Returns empty if a scratch engine is needed. Only one
      * attempt runs at a time, to limit memory use.
      */
-    private <T> Optional<T> fromLog(RestorePoint point, List<String> only, Job job, Attempt<T> attempt)
+    private <T> Optional<T> tryFromHistory(
+            RestorePoint point, List<String> selection, BackupJob job, RollbackAction<T> action)
             throws IOException, InterruptedException {
-        if (!point.isInLog()) {
+        if (!point.isInHistory()) {
             return Optional.empty();
         }
-        inverting.lockInterruptibly();
+        rollbackLock.lockInterruptibly();
         try {
-            return Optional.of(attempt.with(new LogRollback(
+            return Optional.of(action.run(new LogRollback(
                     host.restoreTarget(),
                     host.archive(),
                     point.seq().orElseThrow(),
-                    new RestoreScope(only, true),
+                    new RestoreScope(selection, true),
                     job.workspace())));
         } catch (NotInvertibleException e) {
             if (!point.canBeBuilt()) {
-                throw Timeline.notCovered("no backup covers " + point.label()
+                throw RestorePointResolver.notCovered("no backup covers " + point.label()
                         + ", and the transaction history alone is not sufficient: " + e.getMessage());
             }
             log.info("{} needs a scratch engine: {}", point.label(), e.getMessage());
             return Optional.empty();
         } finally {
-            inverting.unlock();
+            rollbackLock.unlock();
         }
     }
 
-    private Previewed keep(RestorePoint point, RestorePreview changes, Preview.Builder notes, long begunNanos)
+    private PreviewResponse savePreview(
+            RestorePoint point, RestorePreview changes, Preview.Builder notes, long startNanos)
             throws InterruptedException {
-        double seconds = (System.nanoTime() - begunNanos) / 1e9
+        double seconds = (System.nanoTime() - startNanos) / 1e9
                 + changes.tables().stream().mapToLong(TableChange::rows).sum() / ROWS_PER_SECOND;
         Preview checks = checks(changes, notes);
-        Long since = point.seq().isPresent()
+        Long laterTransactions = point.seq().isPresent()
                 ? Long.valueOf(host.archive().committed().seq() - point.seq().getAsLong())
                 : null;
-        Previewed preview = new Previewed(
+        PreviewResponse preview = new PreviewResponse(
                 UUID.randomUUID().toString(),
                 checks.allowed(),
-                first(checks.checks()),
+                truncate(checks.checks()),
                 point.seqText(),
                 point.time().toString(),
-                since,
+                laterTransactions,
                 Math.ceil(seconds),
-                first(changes.tables()),
-                first(changes.definitions()));
+                truncate(changes.tables()),
+                truncate(changes.definitions()));
         previews.addFirst(preview);
-        if (previews.size() > PREVIEWS_KEPT) {
+        if (previews.size() > MAX_PREVIEWS) {
             previews.pollLast();
         }
         return preview;
     }
 
-    public Optional<Previewed> findPreview(String id) {
+    public Optional<PreviewResponse> findPreview(String id) {
         return previews.stream().filter(preview -> preview.id().equals(id)).findFirst();
     }
 
@@ -179,53 +182,58 @@ public final class Restores {
                 .build();
     }
 
-    public Restored apply(RestorePoint point, List<String> only, String by, Job job)
+    public RestoreResponse apply(RestorePoint point, List<String> selection, String requestedBy, BackupJob job)
             throws IOException, InterruptedException {
-        if (!restoring.tryLock()) {
+        if (!restoreLock.tryLock()) {
             throw new IOException("another restore is in progress");
         }
         try {
             recover();
             if (!canBeUndone()) {
-                backups.create(new Backups.Order("before-restore", Backup.Kind.manual, by), hasScratchProgram(), job);
+                backups.create(
+                        new Backups.BackupRequest("before-restore", Backup.Kind.manual, requestedBy),
+                        hasScratchProgram(),
+                        job);
             }
-            Optional<RestoreResult> quick = fromLog(point, only, job, rollback -> rollback.apply(job::commit));
-            RestoreResult result = quick.isPresent() ? quick.get() : fromScratchEngine(point, only, job);
-            timeline.monitor()
-                    .happened(
+            Optional<RestoreResult> fromHistory =
+                    tryFromHistory(point, selection, job, rollback -> rollback.apply(job::beginUncancellable));
+            RestoreResult result =
+                    fromHistory.isPresent() ? fromHistory.get() : fromScratchEngine(point, selection, job);
+            resolver.monitor()
+                    .recordEvent(
                             "restore",
                             "warn",
                             null,
-                            by + " restored " + point.label(),
+                            requestedBy + " restored " + point.label(),
                             "To undo it, restore to transaction " + result.undoSeq() + ".");
-            return new Restored(
+            return new RestoreResponse(
                     String.valueOf(result.seq()),
                     String.valueOf(result.undoSeq()),
-                    first(result.tables().stream()
+                    truncate(result.tables().stream()
                             .map(TableChange::withoutExamples)
                             .toList()),
-                    first(result.definitions()));
+                    truncate(result.definitions()));
         } finally {
-            restoring.unlock();
-            cache.dropIdle(0);
+            restoreLock.unlock();
+            cache.evictIdle(0);
         }
     }
 
-    private RestoreResult fromScratchEngine(RestorePoint point, List<String> only, Job job)
+    private RestoreResult fromScratchEngine(RestorePoint point, List<String> selection, BackupJob job)
             throws IOException, InterruptedException {
         recover(); // The attempt with the transaction history may have dropped triggers.
-        try (PastStateCache.Lease lease = cache.lease(point, job)) {
-            return restore(point, lease, only, job).apply(job::commit);
+        try (PointInTimeCache.Lease lease = cache.lease(point, job)) {
+            return newRestore(point, lease, selection, job).apply(job::beginUncancellable);
         }
     }
 
     /** Completes or undoes an interrupted restore, if there is one and this node is the leader. */
     void recover() throws IOException {
-        if (host.fence().isUnfinished() && host.leads() && restoring.tryLock()) {
+        if (host.fence().isUnfinished() && host.isLeader() && restoreLock.tryLock()) {
             try {
                 List<String> failures = host.restoreTarget().recover();
-                timeline.monitor()
-                        .happened(
+                resolver.monitor()
+                        .recordEvent(
                                 "restore",
                                 failures.isEmpty() ? "warn" : "error",
                                 null,
@@ -234,7 +242,7 @@ public final class Restores {
                                         ? "Run the restore as a dry run to see the current state."
                                         : String.join("; ", failures));
             } finally {
-                restoring.unlock();
+                restoreLock.unlock();
             }
         }
     }
@@ -249,15 +257,19 @@ public final class Restores {
     }
 
     private boolean canBeUndone() throws InterruptedException {
-        return timeline.coverage(timeline.catalog().list()).isPresent();
+        return resolver.coverage(resolver.catalog().list()).isPresent();
     }
 
-    private Restore restore(RestorePoint point, PastStateCache.Lease lease, List<String> only, Job job) {
+    private Restore newRestore(
+            RestorePoint point, PointInTimeCache.Lease lease, List<String> selection, BackupJob job) {
         return new Restore(
-                host.restoreTarget(), lease.state().engine(), new RestoreScope(only, point.isWhole()), job.workspace());
+                host.restoreTarget(),
+                lease.instance().engine(),
+                new RestoreScope(selection, point.coversAllDatabases()),
+                job.workspace());
     }
 
-    private static <T> List<T> first(List<T> all) {
+    private static <T> List<T> truncate(List<T> all) {
         return all.stream().limit(MAX_LISTED).toList();
     }
 }

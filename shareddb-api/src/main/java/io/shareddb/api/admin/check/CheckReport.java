@@ -47,7 +47,7 @@ public record CheckReport(
     record Skipped(String kind, String name, String reason) {}
 
     /** Returns a copy of this report with the outcome of a repair attempt. Appends {@code sentence} to the summary. */
-    CheckReport after(String newOutcome, String sentence, List<String> reseeded, Instant now) {
+    CheckReport withRepairOutcome(String newOutcome, String sentence, List<String> reseeded, Instant now) {
         return new CheckReport(
                 newOutcome,
                 summary + " " + sentence,

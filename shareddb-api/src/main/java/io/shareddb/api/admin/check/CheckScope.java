@@ -17,20 +17,20 @@ record CheckScope(Set<String> keys) {
         keys = Set.copyOf(keys);
     }
 
-    static String definitionOf(String table) {
+    static String definitionKey(String table) {
         return "table " + table;
     }
 
-    static String rowsOf(String table) {
+    static String rowsKey(String table) {
         return "rows " + table;
     }
 
     boolean includes(DatabaseObject object) {
-        return includesRows(object) || keys.contains(object.kind()) || keys.contains(definitionOf(key(object)));
+        return includesRows(object) || keys.contains(object.kind()) || keys.contains(definitionKey(key(object)));
     }
 
     boolean includesRows(DatabaseObject object) {
-        return keys.contains(ALL) || keys.contains(rowsOf(key(object)));
+        return keys.contains(ALL) || keys.contains(rowsKey(key(object)));
     }
 
     private static String key(DatabaseObject object) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One node's part in one round of a self-check. The steps run on a dedicated worker thread. Thread-safe. */
 final class CheckSession implements AutoCloseable {
-    private static final Duration ABANDONED = Duration.ofSeconds(60);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 200;
 
     private final String id;
@@ -30,9 +30,9 @@ final class CheckSession implements AutoCloseable {
     private final ManagementService service;
     private final @Nullable NodeId leader;
     private final ExecutorService worker;
-    private volatile long askedNanos = System.nanoTime();
+    private volatile long lastRequestNanos = System.nanoTime();
     private volatile @Nullable ReadView view;
-    private int number; // Guarded by this.
+    private int lastStepNumber; // Guarded by this.
     private Future<Object> result = new CompletableFuture<>(); // Guarded by this.
 
     CheckSession(String id, CheckedEngine engine, ManagementService service) {
@@ -75,31 +75,32 @@ final class CheckSession implements AutoCloseable {
 
     /** Starts {@code step} unless this step number was already submitted, and returns the result of the latest step. */
     synchronized Future<Object> submit(int stepNumber, Step step) {
-        if (stepNumber > number) {
-            number = stepNumber;
+        if (stepNumber > lastStepNumber) {
+            lastStepNumber = stepNumber;
             result = worker.submit(() -> step.run(this));
         }
         return result;
     }
 
     void keepAlive() {
-        askedNanos = System.nanoTime();
+        lastRequestNanos = System.nanoTime();
     }
 
     /** Returns false if the coordinator has timed out, or if the node's role or leader has changed during the read. */
-    boolean valid() {
-        return System.nanoTime() - askedNanos < ABANDONED.toNanos()
+    boolean isValid() {
+        return System.nanoTime() - lastRequestNanos < IDLE_TIMEOUT.toNanos()
                 && (view == null
-                        || (serves() && Objects.equals(leader, service.status().leader())));
+                        || (isServing()
+                                && Objects.equals(leader, service.status().leader())));
     }
 
-    void requireLeading() {
+    void requireLeader() {
         if (service.status().state() != NodeState.LEADING) {
             throw new OperationException("the node is no longer the leader");
         }
     }
 
-    private boolean serves() {
+    private boolean isServing() {
         NodeState state = service.status().state();
         return state == NodeState.FOLLOWING || state == NodeState.LEADING;
     }
@@ -117,8 +118,8 @@ final class CheckSession implements AutoCloseable {
         try {
             service.reseed("the self-check found that the node's data differs from the majority")
                     .toCompletableFuture()
-                    .get(ABANDONED.toSeconds(), TimeUnit.SECONDS);
-            while (!serves()) {
+                    .get(IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            while (!isServing()) {
                 NodeStatus status = service.status();
                 if (Set.of(NodeState.STOPPED, NodeState.FAILED, NodeState.DRAINING)
                         .contains(status.state())) {

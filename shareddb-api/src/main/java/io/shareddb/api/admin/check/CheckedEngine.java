@@ -18,4 +18,4 @@ public record CheckedEngine(
         TransactionArchive archive,
         RelayGate gate,
         Consumer<Set<String>> restrictDonors,
-        UncheckedDefinitions unchecked) {}
+        PendingDdlChecks pendingDdlChecks) {}

@@ -3,9 +3,9 @@ package io.shareddb.api.admin.check;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.check.CheckCoordinator.NodeException;
 import io.shareddb.api.admin.check.CheckReport.Difference;
 import io.shareddb.api.admin.check.CheckReport.Skipped;
-import io.shareddb.api.admin.check.Round.NodeException;
 import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
@@ -36,45 +36,49 @@ import org.slf4j.LoggerFactory;
  */
 final class Comparison {
     private static final Logger log = LoggerFactory.getLogger(Comparison.class);
-    private static final int CONFIRMATIONS = 2;
-    private static final int ATTEMPTS = 2;
-    private static final int BATCH = 20;
+    private static final int MAX_CONFIRMATION_ROUNDS = 2;
+    private static final int MAX_ATTEMPTS = 2;
+    private static final int BATCH_SIZE = 20;
     private static final int MAX_SUSPECTS = 10_000;
     private static final int MAX_LISTED = 100;
-    private static final int MAX_SEARCHED = 10;
+    private static final int MAX_ROW_SEARCHES = 10;
 
-    private final Function<List<NodeView>, Round> rounds;
+    private final Function<List<NodeView>, CheckCoordinator> coordinatorFactory;
     private final CheckScope scope;
     private final Progress progress;
     private final String leader;
-    private final int electorate;
+    private final int dataNodeCount;
     private final List<NodeView> nodes = new ArrayList<>();
     private final Map<String, Integer> failures = new HashMap<>();
-    private final Map<DatabaseObject, Ballot> suspects = new LinkedHashMap<>();
+    private final Map<DatabaseObject, ChecksumVotes> suspects = new LinkedHashMap<>();
     private final List<Difference> differences = new ArrayList<>();
     private final List<Skipped> skipped = new ArrayList<>();
     private boolean sameSeries;
-    private long surveySeq;
+    private long scanSeq;
     private int tables;
     private long rows;
-    private int searched;
+    private int rowSearches;
 
-    private interface Work {
-        void run(Round round, long seq) throws NodeException, InterruptedException;
+    private interface RoundTask {
+        void run(CheckCoordinator coordinator, long seq) throws NodeException, InterruptedException;
     }
 
-    Comparison(ClusterView cluster, CheckScope scope, Function<List<NodeView>, Round> rounds, Progress progress) {
+    Comparison(
+            ClusterView cluster,
+            CheckScope scope,
+            Function<List<NodeView>, CheckCoordinator> coordinatorFactory,
+            Progress progress) {
         this.scope = scope;
-        this.rounds = rounds;
+        this.coordinatorFactory = coordinatorFactory;
         this.progress = progress;
-        for (NodeView node : withData(cluster)) {
+        for (NodeView node : dataNodes(cluster)) {
             if (node.serves()) {
                 nodes.add(node);
             } else {
                 skipped.add(new Skipped("node", node.id(), "the node is " + node.state()));
             }
         }
-        electorate = nodes.size() + skipped.size();
+        dataNodeCount = nodes.size() + skipped.size();
         leader = nodes.stream()
                 .map(NodeView::id)
                 .filter(node -> node.equals(cluster.leader()))
@@ -82,27 +86,27 @@ final class Comparison {
                 .orElseThrow(() -> new ProblemException(Problem.unavailable("the cluster has no leader")));
     }
 
-    static List<NodeView> withData(ClusterView cluster) {
+    static List<NodeView> dataNodes(ClusterView cluster) {
         return cluster.nodes().stream()
                 .filter(node -> !node.kind().equals("witness"))
                 .toList();
     }
 
     CheckReport run(Clock clock) throws InterruptedException {
-        inRound(this::survey);
-        for (int i = 0; i < CONFIRMATIONS && !suspects.isEmpty(); i++) {
-            inRound(this::confirm);
+        runRound(this::scan);
+        for (int i = 0; i < MAX_CONFIRMATION_ROUNDS && !suspects.isEmpty(); i++) {
+            runRound(this::confirm);
         }
-        suspects.forEach((object, ballot) -> skipped.add(new Skipped(
+        suspects.forEach((object, objectVotes) -> skipped.add(new Skipped(
                 object.kind(),
                 object.qualifiedName(),
-                ballot.error().orElse("the object kept changing during the self-check"))));
+                objectVotes.error().orElse("the object kept changing during the self-check"))));
         String outcome = skipped.isEmpty() ? "equal" : "incomplete";
         return new CheckReport(
                 differences.isEmpty() ? outcome : "different",
                 summary(),
                 clock.instant().toString(),
-                String.valueOf(surveySeq),
+                String.valueOf(scanSeq),
                 nodes.stream().map(NodeView::id).toList(),
                 tables,
                 rows,
@@ -112,7 +116,7 @@ final class Comparison {
     }
 
     /** Returns the nodes that belong to the majority in every difference. */
-    List<NodeView> sound() {
+    List<NodeView> consistentNodes() {
         return nodes.stream()
                 .filter(node -> differences.stream()
                         .allMatch(difference -> difference.majority().contains(node.id())))
@@ -120,36 +124,36 @@ final class Comparison {
     }
 
     /** Returns the compared nodes that are outside the majority in at least one difference. */
-    List<NodeView> deviating() {
-        List<NodeView> sound = sound();
-        return nodes.stream().filter(node -> !sound.contains(node)).toList();
+    List<NodeView> divergentNodes() {
+        List<NodeView> consistent = consistentNodes();
+        return nodes.stream().filter(node -> !consistent.contains(node)).toList();
     }
 
     private String summary() {
-        String gaps = skipped.isEmpty() ? "" : " Not compared: " + count(skipped.size(), "item") + ".";
+        String gaps = skipped.isEmpty() ? "" : " Not compared: " + formatCount(skipped.size(), "item") + ".";
         if (differences.isEmpty()) {
-            return "No difference at transaction " + surveySeq + ": " + count(nodes.size(), "node") + ", "
-                    + count(tables, "table") + ", " + count(rows, "row") + "." + gaps;
+            return "No difference at transaction " + scanSeq + ": " + formatCount(nodes.size(), "node") + ", "
+                    + formatCount(tables, "table") + ", " + formatCount(rows, "row") + "." + gaps;
         }
-        return "Differences in " + count(differences.size(), "object") + " on "
-                + deviating().stream().map(NodeView::id).collect(Collectors.joining(", ")) + "." + gaps;
+        return "Differences in " + formatCount(differences.size(), "object") + " on "
+                + divergentNodes().stream().map(NodeView::id).collect(Collectors.joining(", ")) + "." + gaps;
     }
 
-    private static String count(long number, String noun) {
+    private static String formatCount(long number, String noun) {
         return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }
 
-    /** Runs {@code work} in a new round, and retries if a node fails. A follower that keeps failing is excluded. */
-    private void inRound(Work work) throws InterruptedException {
+    /** Runs {@code task} in a new round, and retries if a node fails. A follower that keeps failing is excluded. */
+    private void runRound(RoundTask task) throws InterruptedException {
         while (true) {
-            try (Round round = rounds.apply(nodes)) {
-                Map<String, String> series = round.askAll(new Step.Connect(), new TypeReference<>() {});
+            try (CheckCoordinator coordinator = coordinatorFactory.apply(nodes)) {
+                Map<String, String> series = coordinator.runOnAll(new Step.Connect(), new TypeReference<>() {});
                 sameSeries = Set.copyOf(series.values()).size() == 1;
-                work.run(round, round.begin(leader));
+                task.run(coordinator, coordinator.beginConsistentRead(leader));
                 return;
             } catch (NodeException e) {
                 log.info("a self-check round failed: node={} reason={}", e.node(), e.getMessage());
-                if (failures.merge(e.node(), 1, Integer::sum) >= ATTEMPTS) {
+                if (failures.merge(e.node(), 1, Integer::sum) >= MAX_ATTEMPTS) {
                     if (e.node().equals(leader)) {
                         throw e.asProblem();
                     }
@@ -161,80 +165,83 @@ final class Comparison {
         }
     }
 
-    private void survey(Round round, long seq) throws NodeException, InterruptedException {
-        surveySeq = seq;
+    private void scan(CheckCoordinator coordinator, long seq) throws NodeException, InterruptedException {
+        scanSeq = seq;
         suspects.clear();
         rows = 0;
         Set<DatabaseObject> objects = new TreeSet<>(Comparator.comparing(DatabaseObject::database)
                 .thenComparing(DatabaseObject::name)
                 .thenComparing(DatabaseObject::kind));
         for (NodeView node : nodes) {
-            objects.addAll(round.ask(node.id(), new Step.ListObjects(), new TypeReference<List<DatabaseObject>>() {}));
+            objects.addAll(
+                    coordinator.runOn(node.id(), new Step.ListObjects(), new TypeReference<List<DatabaseObject>>() {}));
         }
         objects.removeIf(object -> !scope.includes(object));
         tables = (int)
                 objects.stream().filter(object -> object.kind().equals("table")).count();
-        progress.phase("Comparing " + count(tables, "table") + " at transaction " + seq);
+        progress.phase("Comparing " + formatCount(tables, "table") + " at transaction " + seq);
         int done = 0;
         for (List<DatabaseObject> batch : batches(objects)) {
-            vote(round, batch).forEach((object, ballot) -> {
-                rows += ballot.rows();
-                if (!ballot.unanimous()) {
-                    suspects.put(object, ballot);
+            collectVotes(coordinator, batch).forEach((object, objectVotes) -> {
+                rows += objectVotes.maxRows();
+                if (!objectVotes.isUnanimous()) {
+                    suspects.put(object, objectVotes);
                 }
             });
             if (suspects.size() > MAX_SUSPECTS) {
-                throw new ProblemException(Problem.conflict("more than " + count(MAX_SUSPECTS, "object") + " differ"));
+                throw new ProblemException(
+                        Problem.conflict("more than " + formatCount(MAX_SUSPECTS, "object") + " differ"));
             }
             done += batch.size();
             progress.percent(99.0 * done / objects.size());
         }
     }
 
-    private void confirm(Round round, long seq) throws NodeException, InterruptedException {
-        progress.phase("Rechecking " + count(suspects.size(), "object") + " at transaction " + seq);
+    private void confirm(CheckCoordinator coordinator, long seq) throws NodeException, InterruptedException {
+        progress.phase("Rechecking " + formatCount(suspects.size(), "object") + " at transaction " + seq);
         for (List<DatabaseObject> batch : batches(suspects.keySet())) {
-            Map<DatabaseObject, Ballot> ballots = vote(round, batch);
-            List<DatabaseObject> nonTransactional = ballots.entrySet().stream()
-                    .filter(entry -> !entry.getValue().transactional())
+            Map<DatabaseObject, ChecksumVotes> votesByObject = collectVotes(coordinator, batch);
+            List<DatabaseObject> nonTransactional = votesByObject.entrySet().stream()
+                    .filter(entry -> !entry.getValue().isTransactional())
                     .map(Map.Entry::getKey)
                     .toList();
-            List<DatabaseObject> changed =
-                    round.ask(leader, new Step.FindChanged(batch, nonTransactional, seq), new TypeReference<>() {});
-            for (var entry : ballots.entrySet()) {
+            List<DatabaseObject> changed = coordinator.runOn(
+                    leader, new Step.FindChanged(batch, nonTransactional, seq), new TypeReference<>() {});
+            for (var entry : votesByObject.entrySet()) {
                 DatabaseObject object = entry.getKey();
-                Ballot ballot = entry.getValue();
-                Ballot earlier = Objects.requireNonNull(suspects.put(object, ballot));
-                rows += ballot.rows() - earlier.rows(); // An earlier read may have failed.
-                if (ballot.unanimous()) {
+                ChecksumVotes objectVotes = entry.getValue();
+                ChecksumVotes earlier = Objects.requireNonNull(suspects.put(object, objectVotes));
+                rows += objectVotes.maxRows() - earlier.maxRows(); // An earlier read may have failed.
+                if (objectVotes.isUnanimous()) {
                     suspects.remove(object);
-                } else if (ballot.confirms(earlier) && !changed.contains(object)) {
-                    differences.add(describe(round, seq, object, ballot));
+                } else if (objectVotes.confirms(earlier) && !changed.contains(object)) {
+                    differences.add(describe(coordinator, seq, object, objectVotes));
                     suspects.remove(object);
                 }
             }
         }
     }
 
-    private Difference describe(Round round, long seq, DatabaseObject object, Ballot ballot)
+    private Difference describe(
+            CheckCoordinator coordinator, long seq, DatabaseObject object, ChecksumVotes objectVotes)
             throws InterruptedException {
-        boolean inRows = ballot.aspect().equals("rows");
-        RowSearch.Found found = new RowSearch.Found(List.of(), inRows);
-        if (inRows && searched++ < MAX_SEARCHED) {
+        boolean rowsDiffer = objectVotes.differingAspect().equals("rows");
+        RowSearch.Result found = new RowSearch.Result(List.of(), rowsDiffer);
+        if (rowsDiffer && rowSearches++ < MAX_ROW_SEARCHES) {
             try {
-                found = RowSearch.in(round, object, ballot.rows());
+                found = RowSearch.search(coordinator, object, objectVotes.maxRows());
             } catch (NodeException e) {
                 log.info("cannot locate the differing rows: node={} reason={}", e.node(), e.getMessage());
             }
         }
-        List<String> majority = ballot.majority(electorate);
-        List<String> minority = ballot.votes().keySet().stream()
+        List<String> majority = objectVotes.majority(dataNodeCount);
+        List<String> minority = objectVotes.votes().keySet().stream()
                 .filter(node -> !majority.contains(node))
                 .toList();
         return new Difference(
                 object.kind(),
                 object.qualifiedName(),
-                ballot.aspect(),
+                objectVotes.differingAspect(),
                 String.valueOf(seq),
                 majority,
                 minority,
@@ -246,28 +253,28 @@ final class Comparison {
      * Collects each node's fingerprints of {@code objects}. Definitions are ignored if the engines belong to different
      * series, because those format equal definitions differently.
      */
-    private Map<DatabaseObject, Ballot> vote(Round round, List<DatabaseObject> objects)
+    private Map<DatabaseObject, ChecksumVotes> collectVotes(CheckCoordinator coordinator, List<DatabaseObject> objects)
             throws NodeException, InterruptedException {
         List<DatabaseObject> withRows =
                 objects.stream().filter(scope::includesRows).toList();
-        Map<String, List<Fingerprint>> answers =
-                round.askAll(new Step.Fingerprints(objects, withRows), new TypeReference<>() {});
-        Map<DatabaseObject, Ballot> ballots = new LinkedHashMap<>();
+        Map<String, List<Fingerprint>> responses =
+                coordinator.runOnAll(new Step.Fingerprints(objects, withRows), new TypeReference<>() {});
+        Map<DatabaseObject, ChecksumVotes> votesByObject = new LinkedHashMap<>();
         for (int i = 0; i < objects.size(); i++) {
             Map<String, Fingerprint> votes = new TreeMap<>();
-            for (var answer : answers.entrySet()) {
-                Fingerprint vote = answer.getValue().get(i);
-                votes.put(answer.getKey(), sameSeries ? vote : vote.withoutDefinition());
+            for (var response : responses.entrySet()) {
+                Fingerprint vote = response.getValue().get(i);
+                votes.put(response.getKey(), sameSeries ? vote : vote.withoutDefinition());
             }
-            ballots.put(objects.get(i), new Ballot(votes));
+            votesByObject.put(objects.get(i), new ChecksumVotes(votes));
         }
-        return ballots;
+        return votesByObject;
     }
 
     private static List<List<DatabaseObject>> batches(Collection<DatabaseObject> objects) {
         List<DatabaseObject> all = List.copyOf(objects);
-        return Stream.iterate(0, from -> from < all.size(), from -> from + BATCH)
-                .map(from -> all.subList(from, Math.min(from + BATCH, all.size())))
+        return Stream.iterate(0, from -> from < all.size(), from -> from + BATCH_SIZE)
+                .map(from -> all.subList(from, Math.min(from + BATCH_SIZE, all.size())))
                 .toList();
     }
 }

@@ -24,52 +24,52 @@ final class RowSearch {
     private static final int MAX_ROWS = 20;
     private static final int MAX_COLUMNS = 16;
     private static final int BITS_PER_PASS = 8;
-    private static final int LISTED_KEYS = 5000;
+    private static final int MAX_LISTED_KEYS = 5000;
 
     private RowSearch() {}
 
     /** A sample of the differing rows, and whether more rows differ. */
-    record Found(List<CheckReport.Row> rows, boolean more) {}
+    record Result(List<CheckReport.Row> rows, boolean more) {}
 
     /**
      * Searches {@code table} for differing rows.
      *
      * @param tableRows the highest row count of the table on any node
      */
-    static Found in(Round round, DatabaseObject table, long tableRows)
-            throws Round.NodeException, InterruptedException {
-        Buckets part = Buckets.ALL;
-        Map<String, Map<Long, Checksum>> sums = Map.of();
+    static Result search(CheckCoordinator coordinator, DatabaseObject table, long tableRows)
+            throws CheckCoordinator.NodeException, InterruptedException {
+        Buckets buckets = Buckets.ALL;
+        Map<String, Map<Long, Checksum>> checksums = Map.of();
         boolean more = false;
-        for (long rows = tableRows; part.bits() < Long.SIZE; rows = rowsIn(part, sums.values())) {
-            int bits = rows <= LISTED_KEYS ? Long.SIZE : part.bits() + BITS_PER_PASS;
-            sums = round.askAll(new Step.Checksums(table, part, bits), new TypeReference<>() {});
-            List<Long> differing = differing(sums.values());
+        for (long rows = tableRows; buckets.bits() < Long.SIZE; rows = rowsIn(buckets, checksums.values())) {
+            int bits = rows <= MAX_LISTED_KEYS ? Long.SIZE : buckets.bits() + BITS_PER_PASS;
+            checksums = coordinator.runOnAll(new Step.Checksums(table, buckets, bits), new TypeReference<>() {});
+            List<Long> differing = differingKeys(checksums.values());
             more |= differing.size() > MAX_ROWS;
-            part = new Buckets(bits, differing.stream().limit(MAX_ROWS).collect(Collectors.toSet()));
+            buckets = new Buckets(bits, differing.stream().limit(MAX_ROWS).collect(Collectors.toSet()));
         }
         Map<String, Map<Long, RowSample>> samples =
-                round.askAll(new Step.Samples(table, part), new TypeReference<>() {});
+                coordinator.runOnAll(new Step.Samples(table, buckets), new TypeReference<>() {});
         List<CheckReport.Row> rows = new ArrayList<>();
-        for (long keyHash : part.prefixes()) {
-            row(keyHash, samples, sums).ifPresent(rows::add);
+        for (long keyHash : buckets.prefixes()) {
+            describeRow(keyHash, samples, checksums).ifPresent(rows::add);
         }
         rows.sort(Comparator.comparing(row -> row.key().toString()));
-        return new Found(rows, more);
+        return new Result(rows, more);
     }
 
-    private static long rowsIn(Buckets part, Collection<Map<Long, Checksum>> nodes) {
+    private static long rowsIn(Buckets buckets, Collection<Map<Long, Checksum>> nodes) {
         return nodes.stream()
-                .mapToLong(sums -> part.prefixes().stream()
+                .mapToLong(checksums -> buckets.prefixes().stream()
                         .mapToLong(prefix ->
-                                sums.getOrDefault(prefix, Checksum.EMPTY).rows())
+                                checksums.getOrDefault(prefix, Checksum.EMPTY).rows())
                         .sum())
                 .max()
                 .orElse(0);
     }
 
     /** Returns the keys whose values are not the same in all maps. */
-    private static <K> List<K> differing(Collection<? extends Map<K, ?>> maps) {
+    private static <K> List<K> differingKeys(Collection<? extends Map<K, ?>> maps) {
         return maps.stream()
                 .flatMap(map -> map.keySet().stream())
                 .distinct()
@@ -81,16 +81,18 @@ final class RowSearch {
                 .toList();
     }
 
-    private static Optional<CheckReport.Row> row(
-            long keyHash, Map<String, Map<Long, RowSample>> samples, Map<String, Map<Long, Checksum>> sums) {
+    private static Optional<CheckReport.Row> describeRow(
+            long keyHash, Map<String, Map<Long, RowSample>> samples, Map<String, Map<Long, Checksum>> checksums) {
         List<RowSample> present = samples.values().stream()
                 .flatMap(rows -> Stream.ofNullable(rows.get(keyHash)))
                 .toList();
-        List<String> columns = differing(present.stream().map(RowSample::values).toList());
+        List<String> columns =
+                differingKeys(present.stream().map(RowSample::values).toList());
         List<CheckReport.Version> versions = new ArrayList<>();
         samples.forEach((node, rows) -> {
             RowSample sample = rows.get(keyHash);
-            long count = sums.getOrDefault(node, Map.of())
+            long count = checksums
+                    .getOrDefault(node, Map.of())
                     .getOrDefault(keyHash, Checksum.EMPTY)
                     .rows();
             Map<String, @Nullable String> values = new LinkedHashMap<>();

@@ -38,16 +38,16 @@ public final class SelfCheck {
 
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
     private static final String TITLE = "The self-check";
-    private static final Duration SETTLES = Duration.ofSeconds(30);
+    private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterMonitor monitor;
     private final ClusterChanges changes;
     private final NodeRequests nodes;
-    private final Participant participant;
+    private final CheckParticipant participant;
     private final StateStore store;
     private final Clock clock;
     private final Supplier<Optional<CheckedEngine>> engine;
-    private final CheckTurn turn = new CheckTurn();
+    private final CheckLock lock = new CheckLock();
 
     /**
      * Creates the service without starting a check.
@@ -66,21 +66,21 @@ public final class SelfCheck {
         this.monitor = monitor;
         this.changes = new ClusterChanges(service, monitor);
         this.nodes = nodes;
-        this.participant = new Participant(engine, service);
+        this.participant = new CheckParticipant(engine, service);
         this.store = store;
         this.clock = clock;
     }
 
-    public Participant participant() {
+    public CheckParticipant participant() {
         return participant;
     }
 
     public Preview preview(boolean repair) {
         Preview.Builder checks = new Preview.Builder();
-        long serving = Comparison.withData(monitor.view()).stream()
+        long serving = Comparison.dataNodes(monitor.view()).stream()
                 .filter(NodeView::healthy)
                 .count();
-        if (turn.isTaken()) {
+        if (lock.isHeld()) {
             return checks.error("A self-check is already running.").build();
         }
         if (serving < 2) {
@@ -96,12 +96,13 @@ public final class SelfCheck {
      * names or values.
      */
     public Map<String, String> run(boolean repair, Progress progress) throws Exception {
-        if (!turn.take()) {
+        if (!lock.tryAcquire()) {
             throw new ProblemException(Problem.conflict("A self-check is already running."));
         }
         try {
-            Optional<UncheckedDefinitions.Batch> covered = unchecked().flatMap(UncheckedDefinitions::batch);
-            Comparison comparison = new Comparison(monitor.view(), CheckScope.EVERYTHING, this::round, progress);
+            Optional<PendingDdlChecks.Batch> covered = pendingDdlChecks().flatMap(PendingDdlChecks::nextBatch);
+            Comparison comparison =
+                    new Comparison(monitor.view(), CheckScope.EVERYTHING, this::newCoordinator, progress);
             CheckReport report = comparison.run(clock);
             publish(TITLE, report);
             if (covered.isPresent() && report.skipped().isEmpty()) {
@@ -113,25 +114,25 @@ public final class SelfCheck {
             }
             return Map.of("outcome", report.outcome(), "summary", report.summary(), "endedAt", report.endedAt());
         } catch (ProblemException | ExecutionException | TimeoutException e) {
-            failed(TITLE, e);
+            recordFailure(TITLE, e);
             throw e;
         } finally {
-            turn.release();
+            lock.release();
         }
     }
 
     /** Runs a background comparison, which is interrupted when a full check starts. */
     CheckReport compareInBackground(CheckScope scope) throws InterruptedException {
-        turn.enterBackground();
+        lock.enterBackground();
         try {
-            return new Comparison(monitor.view(), scope, this::round, Progress.NONE).run(clock);
+            return new Comparison(monitor.view(), scope, this::newCoordinator, Progress.NONE).run(clock);
         } finally {
-            turn.leaveBackground();
+            lock.leaveBackground();
         }
     }
 
-    Optional<UncheckedDefinitions> unchecked() {
-        return engine.get().map(CheckedEngine::unchecked);
+    Optional<PendingDdlChecks> pendingDdlChecks() {
+        return engine.get().map(CheckedEngine::pendingDdlChecks);
     }
 
     /**
@@ -139,56 +140,58 @@ public final class SelfCheck {
      * it becomes the leader.
      */
     void markChecked(long seq) {
-        unchecked().ifPresent(own -> own.checkedUpTo(seq));
-        Round.announceChecked(Comparison.withData(monitor.view()), nodes, seq);
+        pendingDdlChecks().ifPresent(pending -> pending.markCheckedUpTo(seq));
+        CheckCoordinator.announceChecked(Comparison.dataNodes(monitor.view()), nodes, seq);
     }
 
-    void failed(String title, Exception e) {
-        monitor.happened(KIND, "warn", null, title + " failed", FailureText.of(e));
+    void recordFailure(String title, Exception e) {
+        monitor.recordEvent(KIND, "warn", null, title + " failed", FailureText.of(e));
     }
 
-    private Round round(List<NodeView> members) {
-        return new Round(members, nodes, participant);
+    private CheckCoordinator newCoordinator(List<NodeView> members) {
+        return new CheckCoordinator(members, nodes, participant);
     }
 
-    private CheckReport repair(Comparison comparison, CheckReport found, Progress progress) throws Exception {
-        Optional<NodeView> successor = comparison.sound().stream()
+    private CheckReport repair(Comparison comparison, CheckReport report, Progress progress) throws Exception {
+        Optional<NodeView> successor = comparison.consistentNodes().stream()
                 .filter(node -> Boolean.TRUE.equals(node.votes()))
                 .findFirst();
         if (successor.isEmpty()) {
-            return found.after(
+            return report.withRepairOutcome(
                     "different",
                     "Not repaired: no voter agrees with the majority on every object.",
                     List.of(),
                     clock.instant());
         }
         progress.cancellable(false);
-        List<String> names = comparison.deviating().stream().map(NodeView::id).toList();
+        List<String> names =
+                comparison.divergentNodes().stream().map(NodeView::id).toList();
         if (names.contains(String.valueOf(monitor.view().leader()))) {
             changes.switchover(successor.get(), false, progress);
         }
         Step step = new Step.Repair(
-                comparison.sound().stream().map(NodeView::memberId).collect(Collectors.toSet()));
-        for (NodeView node : comparison.deviating()) {
+                comparison.consistentNodes().stream().map(NodeView::memberId).collect(Collectors.toSet()));
+        for (NodeView node : comparison.divergentNodes()) {
             progress.phase("Reseeding " + node.id());
-            awaitHealthy(found.nodes());
-            try (Round round = round(List.of(node))) {
-                round.askAll(step, new TypeReference<Boolean>() {});
-            } catch (Round.NodeException e) {
+            awaitHealthy(report.nodes());
+            try (CheckCoordinator coordinator = newCoordinator(List.of(node))) {
+                coordinator.runOnAll(step, new TypeReference<Boolean>() {});
+            } catch (CheckCoordinator.NodeException e) {
                 throw e.asProblem();
             }
         }
         progress.cancellable(true);
-        CheckReport again =
-                new Comparison(awaitHealthy(found.nodes()), CheckScope.EVERYTHING, this::round, progress).run(clock);
+        CheckReport recheck = new Comparison(
+                        awaitHealthy(report.nodes()), CheckScope.EVERYTHING, this::newCoordinator, progress)
+                .run(clock);
         Set<String> unverified =
-                again.skipped().stream().map(CheckReport.Skipped::name).collect(Collectors.toSet());
-        boolean verified = again.differences().isEmpty()
-                && again.nodes().containsAll(found.nodes())
-                && found.differences().stream().noneMatch(difference -> unverified.contains(difference.name()));
-        return found.after(
+                recheck.skipped().stream().map(CheckReport.Skipped::name).collect(Collectors.toSet());
+        boolean verified = recheck.differences().isEmpty()
+                && recheck.nodes().containsAll(report.nodes())
+                && report.differences().stream().noneMatch(difference -> unverified.contains(difference.name()));
+        return report.withRepairOutcome(
                 verified ? "repaired" : "different",
-                "Reseeded " + String.join(", ", names) + " and checked again. " + again.summary(),
+                "Reseeded " + String.join(", ", names) + " and checked again. " + recheck.summary(),
                 names,
                 clock.instant());
     }
@@ -198,12 +201,12 @@ public final class SelfCheck {
      * delay.
      */
     private ClusterView awaitHealthy(List<String> names) throws InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
-            ClusterView now = monitor.view();
-            if (now.nodes().stream().allMatch(node -> node.serves() || !names.contains(node.id()))
-                    || System.nanoTime() - began > SETTLES.toNanos()) {
-                return now;
+            ClusterView view = monitor.view();
+            if (view.nodes().stream().allMatch(node -> node.serves() || !names.contains(node.id()))
+                    || System.nanoTime() - startNanos > HEALTHY_TIMEOUT.toNanos()) {
+                return view;
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }
@@ -216,16 +219,16 @@ public final class SelfCheck {
             log.warn("cannot save the self-check report: {}", FailureText.of(e));
         }
         switch (report.outcome()) {
-            case "different" -> tell("error", title + " found differences", report);
-            case "incomplete" -> tell("warn", title + " could not compare everything", report);
-            case "repaired" -> tell("info", title + " repaired the differences", report);
-            default -> tell("info", title + " found no difference", report);
+            case "different" -> recordEvent("error", title + " found differences", report);
+            case "incomplete" -> recordEvent("warn", title + " could not compare everything", report);
+            case "repaired" -> recordEvent("info", title + " repaired the differences", report);
+            default -> recordEvent("info", title + " found no difference", report);
         }
     }
 
-    private void tell(String level, String what, CheckReport report) {
-        log.info("{}: {}", what, report.summary());
-        monitor.happened(KIND, level, null, what, report.summary());
+    private void recordEvent(String level, String message, CheckReport report) {
+        log.info("{}: {}", message, report.summary());
+        monitor.recordEvent(KIND, level, null, message, report.summary());
     }
 
     /** Returns the report of the last check that this node coordinated. */

@@ -53,7 +53,7 @@ sealed interface Step {
     record BeginOnLeader(long minSeq) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException, InterruptedException {
-            session.requireLeading();
+            session.requireLeader();
             session.engine().gate().open();
             return session.view().beginOnLeader(session.engine().archive(), minSeq);
         }
@@ -94,7 +94,7 @@ sealed interface Step {
     record FindChanged(List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, long seq) implements Step {
         @Override
         public Object run(CheckSession session) throws InterruptedException {
-            return LaterChanges.among(
+            return LaterChanges.findAffected(
                     objects, nonTransactional, session.engine().archive(), seq);
         }
     }

@@ -1,6 +1,6 @@
 /**
  * The self-check: compares all engines at one sequence number, and repairs from the majority. {@link SelfCheck} runs on
- * the leader and sends each {@link Step} to the {@link Participant} of every node.
+ * the leader and sends each {@link Step} to the {@link CheckParticipant} of every node.
  */
 @NullMarked
 package io.shareddb.api.admin.check;

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Performs leadership and membership changes, and waits until their effect is visible. Thread-safe; methods block. */
 public final class ClusterChanges {
-    private static final Duration ANSWERS = Duration.ofSeconds(40);
-    private static final Duration TAKES_OVER = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(30);
 
     /** The node that handles the request may learn about a new leader with a delay. */
-    private static final Duration SETTLES = Duration.ofSeconds(2);
+    private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(2);
 
-    private static final long LOOK_MILLIS = 20;
-    private static final int ATTEMPTS = 3;
+    private static final long POLL_MILLIS = 20;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final ManagementService service;
     private final ClusterMonitor monitor;
@@ -45,20 +45,21 @@ public final class ClusterChanges {
     /**
      * Transfers the leadership, and waits until the new leader accepts writes.
      *
-     * @param to the new leader; null to choose the most up-to-date node
+     * @param target the new leader; null to choose the most up-to-date node
      * @param force whether to abort the work of clients that never pause
      */
-    public Map<String, String> switchover(@Nullable NodeView to, boolean force, Progress progress) throws Exception {
+    public Map<String, String> switchover(@Nullable NodeView target, boolean force, Progress progress)
+            throws Exception {
         progress.cancellable(false);
         String elected = "";
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) { // A concurrent election may choose another node.
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) { // A concurrent election may choose another node.
             progress.phase("Waiting for open transactions, then electing a new leader");
             TransferResult result =
-                    await(service.transfer(new TransferRequest(to == null ? null : to.memberId(), force)));
+                    await(service.transfer(new TransferRequest(target == null ? null : target.memberId(), force)));
             elected = result.leader().value();
-            boolean wanted = to == null || to.memberId().equals(elected);
-            if (wanted && leads(elected, progress)) {
-                String leader = monitor.node(elected).map(NodeView::id).orElse(elected);
+            boolean isTarget = target == null || target.memberId().equals(elected);
+            if (isTarget && awaitLeadership(elected, progress)) {
+                String leader = monitor.findNode(elected).map(NodeView::id).orElse(elected);
                 return Map.of("leader", leader);
             }
         }
@@ -66,36 +67,37 @@ public final class ClusterChanges {
                 503,
                 "not-leading",
                 "Another node was elected",
-                "another node was elected in all " + ATTEMPTS + " attempts, most recently " + elected));
+                "another node was elected in all " + MAX_ATTEMPTS + " attempts, most recently " + elected));
     }
 
     /** Waits until the elected node accepts writes. Returns false if a different node was elected in the meantime. */
-    private boolean leads(String elected, Progress progress) throws InterruptedException {
-        progress.phase(monitor.node(elected).map(NodeView::id).orElse(elected) + " is taking over");
-        long began = System.nanoTime();
-        long seen = began;
-        for (long now = began; now - began < TAKES_OVER.toNanos(); now = System.nanoTime()) {
+    private boolean awaitLeadership(String elected, Progress progress) throws InterruptedException {
+        progress.phase(monitor.findNode(elected).map(NodeView::id).orElse(elected) + " is taking over");
+        long startNanos = System.nanoTime();
+        long lastSeenNanos = startNanos;
+        for (long now = startNanos; now - startNanos < TAKEOVER_TIMEOUT.toNanos(); now = System.nanoTime()) {
             String leader = monitor.view().leader();
             String leaderId = leader == null
                     ? null
-                    : monitor.node(leader).map(NodeView::memberId).orElse(null);
+                    : monitor.findNode(leader).map(NodeView::memberId).orElse(null);
             if (leaderId == null || leaderId.equals(elected)) {
-                seen = now;
-            } else if (now - seen > SETTLES.toNanos()) {
+                lastSeenNanos = now;
+            } else if (now - lastSeenNanos > PROPAGATION_DELAY.toNanos()) {
                 return false;
             }
-            if (monitor.node(elected)
+            if (monitor.findNode(elected)
                     .filter(node -> node.role().equals("leader"))
                     .isPresent()) {
                 return true;
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         throw new ProblemException(new Problem(
                 503,
                 "not-leading",
                 "The new leader does not accept writes yet",
-                elected + " was elected, but still does not accept writes after " + TAKES_OVER.toSeconds() + " s"));
+                elected + " was elected, but still does not accept writes after " + TAKEOVER_TIMEOUT.toSeconds()
+                        + " s"));
     }
 
     /** Drains {@code node}, and waits until it has given up any leadership and no longer seeks it. */
@@ -103,12 +105,13 @@ public final class ClusterChanges {
         progress.cancellable(false);
         progress.phase("Switching over to another node");
         await(service.drain(new DrainRequest(node.memberId(), true)));
-        if (!node.kind().equals("witness") && !until(TAKES_OVER, () -> is(node, NodeState.DRAINING))) {
+        if (!node.kind().equals("witness")
+                && !awaitCondition(TAKEOVER_TIMEOUT, () -> hasState(node, NodeState.DRAINING))) {
             throw new ProblemException(new Problem(
                     409,
                     "not-drained",
                     node.id() + " is not drained yet",
-                    monitor.node(node.id())
+                    monitor.findNode(node.id())
                             .map(now -> now.state() + ": " + now.reason())
                             .orElse("the node is no longer a member"),
                     "The node hands over leadership as soon as another node can lead. Resume the node to"
@@ -120,11 +123,11 @@ public final class ClusterChanges {
     /** Cancels the drain of {@code node}, so that it may become the leader again. */
     public void resume(NodeView node) throws Exception {
         await(service.drain(new DrainRequest(node.memberId(), false)));
-        until(SETTLES, () -> !is(node, NodeState.DRAINING));
+        awaitCondition(PROPAGATION_DELAY, () -> !hasState(node, NodeState.DRAINING));
     }
 
-    private boolean is(NodeView node, NodeState state) {
-        return monitor.node(node.memberId())
+    private boolean hasState(NodeView node, NodeState state) {
+        return monitor.findNode(node.memberId())
                 .filter(now -> now.state().equals(state.name()))
                 .isPresent();
     }
@@ -146,7 +149,7 @@ public final class ClusterChanges {
             if (now.copyPercent() != null) {
                 progress.percent(now.copyPercent());
             }
-            TimeUnit.MILLISECONDS.sleep(10 * LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(10 * POLL_MILLIS);
         }
     }
 
@@ -155,7 +158,7 @@ public final class ClusterChanges {
      *
      * @throws ProblemException if the address is invalid or no node is reachable there
      */
-    public PeerReport find(String address) throws Exception {
+    public PeerReport probe(String address) throws Exception {
         try {
             return await(service.report(address));
         } catch (IllegalArgumentException e) {
@@ -172,26 +175,26 @@ public final class ClusterChanges {
     }
 
     /** Invites the node at {@code address} to join, and waits until it is a member and has the data. */
-    public Map<String, String> add(String address, Member added, Progress progress) throws Exception {
+    public Map<String, String> add(String address, Member newMember, Progress progress) throws Exception {
         progress.phase("Waiting for the node to join");
         while (true) { // The node retries on its own, so wait until the operation is cancelled.
-            Optional<NodeView> known = monitor.node(added.id().value());
-            if (known.isEmpty()) {
+            Optional<NodeView> view = monitor.findNode(newMember.id().value());
+            if (view.isEmpty()) {
                 await(service.announce(address));
-            } else if (known.get().serves()) {
-                return Map.of("node", known.get().id());
+            } else if (view.get().serves()) {
+                return Map.of("node", view.get().id());
             } else {
                 progress.phase(
-                        known.get().reason().isEmpty()
-                                ? "The node is " + known.get().state()
-                                : known.get().id() + " is joining and reports: "
-                                        + known.get().reason());
-                Double percent = known.get().copyPercent();
+                        view.get().reason().isEmpty()
+                                ? "The node is " + view.get().state()
+                                : view.get().id() + " is joining and reports: "
+                                        + view.get().reason());
+                Double percent = view.get().copyPercent();
                 if (percent != null) {
                     progress.percent(percent);
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(10 * LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(10 * POLL_MILLIS);
         }
     }
 
@@ -204,16 +207,16 @@ public final class ClusterChanges {
     }
 
     private static <T> T await(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(ANSWERS.toSeconds(), TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static boolean until(Duration limit, BooleanSupplier condition) throws InterruptedException {
-        long began = System.nanoTime();
+    private static boolean awaitCondition(Duration timeout, BooleanSupplier condition) throws InterruptedException {
+        long startNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - began > limit.toNanos()) {
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
                 return false;
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         return true;
     }

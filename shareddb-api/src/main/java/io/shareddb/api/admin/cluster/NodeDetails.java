@@ -16,7 +16,7 @@ import org.HdrHistogram.Histogram;
  * @param variables important variables of the node's engine; empty while the engine does not respond
  */
 public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
-    private static final Map<String, String> NAMES = names();
+    private static final Map<String, String> STAGE_NAMES = stageNames();
 
     public NodeDetails {
         stages = List.copyOf(stages);
@@ -45,17 +45,19 @@ public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
      */
     public static NodeDetails of(Map<String, Histogram> timings, Map<String, String> variables) {
         List<Stage> stages = new ArrayList<>();
-        NAMES.forEach((key, name) -> {
-            Histogram measured = timings.get(key);
-            if (measured != null && measured.getTotalCount() > 0) {
+        STAGE_NAMES.forEach((key, name) -> {
+            Histogram histogram = timings.get(key);
+            if (histogram != null && histogram.getTotalCount() > 0) {
                 stages.add(new Stage(
-                        name, measured.getValueAtPercentile(50) / 1000.0, measured.getValueAtPercentile(99) / 1000.0));
+                        name,
+                        histogram.getValueAtPercentile(50) / 1000.0,
+                        histogram.getValueAtPercentile(99) / 1000.0));
             }
         });
         return new NodeDetails(stages, variables);
     }
 
-    private static Map<String, String> names() {
+    private static Map<String, String> stageNames() {
         Map<String, String> names = new LinkedHashMap<>();
         names.put("capture_receive", "Read from the engine's binlog");
         names.put("capture_queue", "Waiting for earlier transactions");
@@ -67,7 +69,7 @@ public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
         return names;
     }
 
-    public static NodeDetails read(JsonNode json) {
+    public static NodeDetails fromJson(JsonNode json) {
         return ClusterJson.mapper().convertValue(json, NodeDetails.class);
     }
 }

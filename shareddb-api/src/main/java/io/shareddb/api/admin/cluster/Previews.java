@@ -18,46 +18,47 @@ public final class Previews {
     /**
      * Previews a transfer of leadership.
      *
-     * @param to the new leader; null to choose the most up-to-date node
+     * @param target the new leader; null to choose the most up-to-date node
      */
-    public static Preview switchover(ClusterView now, @Nullable NodeView to) {
+    public static Preview switchover(ClusterView cluster, @Nullable NodeView target) {
         Preview.Builder checks = new Preview.Builder();
-        String leader = now.leader();
+        String leader = cluster.leader();
         if (leader == null) {
             return checks.error(NO_LEADER).build();
         }
-        if (to == null) {
-            Optional<NodeView> best = now.nodes().stream()
-                    .filter(node -> candidate(node) && !node.id().equals(leader))
+        if (target == null) {
+            Optional<NodeView> best = cluster.nodes().stream()
+                    .filter(node -> canBecomeLeader(node) && !node.id().equals(leader))
                     .findFirst();
             return (best.isPresent()
                             ? checks.ok("The most up-to-date node will take over from " + leader + ".")
                             : checks.error("No other node can become the leader now."))
                     .build();
         }
-        if (to.id().equals(leader)) {
+        if (target.id().equals(leader)) {
             return checks.ok(leader + " is already the leader, so nothing will change.")
                     .build();
         }
-        if (!candidate(to)) {
-            return checks.error(to.id() + " cannot become the leader now: "
-                            + (Boolean.FALSE.equals(to.votes()) || to.kind().equals("witness")
-                                    ? "it is a " + to.kind()
-                                            + (to.kind().equals("full") ? " node that is not a voter yet" : "")
-                                    : to.serves()
+        if (!canBecomeLeader(target)) {
+            return checks.error(target.id() + " cannot become the leader now: "
+                            + (Boolean.FALSE.equals(target.votes())
+                                            || target.kind().equals("witness")
+                                    ? "it is a " + target.kind()
+                                            + (target.kind().equals("full") ? " node that is not a voter yet" : "")
+                                    : target.serves()
                                             ? "its disk does not accept writes"
-                                            : "it is " + to.state() + because(to))
+                                            : "it is " + target.state() + reasonSuffix(target))
                             + ".")
                     .build();
         }
-        long behind = to.lagTransactions() == null ? 0 : to.lagTransactions();
-        if (behind == 0) {
-            checks.ok(to.id() + " has every committed transaction.");
+        long lag = target.lagTransactions() == null ? 0 : target.lagTransactions();
+        if (lag == 0) {
+            checks.ok(target.id() + " has every committed transaction.");
         } else {
             checks.warn(String.format(
-                    Locale.ROOT, "%s is %,d transactions behind and will apply them first.", to.id(), behind));
+                    Locale.ROOT, "%s is %,d transactions behind and will apply them first.", target.id(), lag));
         }
-        return checks.ok("Clients stay connected. Their writes wait until " + to.id() + " has taken over.")
+        return checks.ok("Clients stay connected. Their writes wait until " + target.id() + " has taken over.")
                 .warn("Sessions with temporary tables, user variables or locks on " + leader + " will be closed.")
                 .build();
     }
@@ -65,27 +66,27 @@ public final class Previews {
     /**
      * Previews the addition of a node.
      *
-     * @param found the report of the node to add
+     * @param report the report of the node to add
      */
-    public static Preview add(ClusterView now, PeerReport found) {
+    public static Preview add(ClusterView cluster, PeerReport report) {
         Preview.Builder checks = new Preview.Builder();
-        String name = found.member().name();
-        if (now.leader() == null) {
+        String name = report.member().name();
+        if (cluster.leader() == null) {
             return checks.error(NO_LEADER).build();
         }
-        if (!found.clusterName().equals(now.name())) {
-            return checks.error(name + " is configured for the cluster " + found.clusterName() + " (CLUSTER_NAME).")
+        if (!report.clusterName().equals(cluster.name())) {
+            return checks.error(name + " is configured for the cluster " + report.clusterName() + " (CLUSTER_NAME).")
                     .build();
         }
-        if (found.agreed() != null) {
-            boolean here = now.nodes().stream()
-                    .anyMatch(node -> node.memberId().equals(found.member().id().value()));
-            return (here
+        if (report.agreed() != null) {
+            boolean isMember = cluster.nodes().stream().anyMatch(node -> node.memberId()
+                    .equals(report.member().id().value()));
+            return (isMember
                             ? checks.ok(name + " is already a member.")
                             : checks.error(name + " already belongs to another cluster."))
                     .build();
         }
-        if (found.found() != null && !found.found().content().nothing()) {
+        if (report.found() != null && !report.found().content().hasNoData()) {
             return checks.error(name + " contains data that would be lost. Start it with an empty engine.")
                     .build();
         }
@@ -94,53 +95,54 @@ public final class Previews {
                 .build();
     }
 
-    public static Preview drain(ClusterView now, NodeView node) {
+    public static Preview drain(ClusterView cluster, NodeView node) {
         Preview.Builder checks = new Preview.Builder();
         if (node.state().equals(NodeView.UNREACHABLE)) {
-            return checks.error(node.id() + " is unreachable" + because(node) + ".")
+            return checks.error(node.id() + " is unreachable" + reasonSuffix(node) + ".")
                     .build();
         }
         if (node.state().equals("DRAINING")) {
             return checks.ok(node.id() + " is already drained, so nothing will change.")
                     .build();
         }
-        List<NodeView> others = serving(now, node);
+        List<NodeView> others = otherServingNodes(cluster, node);
         if (others.isEmpty()) {
             checks.warn("No other node is serving clients.");
         } else {
-            checks.ok(names(others) + (others.size() == 1 ? " serves" : " serve") + " clients.");
+            checks.ok(joinNames(others) + (others.size() == 1 ? " serves" : " serve") + " clients.");
         }
-        if (node.id().equals(now.leader())) {
-            if (others.stream().anyMatch(Previews::candidate)) {
+        if (node.id().equals(cluster.leader())) {
+            if (others.stream().anyMatch(Previews::canBecomeLeader)) {
                 checks.ok(node.id() + " is the leader, so another node will take over first.");
             } else {
                 checks.warn(node.id() + " is the leader and remains so until another node can take over.");
             }
         }
-        return checks.ok(clients(node) + " connected. Load balancers that check /readyz will send no new clients.")
+        return checks.ok(describeClients(node)
+                        + " connected. Load balancers that check /readyz will send no new clients.")
                 .build();
     }
 
-    public static Preview remove(ClusterView now, NodeView node, boolean force) {
+    public static Preview remove(ClusterView cluster, NodeView node, boolean force) {
         Preview.Builder checks = new Preview.Builder();
-        if (now.leader() == null) {
+        if (cluster.leader() == null) {
             return checks.error(NO_LEADER).build();
         }
         boolean alive = !node.state().equals(NodeView.UNREACHABLE);
         if (Boolean.TRUE.equals(node.votes())) {
-            int voters = now.quorum().voters() - 1;
-            int needed = voters / 2 + 1;
-            int left = now.quorum().alive() - (alive ? 1 : 0);
+            int voters = cluster.quorum().voters() - 1;
+            int quorum = voters / 2 + 1;
+            int reachable = cluster.quorum().alive() - (alive ? 1 : 0);
             String text = String.format(
                     Locale.ROOT,
                     "%d voter%s left, of which %d %s reachable. The quorum is %d.",
                     voters,
                     voters == 1 ? " is" : "s are",
-                    left,
-                    left == 1 ? "is" : "are",
-                    needed);
-            if (left >= needed) {
-                if (left == needed) {
+                    reachable,
+                    reachable == 1 ? "is" : "are",
+                    quorum);
+            if (reachable >= quorum) {
+                if (reachable == quorum) {
                     checks.warn(text + " If one more voter fails, writes stop.");
                 } else {
                     checks.ok(text);
@@ -153,29 +155,29 @@ public final class Previews {
         } else {
             checks.ok(node.id() + " is not a voter.");
         }
-        if (node.id().equals(now.leader())) {
+        if (node.id().equals(cluster.leader())) {
             checks.warn(node.id() + " is the leader, so another node will take over first.");
         }
         if (alive) {
-            checks.warn(clients(node) + " connected and will lose access through this node.");
+            checks.warn(describeClients(node) + " connected and will lose access through this node.");
         }
         return checks.ok("The files of " + node.id() + " will not be deleted.").build();
     }
 
-    public static Preview reseed(ClusterView now, NodeView node) {
+    public static Preview reseed(ClusterView cluster, NodeView node) {
         Preview.Builder checks = new Preview.Builder();
-        if (node.id().equals(now.leader())) {
+        if (node.id().equals(cluster.leader())) {
             return checks.error(node.id() + " is the leader. Switch over first.")
                     .build();
         }
         if (node.state().equals(NodeView.UNREACHABLE)) {
-            return checks.error(node.id() + " is unreachable" + because(node) + ".")
+            return checks.error(node.id() + " is unreachable" + reasonSuffix(node) + ".")
                     .build();
         }
         if (node.kind().equals("witness")) {
             return checks.error(node.id() + " is a witness and has no data.").build();
         }
-        List<NodeView> others = serving(now, node);
+        List<NodeView> others = otherServingNodes(cluster, node);
         if (others.isEmpty()) {
             return checks.error("No other node can provide a snapshot.").build();
         }
@@ -183,36 +185,36 @@ public final class Previews {
         Long bytes = disk == null ? null : disk.dataBytes();
         return checks.ok((bytes == null ? "All data" : String.format(Locale.ROOT, "About %.1f GB", bytes / 1e9))
                         + " will be copied from another node. Writes continue.")
-                .warn("During the reseed, " + node.id() + " serves no reads: " + clients(node) + " connected.")
+                .warn("During the reseed, " + node.id() + " serves no reads: " + describeClients(node) + " connected.")
                 .build();
     }
 
-    private static boolean candidate(NodeView node) {
+    private static boolean canBecomeLeader(NodeView node) {
         return node.healthy()
                 && Boolean.TRUE.equals(node.votes())
                 && node.kind().equals("full");
     }
 
-    private static List<NodeView> serving(ClusterView now, NodeView but) {
-        return now.nodes().stream()
+    private static List<NodeView> otherServingNodes(ClusterView cluster, NodeView excluded) {
+        return cluster.nodes().stream()
                 .filter(node -> node.serves()
                         && !node.kind().equals("witness")
-                        && !node.id().equals(but.id()))
+                        && !node.id().equals(excluded.id()))
                 .toList();
     }
 
-    private static String names(List<NodeView> nodes) {
+    private static String joinNames(List<NodeView> nodes) {
         List<String> names = nodes.stream().map(NodeView::id).toList();
         int last = names.size() - 1;
         return last == 0 ? names.get(0) : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
     }
 
-    private static String clients(NodeView node) {
+    private static String describeClients(NodeView node) {
         int clients = node.clients() == null ? 0 : node.clients();
         return clients == 0 ? "No clients are" : clients == 1 ? "1 client is" : clients + " clients are";
     }
 
-    private static String because(NodeView node) {
+    private static String reasonSuffix(NodeView node) {
         return node.reason().isEmpty() ? "" : " (" + node.reason() + ")";
     }
 }

@@ -31,20 +31,20 @@ record CurrentTable(
         String tableType,
         List<Cascade> cascades,
         Map<Integer, String> charsets) {
-    private static final String COLUMNS =
+    private static final String COLUMNS_QUERY =
             "SELECT column_name, IF(column_type REGEXP '^(decimal|time|datetime|float|double)', column_type, data_type)"
                     + " FROM information_schema.columns WHERE table_schema=? AND table_name=?";
-    private static final String TRIGGERS =
+    private static final String TRIGGERS_QUERY =
             "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema=? AND event_object_table=?";
-    private static final String INNODB =
+    private static final String INNODB_QUERY =
             "SELECT 1 FROM information_schema.tables WHERE table_schema=? AND table_name=? AND engine='InnoDB'";
-    private static final String TABLE_TYPE =
+    private static final String TABLE_TYPE_QUERY =
             "SELECT table_type FROM information_schema.tables WHERE table_schema=? AND table_name=?";
-    private static final String CASCADES = "SELECT constraint_schema, table_name, constraint_name, update_rule"
+    private static final String CASCADES_QUERY = "SELECT constraint_schema, table_name, constraint_name, update_rule"
             + " FROM information_schema.referential_constraints"
             + " WHERE unique_constraint_schema=? AND referenced_table_name=?"
             + " AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule = 'SET NULL')";
-    private static final String KEY_COLUMNS =
+    private static final String KEY_COLUMNS_QUERY =
             "SELECT column_name, referenced_column_name FROM information_schema.key_column_usage"
                     + " WHERE table_schema=? AND table_name=? AND constraint_name=?"
                     + " AND referenced_column_name IS NOT NULL";
@@ -57,11 +57,11 @@ record CurrentTable(
      * Reads a table's current definition. The account of {@code catalog} must be able to see all objects, because
      * engines hide triggers from less privileged accounts.
      */
-    static CurrentTable read(Connection catalog, TableMapEvent then) throws SQLException {
-        String[] name = {then.database(), then.table()};
+    static CurrentTable read(Connection catalog, TableMapEvent tableMap) throws SQLException {
+        String[] name = {tableMap.database(), tableMap.table()};
         List<Cascade> cascades = new ArrayList<>();
-        for (List<String> key : rows(catalog, CASCADES, name)) {
-            List<List<String>> pairs = rows(catalog, KEY_COLUMNS, key.get(0), key.get(1), key.get(2));
+        for (List<String> key : query(catalog, CASCADES_QUERY, name)) {
+            List<List<String>> pairs = query(catalog, KEY_COLUMNS_QUERY, key.get(0), key.get(1), key.get(2));
             cascades.add(new Cascade(
                     key.get(0),
                     key.get(1),
@@ -69,16 +69,16 @@ record CurrentTable(
                     column(pairs, 1),
                     key.get(3).equals("SET NULL")));
         }
-        List<List<String>> columns = rows(catalog, COLUMNS + " ORDER BY ordinal_position", name);
+        List<List<String>> columns = query(catalog, COLUMNS_QUERY + " ORDER BY ordinal_position", name);
         return new CurrentTable(
                 column(columns, 0),
                 column(columns, 1),
-                column(rows(catalog, COLUMNS + " AND generation_expression<>''", name), 0),
-                !rows(catalog, TRIGGERS, name).isEmpty(),
-                !rows(catalog, INNODB, name).isEmpty(),
-                String.join("", column(rows(catalog, TABLE_TYPE, name), 0)),
+                column(query(catalog, COLUMNS_QUERY + " AND generation_expression<>''", name), 0),
+                !query(catalog, TRIGGERS_QUERY, name).isEmpty(),
+                !query(catalog, INNODB_QUERY, name).isEmpty(),
+                String.join("", column(query(catalog, TABLE_TYPE_QUERY, name), 0)),
                 cascades,
-                charsets(catalog, then));
+                charsets(catalog, tableMap));
     }
 
     boolean isVersioned() {
@@ -89,14 +89,14 @@ record CurrentTable(
         return tableType.equals("SEQUENCE");
     }
 
-    private static Map<Integer, String> charsets(Connection catalog, TableMapEvent then) throws SQLException {
+    private static Map<Integer, String> charsets(Connection catalog, TableMapEvent tableMap) throws SQLException {
         Map<Integer, String> charsets = new HashMap<>();
         for (int id :
-                then.columns().stream().map(RowColumn::collation).distinct().toList()) {
-            String question = "SELECT character_set_name FROM information_schema.%s WHERE id=" + id;
-            List<List<String>> found = rows(catalog, question.replace("%s", "collations"));
+                tableMap.columns().stream().map(RowColumn::collation).distinct().toList()) {
+            String sql = "SELECT character_set_name FROM information_schema.%s WHERE id=" + id;
+            List<List<String>> found = query(catalog, sql.replace("%s", "collations"));
             if (found.isEmpty()) { // MariaDB lists its newer collations only in this table.
-                found = rows(catalog, question.replace("%s", "collation_character_set_applicability"));
+                found = query(catalog, sql.replace("%s", "collation_character_set_applicability"));
             }
             charsets.put(id, found.get(0).get(0));
         }
@@ -107,7 +107,7 @@ record CurrentTable(
         return rows.stream().map(row -> row.get(index)).toList();
     }
 
-    private static List<List<String>> rows(Connection catalog, String sql, String... values) throws SQLException {
+    private static List<List<String>> query(Connection catalog, String sql, String... values) throws SQLException {
         try (PreparedStatement statement = catalog.prepareStatement(sql)) {
             for (int i = 0; i < values.length; i++) {
                 statement.setString(i + 1, values[i]);

@@ -50,7 +50,7 @@ public interface SecretRecords {
     int add(String name, int keptVersions, IntFunction<Content> content);
 
     /** Replaces the encrypted value of a version, if that version exists. */
-    void reseal(String name, int version, byte[] sealed);
+    void replaceCiphertext(String name, int version, byte[] sealed);
 
     /** Records the last read of a version in the background. */
     void recordRead(String name, int version, String reader, long readMillis);

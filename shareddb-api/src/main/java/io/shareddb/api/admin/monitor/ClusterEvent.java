@@ -41,7 +41,7 @@ public record ClusterEvent(
     public record Vote(String node, @Nullable String seq, String note) {}
 
     /** Returns the timestamp in an event ID, in milliseconds since the Unix epoch, or 0 if the ID is malformed. */
-    static long millisOf(String id) {
+    static long timestampMillis(String id) {
         int end = id.indexOf('-');
         try {
             return end < 0 ? 0 : Long.parseLong(id.substring(0, end));
@@ -51,7 +51,7 @@ public record ClusterEvent(
     }
 
     /** Returns whether this event is the result of a conclusive self-check. */
-    boolean isCheckVerdict() {
+    boolean isConclusiveCheck() {
         return kind.equals(CHECK) && !level.equals("warn");
     }
 }

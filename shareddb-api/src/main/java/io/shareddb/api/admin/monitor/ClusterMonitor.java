@@ -2,7 +2,7 @@ package io.shareddb.api.admin.monitor;
 
 import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Scope;
-import io.shareddb.api.admin.monitor.NodeView.Heard;
+import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -46,9 +46,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterMonitor.class);
-    private static final Duration ENDED_LATELY = Duration.ofMinutes(10);
+    private static final Duration FINISHED_OPERATION_WINDOW = Duration.ofMinutes(10);
     private static final int MAX_OPERATIONS = 50;
-    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClusterState state;
     private final NodeCounters counters;
@@ -63,30 +63,30 @@ public final class ClusterMonitor implements AutoCloseable {
     private final LeadershipWatch leadership;
     private final MetricsHistory history = new MetricsHistory();
     private final CopyOnWriteArrayList<Consumer<StreamMessage>> subscribers = new CopyOnWriteArrayList<>();
-    private final ScheduledExecutorService thread;
-    private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
-    private final Set<NodeId> asked = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable NodeFigures own;
+    private final ScheduledExecutorService executor;
+    private final Map<NodeId, ReceivedReport> peers = new ConcurrentHashMap<>();
+    private final Set<NodeId> pendingPolls = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable NodeStatistics own;
     private volatile Map<String, Double> rates = Map.of();
-    private long readsBefore; // This field and those below are confined to the monitor thread.
-    private Histogram commitsBefore = new Histogram(2);
-    private long seqBefore = -1;
-    private long lookedNanos;
-    private double seconds = 1; // The time between the last two polls.
+    private long previousReads; // This field and those below are confined to the monitor thread.
+    private Histogram previousCommits = new Histogram(2);
+    private long previousSeq = -1;
+    private long lastPollNanos;
+    private double pollIntervalSeconds = 1; // The time between the last two polls.
 
     /** The latest report received from a peer. */
-    private record Peer(NodeReport report, double roundTripMillis, String lastEvent, long nanos) {
+    private record ReceivedReport(NodeReport report, double roundTripMillis, String lastEventId, long receivedNanos) {
         List<Operation> operations() {
-            boolean silent = isSilent();
+            boolean stale = isStale();
             return report.operations().stream()
-                    .map(operation -> silent && operation.running()
-                            ? operation.at("The node that runs this operation is unreachable")
+                    .map(operation -> stale && operation.running()
+                            ? operation.withPhase("The node that runs this operation is unreachable")
                             : operation)
                     .toList();
         }
 
-        boolean isSilent() {
-            return System.nanoTime() - nanos > SILENT_NANOS;
+        boolean isStale() {
+            return System.nanoTime() - receivedNanos > PEER_TIMEOUT_NANOS;
         }
     }
 
@@ -116,45 +116,45 @@ public final class ClusterMonitor implements AutoCloseable {
         this.version = version;
         this.clock = clock;
         this.startedAt = clock.instant().toString();
-        this.events = new EventLog(eventFile, clock, nodes.own().value());
+        this.events = new EventLog(eventFile, clock, nodes.localId().value());
         this.detector = new EventDetector(events, clock);
         this.leadership = new LeadershipWatch(state, clock);
 
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread named = new Thread(task, state.member().name() + "-monitor");
-            named.setDaemon(true);
-            return named;
+        this.executor = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, state.member().name() + "-monitor");
+            thread.setDaemon(true);
+            return thread;
         });
         events.addListener(event -> publish(StreamMessage.of("event", event, event.id(), false)));
         operations.addListener(operation -> publish(StreamMessage.of("operation", operation, null, false)));
     }
 
     public void start() {
-        var unused = thread.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
+        var unused = executor.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
     }
 
     /** Returns a non-blocking listener for changes of this node's role. Register only one such listener. */
     public Consumer<RoleView> roleListener() {
-        return leadership.andThen(new ReseedWatch(own().name(), clock, this::happenedHere));
+        return leadership.andThen(new ReseedWatch(localMember().name(), clock, this::recordLocalEvent));
     }
 
     /** Records an event of this node on the monitor thread, because recording writes to a file. */
-    private void happenedHere(String level, String text, String detail) {
+    private void recordLocalEvent(String level, String text, String detail) {
         try {
-            thread.execute(() -> happened("node", level, name(nodes.own()), text, detail));
+            executor.execute(() -> recordEvent("node", level, name(nodes.localId()), text, detail));
         } catch (RejectedExecutionException e) {
             log.debug("event not recorded because the node is shutting down: {}", text);
         }
     }
 
-    private void look() {
+    private void poll() {
         try {
-            NodeFigures figures = figures();
-            own = figures;
-            ask();
-            peers.keySet().retainAll(nodes.others());
+            NodeStatistics stats = sampleStats();
+            own = stats;
+            requestReports();
+            peers.keySet().retainAll(nodes.peerIds());
             ClusterView now = view();
-            rates = rates(now, figures);
+            rates = computeRates(now, stats);
             history.add(clock.instant().getEpochSecond(), rates);
             Map<NodeId, LeadershipNote> notes = new HashMap<>();
             peers.forEach((node, peer) -> {
@@ -163,41 +163,41 @@ public final class ClusterMonitor implements AutoCloseable {
                     notes.put(node, note);
                 }
             });
-            detector.look(now, leadership.last(), notes, operations(), NodeNames.of(state));
+            detector.detect(now, leadership.lastChange(), notes, operations(), NodeNames.of(state));
             if (!subscribers.isEmpty()) {
-                publish(status(now));
+                publish(statusMessage(now));
             }
         } catch (RuntimeException e) {
-            if (!thread.isShutdown()) { // A poll can fail during shutdown.
+            if (!executor.isShutdown()) { // A poll can fail during shutdown.
                 log.warn("cannot poll the cluster state", e);
             }
         }
     }
 
-    private NodeFigures figures() {
+    private NodeStatistics sampleStats() {
         long now = System.nanoTime();
-        seconds = lookedNanos == 0 ? 1 : Math.max(0.1, (now - lookedNanos) / 1e9);
-        lookedNanos = now;
+        pollIntervalSeconds = lastPollNanos == 0 ? 1 : Math.max(0.1, (now - lastPollNanos) / 1e9);
+        lastPollNanos = now;
         long reads = counters.reads();
-        Histogram commits = counters.commits();
-        Histogram latest = since(commitsBefore, commits);
-        NodeFigures figures = new NodeFigures(
+        Histogram commits = counters.commitLatencies();
+        Histogram latest = histogramDelta(previousCommits, commits);
+        NodeStatistics stats = new NodeStatistics(
                 startedAt,
                 version,
                 counters.clients(),
-                counters.waiting(),
-                Math.round(Math.max(0, reads - readsBefore) / seconds * 10) / 10.0,
+                counters.waitingStatements(),
+                Math.round(Math.max(0, reads - previousReads) / pollIntervalSeconds * 10) / 10.0,
                 latest.getTotalCount() == 0 ? null : Double.valueOf(latest.getValueAtPercentile(50) / 1000.0),
                 latest.getTotalCount() == 0 ? null : Double.valueOf(latest.getValueAtPercentile(99) / 1000.0),
                 counters.dataBytes(),
                 counters.oldestSeq());
-        readsBefore = reads;
-        commitsBefore = commits;
-        return figures;
+        previousReads = reads;
+        previousCommits = commits;
+        return stats;
     }
 
     /** Returns the values recorded since {@code before}, or all values if the histogram was reset. */
-    private static Histogram since(Histogram before, Histogram now) {
+    private static Histogram histogramDelta(Histogram before, Histogram now) {
         Histogram difference = now.copy();
         if (before.getTotalCount() <= now.getTotalCount()) {
             try {
@@ -209,11 +209,11 @@ public final class ClusterMonitor implements AutoCloseable {
         return difference;
     }
 
-    private Map<String, Double> rates(ClusterView now, NodeFigures figures) {
+    private Map<String, Double> computeRates(ClusterView now, NodeStatistics stats) {
         Map<String, Double> all = new LinkedHashMap<>();
         long seq = Long.parseLong(now.committedSeq());
-        all.put("writes", seqBefore < 0 ? 0.0 : Double.valueOf(Math.max(0, seq - seqBefore) / seconds));
-        seqBefore = now.node(now.answeredBy())
+        all.put("writes", previousSeq < 0 ? 0.0 : Double.valueOf(Math.max(0, seq - previousSeq) / pollIntervalSeconds));
+        previousSeq = now.findNode(now.answeredBy())
                         .filter(node -> node.state().equals("STARTING"))
                         .isPresent()
                 ? -1
@@ -226,9 +226,9 @@ public final class ClusterMonitor implements AutoCloseable {
             }
         }
         all.put("reads", reads);
-        Stream.concat(Stream.of(figures), peers.values().stream().map(peer -> peer.report()
+        Stream.concat(Stream.of(stats), peers.values().stream().map(peer -> peer.report()
                         .figures()))
-                .filter(known -> known != null && known.commitP50Millis() != null)
+                .filter(previous -> previous != null && previous.commitP50Millis() != null)
                 .findFirst()
                 .ifPresent(leader -> {
                     all.put("p50", leader.commitP50Millis());
@@ -240,60 +240,61 @@ public final class ClusterMonitor implements AutoCloseable {
     }
 
     /** Polls all peers immediately, in addition to the regular schedule. */
-    public void ask() {
-        nodes.others().forEach(this::ask);
+    public void requestReports() {
+        nodes.peerIds().forEach(this::requestReports);
     }
 
-    private void ask(NodeId node) {
-        if (!asked.add(node)) {
+    private void requestReports(NodeId node) {
+        if (!pendingPolls.add(node)) {
             return; // The previous request is still pending.
         }
-        Peer before = peers.get(node);
+        ReceivedReport before = peers.get(node);
         Caller cluster = new Caller("cluster", Scope.READ, "", null);
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         nodes.send(
                         node,
                         ForwardedRequest.get(
                                 "/v1/nodes/" + node + "/report",
-                                before == null ? Map.of() : Map.of("after", before.lastEvent()),
+                                before == null ? Map.of() : Map.of("after", before.lastEventId()),
                                 cluster))
-                .whenComplete((answer, failure) -> {
-                    asked.remove(node);
-                    if (answer != null && answer.status() == 200) {
-                        heard(node, before, answer, (System.nanoTime() - began) / 1e6);
+                .whenComplete((response, failure) -> {
+                    pendingPolls.remove(node);
+                    if (response != null && response.status() == 200) {
+                        onReport(node, before, response, (System.nanoTime() - startNanos) / 1e6);
                     }
                 });
     }
 
-    private void heard(NodeId node, @Nullable Peer before, ForwardedResponse answer, double millis) {
+    private void onReport(NodeId node, @Nullable ReceivedReport before, ForwardedResponse response, double millis) {
         try {
-            NodeReport report = ClusterJson.mapper().readValue(answer.body(), NodeReport.class);
-            List<ClusterEvent> news = report.events();
-            news.forEach(events::add);
+            NodeReport report = ClusterJson.mapper().readValue(response.body(), NodeReport.class);
+            List<ClusterEvent> newEvents = report.events();
+            newEvents.forEach(events::add);
             if (report.settings() != null) {
-                settings.take(report.settings());
+                settings.applyIfNewer(report.settings());
             }
-            List<Operation> known = before == null ? List.of() : before.report().operations();
-            String last = news.isEmpty()
-                    ? before == null ? "" : before.lastEvent()
-                    : news.get(news.size() - 1).id();
-            peers.put(node, new Peer(report, Math.round(millis * 10) / 10.0, last, System.nanoTime()));
+            List<Operation> previous =
+                    before == null ? List.of() : before.report().operations();
+            String lastEventId = newEvents.isEmpty()
+                    ? before == null ? "" : before.lastEventId()
+                    : newEvents.get(newEvents.size() - 1).id();
+            peers.put(node, new ReceivedReport(report, Math.round(millis * 10) / 10.0, lastEventId, System.nanoTime()));
             report.operations().stream()
-                    .filter(operation -> !known.contains(operation))
+                    .filter(operation -> !previous.contains(operation))
                     .forEach(operation -> publish(StreamMessage.of("operation", operation, null, false)));
         } catch (IOException | RuntimeException e) {
             log.debug("{} sent a report that this version cannot parse: {}", node, e.toString());
         }
     }
 
-    /** Returns this node's report for a peer, with the events that follow the event ID {@code afterEvent}. */
-    public NodeReport report(String afterEvent) {
-        Instant since = clock.instant().minus(ENDED_LATELY);
+    /** Returns this node's report for a peer, with the events that follow the event ID {@code afterEventId}. */
+    public NodeReport report(String afterEventId) {
+        Instant since = clock.instant().minus(FINISHED_OPERATION_WINDOW);
         return new NodeReport(
                 own,
-                leadership.last().map(LeadershipWatch.Change::note).orElse(null),
+                leadership.lastChange().map(LeadershipWatch.Change::note).orElse(null),
                 settings.changed(),
-                events.after(afterEvent),
+                events.after(afterEventId),
                 operations.all().stream()
                         .filter(operation -> operation.endedAt() == null
                                 || Instant.parse(operation.endedAt()).isAfter(since))
@@ -303,14 +304,15 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Returns the current view of the cluster. Does not block. */
     public ClusterView view() {
-        Map<NodeId, Heard> heard = new HashMap<>();
-        peers.forEach((node, peer) -> heard.put(node, new Heard(peer.report().figures(), peer.roundTripMillis())));
-        return ClusterView.of(state, own, heard, leaderSince(), version, dataDiffer());
+        Map<NodeId, ReportedStats> reports = new HashMap<>();
+        peers.forEach((node, peer) ->
+                reports.put(node, new ReportedStats(peer.report().figures(), peer.roundTripMillis())));
+        return ClusterView.of(state, own, reports, leaderSince(), version, hasDataDiverged());
     }
 
     /** Returns whether the last conclusive self-check found differences. */
-    private boolean dataDiffer() {
-        return events.newest(1, ClusterEvent::isCheckVerdict).stream()
+    private boolean hasDataDiverged() {
+        return events.newest(1, ClusterEvent::isConclusiveCheck).stream()
                 .anyMatch(event -> event.level().equals("error"));
     }
 
@@ -318,32 +320,34 @@ public final class ClusterMonitor implements AutoCloseable {
         String leader = Optional.ofNullable(state.status().leader())
                 .map(NodeNames.of(state)::of)
                 .orElse(null);
-        Optional<String> told = events.newest(1, event -> event.kind().equals("leader")).stream()
+        Optional<String> fromEventLog = events.newest(1, event -> event.kind().equals("leader")).stream()
                 .filter(event -> event.node() != null && event.node().equals(leader))
                 .map(ClusterEvent::at)
                 .findFirst();
-        return told.or(() -> leadership.last().map(change -> change.at().toString()))
+        return fromEventLog
+                .or(() -> leadership.lastChange().map(change -> change.observedAt()
+                        .toString()))
                 .orElse(null);
     }
 
     /** Returns whether any reachable peer has yet to receive {@code changed}. */
-    public boolean awaitsSettings(ChangedSettings changed) {
+    public boolean isPropagating(ChangedSettings changed) {
         return state.peers().stream()
-                .anyMatch(peer -> peer.reachable() && !has(peer.member().id(), changed));
+                .anyMatch(peer -> peer.reachable() && !hasSettings(peer.member().id(), changed));
     }
 
     /** Returns the names of the peers that have not received {@code changed} yet. */
-    public List<String> without(ChangedSettings changed) {
-        return nodes.others().stream()
-                .filter(node -> !has(node, changed))
+    public List<String> peersWithout(ChangedSettings changed) {
+        return nodes.peerIds().stream()
+                .filter(node -> !hasSettings(node, changed))
                 .map(this::name)
                 .toList();
     }
 
-    private boolean has(NodeId node, ChangedSettings changed) {
-        Peer peer = peers.get(node);
-        ChangedSettings theirs = peer == null ? null : peer.report().settings();
-        return theirs != null && !changed.newerThan(theirs);
+    private boolean hasSettings(NodeId node, ChangedSettings changed) {
+        ReceivedReport peer = peers.get(node);
+        ChangedSettings peerSettings = peer == null ? null : peer.report().settings();
+        return peerSettings != null && !changed.isNewerThan(peerSettings);
     }
 
     /** Returns the name under which the API shows {@code node}. */
@@ -352,13 +356,13 @@ public final class ClusterMonitor implements AutoCloseable {
     }
 
     /** Returns this node's member record. */
-    public Member own() {
+    public Member localMember() {
         return state.member();
     }
 
     /** Finds a node by its API ID, member ID or name. */
-    public Optional<NodeView> node(String wanted) {
-        return view().node(wanted);
+    public Optional<NodeView> findNode(String idOrName) {
+        return view().findNode(idOrName);
     }
 
     /** Returns the operations of this node and those that its peers have reported, newest first. */
@@ -370,15 +374,15 @@ public final class ClusterMonitor implements AutoCloseable {
     }
 
     /** Returns whether a responsive peer is running an operation of {@code kind}. */
-    public boolean runsElsewhere(String kind) {
+    public boolean isRunningOnPeer(String kind) {
         return peers.values().stream()
-                .filter(peer -> !peer.isSilent())
+                .filter(peer -> !peer.isStale())
                 .flatMap(peer -> peer.operations().stream())
                 .anyMatch(operation -> operation.running() && operation.kind().equals(kind));
     }
 
     /** Records an event that originates on this node. The parameters are described at {@link ClusterEvent}. */
-    public void happened(String kind, String level, @Nullable String node, String text, String detail) {
+    public void recordEvent(String kind, String level, @Nullable String node, String text, String detail) {
         events.add(new ClusterEvent(
                 events.nextId(), clock.instant().toString(), kind, level, node, null, text, detail, null));
     }
@@ -395,7 +399,7 @@ public final class ClusterMonitor implements AutoCloseable {
      */
     public void subscribe(@Nullable String lastEventId, Consumer<StreamMessage> subscriber) {
         // Registering inside the replay ensures that no event is published between the two.
-        begin(lastEventId, message -> {
+        sendInitialState(lastEventId, message -> {
             subscriber.accept(message);
             subscribers.addIfAbsent(subscriber);
         });
@@ -421,24 +425,24 @@ public final class ClusterMonitor implements AutoCloseable {
         return clock;
     }
 
-    private void begin(@Nullable String lastEventId, Consumer<StreamMessage> client) {
+    private void sendInitialState(@Nullable String lastEventId, Consumer<StreamMessage> subscriber) {
         events.read(lastEventId == null ? "" : lastEventId, missed -> {
-            client.accept(status(view()));
+            subscriber.accept(statusMessage(view()));
             operations().stream()
                     .filter(Operation::running)
-                    .forEach(operation -> client.accept(StreamMessage.of("operation", operation, null, false)));
+                    .forEach(operation -> subscriber.accept(StreamMessage.of("operation", operation, null, false)));
             if (lastEventId != null) {
-                missed.forEach(event -> client.accept(StreamMessage.of("event", event, event.id(), false)));
+                missed.forEach(event -> subscriber.accept(StreamMessage.of("event", event, event.id(), false)));
             }
         });
     }
 
-    private StreamMessage status(ClusterView now) {
+    private StreamMessage statusMessage(ClusterView now) {
         return StreamMessage.of("status", new Status(clock.instant().toString(), now, rates), null, true);
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

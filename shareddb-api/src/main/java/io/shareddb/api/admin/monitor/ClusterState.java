@@ -20,7 +20,7 @@ public interface ClusterState {
     NodeStatus status();
 
     /** Returns the membership of the Raft log, or empty before the log has started. */
-    Optional<Members> log();
+    Optional<Members> logMembers();
 
     /** Returns the status of all other members. The list is empty before the cluster is formed. */
     List<PeerStatus> peers();

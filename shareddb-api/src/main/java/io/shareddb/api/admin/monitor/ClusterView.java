@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.api.admin.monitor.NodeView.Heard;
+import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.log.Members;
@@ -58,29 +58,29 @@ public record ClusterView(
 
     static ClusterView of(
             ClusterState state,
-            @Nullable NodeFigures own,
-            Map<NodeId, Heard> heard,
+            @Nullable NodeStatistics localStats,
+            Map<NodeId, ReportedStats> reports,
             @Nullable String leaderSince,
             String version,
-            boolean dataDiffer) {
+            boolean dataDiverged) {
         NodeStatus status = state.status();
         List<PeerStatus> peers = state.peers();
-        Optional<Members> members = state.log();
+        Optional<Members> members = state.logMembers();
         NodeNames names = NodeNames.of(state);
         long committed = status.committedSeq();
-        int waiting = own == null ? 0 : own.waiting();
+        int waiting = localStats == null ? 0 : localStats.waiting();
         for (PeerStatus peer : peers) {
-            NodeStatus known = peer.lastKnown();
-            committed = Math.max(committed, known == null ? 0 : known.committedSeq());
-            NodeFigures figures =
-                    heard.getOrDefault(peer.member().id(), Heard.NOTHING).figures();
-            waiting += figures == null || !peer.reachable() ? 0 : figures.waiting();
+            NodeStatus peerStatus = peer.lastKnown();
+            committed = Math.max(committed, peerStatus == null ? 0 : peerStatus.committedSeq());
+            NodeStatistics stats =
+                    reports.getOrDefault(peer.member().id(), ReportedStats.NONE).figures();
+            waiting += stats == null || !peer.reachable() ? 0 : stats.waiting();
         }
         NodeView.Context context = new NodeView.Context(names, members, committed);
         List<NodeView> nodes = new ArrayList<>();
-        nodes.add(context.own(state.member(), status, own));
+        nodes.add(context.localView(state.member(), status, localStats));
         for (PeerStatus peer : peers) {
-            nodes.add(context.peer(peer, heard.getOrDefault(peer.member().id(), Heard.NOTHING)));
+            nodes.add(context.peerView(peer, reports.getOrDefault(peer.member().id(), ReportedStats.NONE)));
         }
         nodes.sort(Comparator.comparing(NodeView::name).thenComparing(NodeView::memberId));
         NodeId leader = status.leader();
@@ -95,8 +95,10 @@ public record ClusterView(
                 names.of(state.member()),
                 String.valueOf(committed),
                 quorum,
-                Health.of(nodes, leader == null ? null : names.of(leader), quorum, dataDiffer),
-                own == null || own.oldestSeq() == 0 ? null : new Oldest(String.valueOf(own.oldestSeq())),
+                Health.of(nodes, leader == null ? null : names.of(leader), quorum, dataDiverged),
+                localStats == null || localStats.oldestSeq() == 0
+                        ? null
+                        : new Oldest(String.valueOf(localStats.oldestSeq())),
                 nodes,
                 waiting);
     }
@@ -114,11 +116,11 @@ public record ClusterView(
     }
 
     /** Finds a node by its API ID, member ID or name. */
-    Optional<NodeView> node(String wanted) {
+    Optional<NodeView> findNode(String idOrName) {
         return nodes.stream()
-                .filter(node -> node.id().equals(wanted)
-                        || node.memberId().equals(wanted)
-                        || node.name().equals(wanted))
+                .filter(node -> node.id().equals(idOrName)
+                        || node.memberId().equals(idOrName)
+                        || node.name().equals(idOrName))
                 .findFirst();
     }
 }

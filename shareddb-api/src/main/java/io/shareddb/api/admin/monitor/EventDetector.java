@@ -24,24 +24,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventDetector {
     /** States that last no longer than this are a normal part of a leader change and are not reported. */
-    private static final Duration PASSING = Duration.ofSeconds(3);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
 
     /** The maximum time to wait for the peers' notes on a leader change. */
-    private static final Duration NOTES = Duration.ofSeconds(3);
+    private static final Duration NOTE_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final String NO_ANSWER = "is unreachable";
+    private static final String UNREACHABLE_TEXT = "is unreachable";
 
     private final EventLog log;
     private final Clock clock;
     private final Map<String, Phase> phases = new HashMap<>(); // Keyed by node ID.
-    private Set<String> absent = new HashSet<>(); // The nodes that the leader has reported as unreachable.
+    private Set<String> unreachableNodes = new HashSet<>(); // The nodes that the leader has reported as unreachable.
     private @Nullable Set<String> members; // The members at the last poll; null while another node leads.
     private @Nullable String disk;
-    private long toldEpoch = -1;
+    private long reportedEpoch = -1;
     private boolean started;
 
     /** A node's state, its start time, and whether an event has reported it. */
-    private record Phase(String state, String reason, Instant since, boolean told) {}
+    private record Phase(String state, String reason, Instant since, boolean reported) {}
 
     EventDetector(EventLog log, Clock clock) {
         this.log = log;
@@ -49,31 +49,31 @@ final class EventDetector {
     }
 
     /** Returns the nodes whose latest event reports them as unreachable. */
-    private Set<String> toldAbsent() {
+    private Set<String> nodesReportedUnreachable() {
         Set<String> seen = new HashSet<>();
-        Set<String> gone = new HashSet<>();
+        Set<String> unreachable = new HashSet<>();
         for (ClusterEvent event :
                 log.newest(Integer.MAX_VALUE, event -> event.kind().equals("node"))) {
-            if (event.node() != null && seen.add(event.node()) && event.text().endsWith(NO_ANSWER)) {
-                gone.add(event.node());
+            if (event.node() != null && seen.add(event.node()) && event.text().endsWith(UNREACHABLE_TEXT)) {
+                unreachable.add(event.node());
             }
         }
-        return gone;
+        return unreachable;
     }
 
-    void tell(String kind, String level, @Nullable String node, String text, String detail) {
-        tell(kind, level, node, text, detail, clock.instant(), null);
+    void recordEvent(String kind, String level, @Nullable String node, String text, String detail) {
+        recordEvent(kind, level, node, text, detail, clock.instant(), null);
     }
 
-    private void tell(
+    private void recordEvent(
             String kind,
             String level,
             @Nullable String node,
             String text,
             String detail,
-            Instant at,
+            Instant timestamp,
             @Nullable List<Vote> votes) {
-        log.add(new ClusterEvent(log.nextId(), at.toString(), kind, level, node, null, text, detail, votes));
+        log.add(new ClusterEvent(log.nextId(), timestamp.toString(), kind, level, node, null, text, detail, votes));
     }
 
     /**
@@ -83,54 +83,54 @@ final class EventDetector {
      * @param notes the peers' notes on leader changes, by node
      * @param operations the operations of all nodes
      */
-    void look(
+    void detect(
             ClusterView now,
             Optional<LeadershipWatch.Change> change,
             Map<NodeId, LeadershipNote> notes,
             List<Operation> operations,
             NodeNames names) {
-        NodeView own = now.node(now.answeredBy()).orElseThrow();
-        if (!started && own.serves()) {
+        NodeView localNode = now.findNode(now.answeredBy()).orElseThrow();
+        if (!started && localNode.serves()) {
             started = true;
-            tell("node", "info", own.id(), own.id() + " started with version " + now.version(), "");
+            recordEvent("node", "info", localNode.id(), localNode.id() + " started with version " + now.version(), "");
         }
-        own(own);
-        disk(own);
-        if (own.role().equals("leader")) {
-            change.ifPresent(known -> leader(own, known, now, notes, operations, names));
-            others(now);
+        detectStateChange(localNode);
+        detectDiskChange(localNode);
+        if (localNode.role().equals("leader")) {
+            change.ifPresent(lastChange -> detectLeaderChange(localNode, lastChange, now, notes, operations, names));
+            detectPeerChanges(now);
         } else {
             members = null;
         }
     }
 
-    private void own(NodeView node) {
+    private void detectStateChange(NodeView node) {
         Phase before = phases.get(node.id());
-        Instant at = clock.instant();
+        Instant timestamp = clock.instant();
         if (before == null || !before.state().equals(node.state())) {
-            boolean wasTold = before != null && before.told();
-            if (before != null && wasTold && node.serves()) {
-                over(node, before, at);
+            boolean wasReported = before != null && before.reported();
+            if (before != null && wasReported && node.serves()) {
+                reportRecovery(node, before, timestamp);
             }
-            phases.put(node.id(), new Phase(node.state(), node.reason(), at, false));
+            phases.put(node.id(), new Phase(node.state(), node.reason(), timestamp, false));
             return;
         }
-        boolean lasts = Duration.between(before.since(), at).compareTo(PASSING) > 0;
-        if (!before.told() && lasts && began(node)) {
+        boolean persistent = Duration.between(before.since(), timestamp).compareTo(GRACE_PERIOD) > 0;
+        if (!before.reported() && persistent && reportState(node)) {
             phases.put(node.id(), new Phase(node.state(), node.reason(), before.since(), true));
         }
     }
 
     /** Records an event for the node's state if the state is noteworthy. Returns whether an event was recorded. */
-    private boolean began(NodeView node) {
+    private boolean reportState(NodeView node) {
         switch (node.state()) {
-            case "DRAINING" -> tell("node", "info", node.id(), node.id() + " is drained", node.reason());
-            case "FAILED" -> tell("node", "error", node.id(), node.id() + " has failed", node.reason());
+            case "DRAINING" -> recordEvent("node", "info", node.id(), node.id() + " is drained", node.reason());
+            case "FAILED" -> recordEvent("node", "error", node.id(), node.id() + " has failed", node.reason());
             case "STARTING" -> {
                 if (!started || node.reason().isEmpty()) {
                     return false;
                 }
-                tell("node", "warn", node.id(), node.id() + " is not replicating", node.reason());
+                recordEvent("node", "warn", node.id(), node.id() + " is not replicating", node.reason());
             }
             default -> {
                 return false;
@@ -139,26 +139,27 @@ final class EventDetector {
         return true;
     }
 
-    private void over(NodeView node, Phase before, Instant at) {
-        String took = seconds(Duration.between(before.since(), at));
+    private void reportRecovery(NodeView node, Phase before, Instant timestamp) {
+        String duration = formatDuration(Duration.between(before.since(), timestamp));
         switch (before.state()) {
             case "DRAINING" ->
-                tell(
+                recordEvent(
                         "node",
                         "info",
                         node.id(),
                         node.id() + " is back in service",
-                        "The node was drained for " + took + ".");
-            default -> tell("node", "info", node.id(), node.id() + " recovered", "Recovery took " + took + ".");
+                        "The node was drained for " + duration + ".");
+            default ->
+                recordEvent("node", "info", node.id(), node.id() + " recovered", "Recovery took " + duration + ".");
         }
     }
 
-    static String seconds(Duration time) {
+    static String formatDuration(Duration time) {
         return time.toSeconds() < 120 ? Math.max(1, time.toSeconds()) + " s" : time.toMinutes() + " min";
     }
 
-    private void disk(NodeView own) {
-        var now = own.disk();
+    private void detectDiskChange(NodeView localNode) {
+        var now = localNode.disk();
         String level = now == null ? null : now.level();
         if (now == null || level == null || level.equals(disk)) {
             return;
@@ -169,90 +170,112 @@ final class EventDetector {
         switch (DiskLevel.valueOf(level)) {
             case OK -> {
                 if (before != null) {
-                    tell("disk", "info", own.id(), "The disk of " + own.id() + " has enough free space again", free);
+                    recordEvent(
+                            "disk",
+                            "info",
+                            localNode.id(),
+                            "The disk of " + localNode.id() + " has enough free space again",
+                            free);
                 }
             }
-            case WARN -> tell("disk", "warn", own.id(), "The disk of " + own.id() + " is nearly full", free);
+            case WARN ->
+                recordEvent("disk", "warn", localNode.id(), "The disk of " + localNode.id() + " is nearly full", free);
             case REFUSE ->
-                tell(
+                recordEvent(
                         "disk",
                         "error",
-                        own.id(),
-                        "The disk of " + own.id() + " is full, so the node refuses writes",
+                        localNode.id(),
+                        "The disk of " + localNode.id() + " is full, so the node refuses writes",
                         free);
             case FAILED ->
-                tell("disk", "error", own.id(), "The disk of " + own.id() + " is not writable", own.reason());
+                recordEvent(
+                        "disk",
+                        "error",
+                        localNode.id(),
+                        "The disk of " + localNode.id() + " is not writable",
+                        localNode.reason());
         }
     }
 
     /** Records a leader change once all reachable peers have sent their notes, or after a timeout. */
-    private void leader(
-            NodeView own,
+    private void detectLeaderChange(
+            NodeView localNode,
             LeadershipWatch.Change change,
             ClusterView now,
             Map<NodeId, LeadershipNote> notes,
             List<Operation> operations,
             NodeNames names) {
         long epoch = change.note().epoch();
-        Instant opened = change.opened();
-        if (epoch == toldEpoch || opened == null) {
+        Instant writableAt = change.writableAt();
+        if (epoch == reportedEpoch || writableAt == null) {
             return;
         }
-        boolean missing = false;
+        boolean noteMissing = false;
         List<Vote> votes = new ArrayList<>();
         for (NodeView node : now.nodes()) {
-            LeadershipNote note = node.id().equals(own.id())
+            LeadershipNote note = node.id().equals(localNode.id())
                     ? change.note()
                     : Optional.ofNullable(notes.get(new NodeId(node.memberId())))
-                            .filter(said -> said.epoch() == epoch)
+                            .filter(peerNote -> peerNote.epoch() == epoch)
                             .orElse(null);
-            boolean answers = !node.state().equals(NodeView.UNREACHABLE);
-            missing |= answers && note == null;
+            boolean reachable = !node.state().equals(NodeView.UNREACHABLE);
+            noteMissing |= reachable && note == null;
             votes.add(
                     note == null
                             ? new Vote(
-                                    node.id(), null, answers ? "has not seen the leader change yet" : "did not respond")
+                                    node.id(),
+                                    null,
+                                    reachable ? "has not seen the leader change yet" : "did not respond")
                             : new Vote(node.id(), String.valueOf(note.seq()), note.text()));
         }
-        if (missing && Duration.between(opened, clock.instant()).compareTo(NOTES) < 0) {
+        if (noteMissing && Duration.between(writableAt, clock.instant()).compareTo(NOTE_TIMEOUT) < 0) {
             return;
         }
-        toldEpoch = epoch;
+        reportedEpoch = epoch;
         NodeId formerId = change.former();
         String former = formerId == null ? null : names.of(formerId);
-        Optional<Operation> order = operations.stream()
-                .filter(operation -> causes(operation, own.id(), former))
+        Optional<Operation> trigger = operations.stream()
+                .filter(operation -> causesLeaderChange(operation, localNode.id(), former))
                 .filter(operation -> operation.endedAt() == null
                         || Instant.parse(operation.endedAt())
-                                .isAfter(change.at().minusSeconds(1)))
-                .filter(operation -> Instant.parse(operation.startedAt()).isBefore(opened))
+                                .isAfter(change.observedAt().minusSeconds(1)))
+                .filter(operation -> Instant.parse(operation.startedAt()).isBefore(writableAt))
                 .findFirst();
-        String trouble = former == null || !change.formerState().isEmpty()
+        String problem = former == null || !change.formerState().isEmpty()
                 ? change.formerState()
-                : now.node(former).map(node -> trouble(node, change.at())).orElse("is no longer a member");
-        String why;
+                : now.findNode(former)
+                        .map(node -> describeProblem(node, change.observedAt()))
+                        .orElse("is no longer a member");
+        String cause;
         String level = "info";
         if (former == null) {
-            why = "";
-        } else if (former.equals(own.id())) {
-            why = " again";
+            cause = "";
+        } else if (former.equals(localNode.id())) {
+            cause = " again";
             level = "warn";
-        } else if (order.isPresent()) {
-            why = " (" + order.get().kind() + " from " + former + ")";
-        } else if (trouble.isEmpty()) {
-            why = " after " + former + " stepped down or lost its quorum";
+        } else if (trigger.isPresent()) {
+            cause = " (" + trigger.get().kind() + " from " + former + ")";
+        } else if (problem.isEmpty()) {
+            cause = " after " + former + " stepped down or lost its quorum";
         } else {
-            why = " (" + former + " " + trouble + ")";
-            level = trouble.equals(NodeStatus.STOPPING) || trouble.equals(NodeView.WAS_STOPPED) ? "info" : "error";
+            cause = " (" + former + " " + problem + ")";
+            level = problem.equals(NodeStatus.STOPPING) || problem.equals(NodeView.WAS_STOPPED) ? "info" : "error";
         }
-        String detail = order.map(operation -> "Requested by " + operation.by() + ". ")
+        String detail = trigger.map(operation -> "Requested by " + operation.by() + ". ")
                         .orElse("") + "The new leader accepted writes "
-                + Duration.between(change.at(), opened).toMillis() + " ms after its election.";
-        tell("leader", level, own.id(), own.id() + " became the leader" + why, detail, opened, votes);
+                + Duration.between(change.observedAt(), writableAt).toMillis() + " ms after its election.";
+        recordEvent(
+                "leader",
+                level,
+                localNode.id(),
+                localNode.id() + " became the leader" + cause,
+                detail,
+                writableAt,
+                votes);
     }
 
     /** Returns whether {@code operation} moves the leadership to {@code leader} or away from {@code former}. */
-    private static boolean causes(Operation operation, String leader, @Nullable String former) {
+    private static boolean causesLeaderChange(Operation operation, String leader, @Nullable String former) {
         return switch (operation.kind()) {
             case "switchover" -> operation.node() == null || operation.node().equals(leader);
             case "drain", "remove" ->
@@ -262,48 +285,48 @@ final class EventDetector {
     }
 
     /** Describes the former leader's problem since the change. Returns an empty string if that node is healthy. */
-    private static String trouble(NodeView former, Instant changed) {
+    private static String describeProblem(NodeView former, Instant changedAt) {
         if (former.state().equals(NodeView.UNREACHABLE)) {
-            return former.reason().equals(NodeView.WAS_STOPPED) ? NodeView.WAS_STOPPED : NO_ANSWER;
+            return former.reason().equals(NodeView.WAS_STOPPED) ? NodeView.WAS_STOPPED : UNREACHABLE_TEXT;
         }
         if (NodeView.isStopping(former.state(), former.reason())) {
             return NodeStatus.STOPPING;
         }
         String started = former.startedAt();
-        if (started != null && Instant.parse(started).isAfter(changed.minusSeconds(2))) {
+        if (started != null && Instant.parse(started).isAfter(changedAt.minusSeconds(2))) {
             return "was restarted";
         }
         return former.serves() || former.reason().isEmpty() ? "" : "reports: " + former.reason();
     }
 
-    private void others(ClusterView now) {
+    private void detectPeerChanges(ClusterView now) {
         if (members == null) {
-            absent = toldAbsent();
+            unreachableNodes = nodesReportedUnreachable();
         }
-        Set<String> present = new HashSet<>();
+        Set<String> currentMembers = new HashSet<>();
         for (NodeView node : now.nodes()) {
-            present.add(node.id());
-            boolean gone = node.state().equals(NodeView.UNREACHABLE);
-            if (gone && node.ageSeconds() > PASSING.toSeconds() && absent.add(node.id())) {
-                tell("node", "error", node.id(), node.id() + " " + NO_ANSWER, node.reason());
-            } else if (!gone && absent.remove(node.id())) {
-                tell("node", "info", node.id(), node.id() + " is reachable again", "");
+            currentMembers.add(node.id());
+            boolean unreachable = node.state().equals(NodeView.UNREACHABLE);
+            if (unreachable && node.ageSeconds() > GRACE_PERIOD.toSeconds() && unreachableNodes.add(node.id())) {
+                recordEvent("node", "error", node.id(), node.id() + " " + UNREACHABLE_TEXT, node.reason());
+            } else if (!unreachable && unreachableNodes.remove(node.id())) {
+                recordEvent("node", "info", node.id(), node.id() + " is reachable again", "");
             }
         }
         Set<String> before = members;
         if (before != null) {
-            for (String node : present) {
+            for (String node : currentMembers) {
                 if (!before.contains(node)) {
-                    tell("node", "info", node, node + " joined the cluster", "");
+                    recordEvent("node", "info", node, node + " joined the cluster", "");
                 }
             }
             for (String node : before) {
-                if (!present.contains(node)) {
-                    absent.remove(node);
-                    tell("node", "info", node, node + " left the cluster", "");
+                if (!currentMembers.contains(node)) {
+                    unreachableNodes.remove(node);
+                    recordEvent("node", "info", node, node + " left the cluster", "");
                 }
             }
         }
-        members = present;
+        members = currentMembers;
     }
 }

@@ -34,36 +34,36 @@ final class EventLog {
      * Allows for clock skew between nodes. A client that switches nodes receives the events in this window again,
      * because it may have missed them.
      */
-    private static final long OTHER_ORDER_MILLIS = 10_000;
+    private static final long CLOCK_SKEW_MILLIS = 10_000;
 
     private final Optional<Path> file;
     private final Clock clock;
-    private final String author;
+    private final String nodeId;
     private final List<ClusterEvent> events = new ArrayList<>(); // guarded by this
     private final Set<String> ids = new HashSet<>(); // guarded by this
     private final List<Consumer<ClusterEvent>> listeners = new ArrayList<>(); // guarded by this
     private long lastMillis; // guarded by this
-    private int lines; // guarded by this
+    private int fileLineCount; // guarded by this
     private boolean writable = true; // guarded by this
 
     /**
      * Creates a log and loads the events from its file.
      *
      * @param file empty to keep events in memory only
-     * @param author the suffix of the event IDs that this node generates
+     * @param nodeId the suffix of the event IDs that this node generates
      */
-    EventLog(Optional<Path> file, Clock clock, String author) {
+    EventLog(Optional<Path> file, Clock clock, String nodeId) {
         this.file = file;
         this.clock = clock;
-        this.author = author;
+        this.nodeId = nodeId;
         file.filter(Files::exists).ifPresent(this::read);
     }
 
-    private synchronized void read(Path from) {
+    private synchronized void read(Path path) {
         try {
-            for (String line : Files.readAllLines(from)) {
-                lines++;
-                parse(line).ifPresent(this::keep);
+            for (String line : Files.readAllLines(path)) {
+                fileLineCount++;
+                parse(line).ifPresent(this::retain);
             }
         } catch (IOException e) {
             log.warn("cannot read the event history: {}", FailureText.of(e));
@@ -78,16 +78,16 @@ final class EventLog {
         }
     }
 
-    private synchronized boolean keep(ClusterEvent event) {
+    private synchronized boolean retain(ClusterEvent event) {
         if (!ids.add(event.id())) {
             return false;
         }
         events.add(event);
         if (events.size() > MAX_EVENTS) {
             // Health depends on the last conclusive self-check, however old it is.
-            boolean lastVerdict =
-                    events.get(0).isCheckVerdict() && events.stream().skip(1).noneMatch(ClusterEvent::isCheckVerdict);
-            ids.remove(events.remove(lastVerdict ? 1 : 0).id());
+            boolean oldestIsLastCheck = events.get(0).isConclusiveCheck()
+                    && events.stream().skip(1).noneMatch(ClusterEvent::isConclusiveCheck);
+            ids.remove(events.remove(oldestIsLastCheck ? 1 : 0).id());
         }
         return true;
     }
@@ -95,31 +95,32 @@ final class EventLog {
     /** Returns a new event ID based on the current time. */
     synchronized String nextId() {
         lastMillis = Math.max(clock.millis(), lastMillis + 1);
-        return lastMillis + "-" + author;
+        return lastMillis + "-" + nodeId;
     }
 
     /** Adds a local event or one received from a peer. Ignores duplicates and events that are too old to retain. */
     synchronized void add(ClusterEvent event) {
         boolean tooOld = events.size() == MAX_EVENTS
-                && ClusterEvent.millisOf(event.id())
-                        < ClusterEvent.millisOf(events.get(events.get(0).isCheckVerdict() ? 1 : 0)
+                && ClusterEvent.timestampMillis(event.id())
+                        < ClusterEvent.timestampMillis(events.get(events.get(0).isConclusiveCheck() ? 1 : 0)
                                 .id());
-        if (tooOld || !keep(event)) {
+        if (tooOld || !retain(event)) {
             return;
         }
-        file.ifPresent(to -> write(to, event));
+        file.ifPresent(path -> write(path, event));
         listeners.forEach(listener -> listener.accept(event));
     }
 
-    private synchronized void write(Path to, ClusterEvent event) {
+    private synchronized void write(Path path, ClusterEvent event) {
         try {
-            if (lines >= 2 * MAX_EVENTS) {
+            if (fileLineCount >= 2 * MAX_EVENTS) {
                 DurableFiles.write(
-                        to, events.stream().map(known -> line(known) + "\n").collect(Collectors.joining()));
-                lines = events.size();
+                        path,
+                        events.stream().map(retained -> toJson(retained) + "\n").collect(Collectors.joining()));
+                fileLineCount = events.size();
             } else {
-                Files.write(to, List.of(line(event)), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-                lines++;
+                Files.write(path, List.of(toJson(event)), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                fileLineCount++;
             }
             writable = true;
         } catch (IOException e) {
@@ -130,7 +131,7 @@ final class EventLog {
         }
     }
 
-    private static String line(ClusterEvent event) {
+    private static String toJson(ClusterEvent event) {
         try {
             return ClusterJson.mapper().writeValueAsString(event);
         } catch (JsonProcessingException e) {
@@ -162,17 +163,17 @@ final class EventLog {
                 return List.copyOf(events.subList(i + 1, events.size()));
             }
         }
-        long since = ClusterEvent.millisOf(id) - OTHER_ORDER_MILLIS;
+        long sinceMillis = ClusterEvent.timestampMillis(id) - CLOCK_SKEW_MILLIS;
         return events.stream()
-                .filter(event -> ClusterEvent.millisOf(event.id()) >= since)
+                .filter(event -> ClusterEvent.timestampMillis(event.id()) >= sinceMillis)
                 .toList();
     }
 
-    /** Returns the latest {@code limit} events that match {@code wanted}, newest first. */
-    synchronized List<ClusterEvent> newest(int limit, Predicate<ClusterEvent> wanted) {
+    /** Returns the latest {@code limit} events that match {@code filter}, newest first. */
+    synchronized List<ClusterEvent> newest(int limit, Predicate<ClusterEvent> filter) {
         return events.stream()
-                .filter(wanted)
-                .sorted(Comparator.comparingLong((ClusterEvent event) -> ClusterEvent.millisOf(event.id()))
+                .filter(filter)
+                .sorted(Comparator.comparingLong((ClusterEvent event) -> ClusterEvent.timestampMillis(event.id()))
                         .reversed())
                 .limit(limit)
                 .toList();

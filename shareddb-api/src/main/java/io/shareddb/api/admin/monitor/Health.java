@@ -16,52 +16,52 @@ import org.jspecify.annotations.Nullable;
  * @param advice the consequence or the recommended action
  */
 public record Health(String level, String sentence, String advice) {
-    private static final long NOTABLE_TRANSACTIONS = 100;
-    private static final double NOTABLE_SECONDS = 5;
+    private static final long LAG_WARNING_TRANSACTIONS = 100;
+    private static final double LAG_WARNING_SECONDS = 5;
 
-    static Health of(List<NodeView> nodes, @Nullable String leader, Quorum quorum, boolean dataDiffer) {
+    static Health of(List<NodeView> nodes, @Nullable String leader, Quorum quorum, boolean dataDiverged) {
         List<String> remarks = new ArrayList<>();
         for (NodeView node : nodes) {
-            remark(node, remarks);
+            addRemarks(node, remarks);
         }
-        if (dataDiffer) {
+        if (dataDiverged) {
             remarks.add("the self-check found differences (see shareddb cluster check --last)");
         }
-        if (leaderSays(nodes, NodeStatus.INITIALIZING)) {
+        if (leaderReports(nodes, NodeStatus.INITIALIZING)) {
             remarks.add(NodeStatus.INITIALIZING);
         }
         long healthy = nodes.stream().filter(NodeView::healthy).count();
-        boolean writes = nodes.stream().anyMatch(node -> node.role().equals("leader"));
+        boolean writable = nodes.stream().anyMatch(node -> node.role().equals("leader"));
         String sentence = healthy + " of " + nodes.size() + (nodes.size() == 1 ? " node" : " nodes") + " healthy";
-        if (!writes) {
+        if (!writable) {
             sentence += leader == null ? "; there is no leader" : "; " + leader + " is taking over";
         }
         sentence += remarks.isEmpty() ? "" : "; " + String.join("; ", remarks);
-        if (leaderSays(nodes, NodeStatus.LOCKED_OUT)) {
+        if (leaderReports(nodes, NodeStatus.LOCKED_OUT)) {
             return new Health(
                     "error",
                     sentence + "; " + NodeStatus.LOCKED_OUT,
                     "Run shareddb account reset-password on the machine of any node.");
         }
-        if (leaderSays(nodes, NodeStatus.RESTORING)) {
+        if (leaderReports(nodes, NodeStatus.RESTORING)) {
             return new Health(
                     "error",
                     sentence + "; " + NodeStatus.RESTORING,
                     "Writes resume when the restore completes. For its progress, see shareddb operation"
                             + " list and the leader's log.");
         }
-        String level = writes ? remarks.isEmpty() ? "ok" : "warn" : "error";
-        return new Health(level, sentence, advice(writes, quorum));
+        String level = writable ? remarks.isEmpty() ? "ok" : "warn" : "error";
+        return new Health(level, sentence, advice(writable, quorum));
     }
 
-    private static boolean leaderSays(List<NodeView> nodes, String reason) {
+    private static boolean leaderReports(List<NodeView> nodes, String reason) {
         return nodes.stream()
                 .anyMatch(node -> node.role().equals("leader") && node.reason().contains(reason));
     }
 
-    private static void remark(NodeView node, List<String> remarks) {
-        long behind = node.lagTransactions() == null ? 0 : node.lagTransactions();
-        double seconds = node.lagSeconds() == null ? 0 : node.lagSeconds();
+    private static void addRemarks(NodeView node, List<String> remarks) {
+        long lagTransactions = node.lagTransactions() == null ? 0 : node.lagTransactions();
+        double lagSeconds = node.lagSeconds() == null ? 0 : node.lagSeconds();
         switch (node.state()) {
             case NodeView.UNREACHABLE -> remarks.add(node.id() + " is unreachable");
             case "STARTING" -> remarks.add(node.id() + " is starting");
@@ -75,8 +75,10 @@ public record Health(String level, String sentence, String advice) {
             case "STOPPED" -> remarks.add(node.id() + " is stopped");
             case "FAILED" -> remarks.add(node.id() + " has failed");
             default -> {
-                if (!"witness".equals(node.kind()) && (behind >= NOTABLE_TRANSACTIONS || seconds >= NOTABLE_SECONDS)) {
-                    remarks.add(String.format(Locale.ROOT, "%s is %,d transactions behind", node.id(), behind));
+                if (!"witness".equals(node.kind())
+                        && (lagTransactions >= LAG_WARNING_TRANSACTIONS || lagSeconds >= LAG_WARNING_SECONDS)) {
+                    remarks.add(
+                            String.format(Locale.ROOT, "%s is %,d transactions behind", node.id(), lagTransactions));
                 }
             }
         }
@@ -89,11 +91,11 @@ public record Health(String level, String sentence, String advice) {
         }
     }
 
-    private static String advice(boolean writes, Quorum quorum) {
-        if (!writes && quorum.voters() == 0) {
+    private static String advice(boolean writable, Quorum quorum) {
+        if (!writable && quorum.voters() == 0) {
             return "Writes wait until this node has formed or joined a cluster.";
         }
-        if (!writes) {
+        if (!writable) {
             return quorum.alive() < quorum.needed()
                     ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voters, and " + quorum.alive()
                             + (quorum.alive() == 1 ? " is reachable." : " are reachable.")

@@ -18,7 +18,7 @@ final class LeadershipWatch implements Consumer<RoleView> {
     private @Nullable NodeId former;
     private @Nullable String formerState;
     private @Nullable Instant lostAt;
-    private @Nullable Change last;
+    private @Nullable Change lastChange;
 
     /**
      * A leader change.
@@ -26,8 +26,8 @@ final class LeadershipWatch implements Consumer<RoleView> {
      * @param former the previous leader; null if this node knows of none
      * @param formerState a description of the previous leader's state when it lost the leadership; empty if it was
      *     healthy
-     * @param at the time at which this node learned of the new leader
-     * @param opened the time at which this node began to accept writes as the new leader; null until then, or if
+     * @param observedAt the time at which this node learned of the new leader
+     * @param writableAt the time at which this node began to accept writes as the new leader; null until then, or if
      *     another node leads
      * @param note this node's observations, for its peers
      */
@@ -35,8 +35,8 @@ final class LeadershipWatch implements Consumer<RoleView> {
             NodeId leader,
             @Nullable NodeId former,
             String formerState,
-            Instant at,
-            @Nullable Instant opened,
+            Instant observedAt,
+            @Nullable Instant writableAt,
             LeadershipNote note) {}
 
     LeadershipWatch(ClusterState state, Clock clock) {
@@ -44,65 +44,69 @@ final class LeadershipWatch implements Consumer<RoleView> {
         this.clock = clock;
     }
 
-    Optional<Change> last() {
+    Optional<Change> lastChange() {
         synchronized (this) {
-            return Optional.ofNullable(last);
+            return Optional.ofNullable(lastChange);
         }
     }
 
     @Override
     public synchronized void accept(RoleView view) {
-        NodeId now = view.leader().orElse(null);
-        NodeId before = leader;
-        Change change = last;
-        if (before != null && !before.equals(now)) {
-            former = before;
-            formerState = stateOf(before);
+        NodeId currentLeader = view.leader().orElse(null);
+        NodeId previousLeader = leader;
+        Change change = lastChange;
+        if (previousLeader != null && !previousLeader.equals(currentLeader)) {
+            former = previousLeader;
+            formerState = stateOf(previousLeader);
             lostAt = clock.instant();
         }
-        leader = now;
-        boolean another =
-                change == null || !change.leader().equals(now) || change.note().epoch() < view.epoch();
-        if (now != null && view.epoch() > 0 && another) {
-            change = came(now, view.epoch());
+        leader = currentLeader;
+        boolean newLeader = change == null
+                || !change.leader().equals(currentLeader)
+                || change.note().epoch() < view.epoch();
+        if (currentLeader != null && view.epoch() > 0 && newLeader) {
+            change = onNewLeader(currentLeader, view.epoch());
         }
         if (change != null
                 && view.writable()
-                && change.opened() == null
-                && change.leader().equals(own())) {
+                && change.writableAt() == null
+                && change.leader().equals(localId())) {
             change = new Change(
                     change.leader(),
                     change.former(),
                     change.formerState(),
-                    change.at(),
+                    change.observedAt(),
                     clock.instant(),
                     change.note());
         }
-        last = change;
+        lastChange = change;
     }
 
-    private NodeId own() {
+    private NodeId localId() {
         return state.member().id();
     }
 
-    private synchronized Change came(NodeId now, long epoch) {
-        Instant at = clock.instant();
+    private synchronized Change onNewLeader(NodeId currentLeader, long epoch) {
+        Instant observedAt = clock.instant();
         Instant lost = lostAt;
-        String saw;
+        String observation;
         if (former == null) {
-            saw = "had no leader before";
-        } else if (former.equals(own())) {
-            saw = now.equals(own()) ? "was the leader" : "was the leader and is stepping down";
+            observation = "had no leader before";
+        } else if (former.equals(localId())) {
+            observation = currentLeader.equals(localId()) ? "was the leader" : "was the leader and is stepping down";
         } else {
-            String how = formerState == null || formerState.isEmpty() ? "" : " (" + formerState + ")";
-            long millis = lost == null ? 0 : at.toEpochMilli() - lost.toEpochMilli();
-            saw = "followed " + NodeNames.of(state).of(former) + how
-                    + (millis > 0 ? "; had no leader for " + millis + " ms" : "");
+            String stateSuffix = formerState == null || formerState.isEmpty() ? "" : " (" + formerState + ")";
+            long leaderlessMillis = lost == null ? 0 : observedAt.toEpochMilli() - lost.toEpochMilli();
+            observation = "followed " + NodeNames.of(state).of(former) + stateSuffix
+                    + (leaderlessMillis > 0 ? "; had no leader for " + leaderlessMillis + " ms" : "");
         }
         LeadershipNote note = new LeadershipNote(
-                epoch, state.status().committedSeq(), saw + (now.equals(own()) ? "; is taking over" : ""));
-        Change change = new Change(now, former, formerState == null ? "" : formerState, at, null, note);
-        former = now;
+                epoch,
+                state.status().committedSeq(),
+                observation + (currentLeader.equals(localId()) ? "; is taking over" : ""));
+        Change change =
+                new Change(currentLeader, former, formerState == null ? "" : formerState, observedAt, null, note);
+        former = currentLeader;
         formerState = null;
         lostAt = null;
         return change;

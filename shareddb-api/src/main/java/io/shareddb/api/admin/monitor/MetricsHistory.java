@@ -19,37 +19,37 @@ public final class MetricsHistory {
     /** The response to {@code GET /v1/metrics}, without its markers. Unknown values are null. */
     public record Series(List<Long> times, Map<String, List<@Nullable Double>> series) {}
 
-    synchronized void add(long second, Map<String, Double> figures) {
-        tiers.forEach(tier -> tier.add(second, figures));
+    synchronized void add(long epochSecond, Map<String, Double> samples) {
+        tiers.forEach(tier -> tier.add(epochSecond, samples));
     }
 
     /**
      * Returns the data points of the last {@code seconds} seconds.
      *
      * @param now the current time in seconds since the Unix epoch
-     * @param other another node's data points by time, which fill the gaps in this node's history
+     * @param peerPoints another node's data points by time, which fill the gaps in this node's history
      */
-    public synchronized Series last(long now, long seconds, Map<Long, Map<String, Double>> other) {
+    public synchronized Series last(long now, long seconds, Map<Long, Map<String, Double>> peerPoints) {
         Tier tier = tier(seconds);
-        TreeMap<Long, Map<String, Double>> points = new TreeMap<>(other);
+        TreeMap<Long, Map<String, Double>> points = new TreeMap<>(peerPoints);
         points.putAll(tier.points());
-        Map<Long, Map<String, Double>> wanted = points.tailMap(now - seconds, false);
+        Map<Long, Map<String, Double>> inRange = points.tailMap(now - seconds, false);
         Set<String> names = new TreeSet<>();
-        wanted.values().forEach(point -> names.addAll(point.keySet()));
+        inRange.values().forEach(point -> names.addAll(point.keySet()));
         Map<String, List<@Nullable Double>> series = new LinkedHashMap<>();
         for (String name : names) {
             List<@Nullable Double> values = new ArrayList<>();
-            wanted.values().forEach(point -> values.add(point.get(name)));
+            inRange.values().forEach(point -> values.add(point.get(name)));
             series.put(name, values);
         }
-        return new Series(new ArrayList<>(wanted.keySet()), series);
+        return new Series(new ArrayList<>(inRange.keySet()), series);
     }
 
     /**
      * Returns the time of the oldest data point at the resolution for a range of {@code seconds}, in seconds since the
      * Unix epoch. Returns {@link Long#MAX_VALUE} if there is no data point.
      */
-    public synchronized long since(long seconds) {
+    public synchronized long oldestSecond(long seconds) {
         Map<Long, Map<String, Double>> points = tier(seconds).points();
         return points.isEmpty() ? Long.MAX_VALUE : points.keySet().iterator().next();
     }
@@ -60,37 +60,37 @@ public final class MetricsHistory {
 
     /** Averages samples over intervals of a fixed length. */
     private static final class Tier {
-        private final int step;
-        private final int most;
+        private final int stepSeconds;
+        private final int maxPoints;
         private final TreeMap<Long, Map<String, Double>> points = new TreeMap<>();
         private final Map<String, Double> sums = new LinkedHashMap<>();
         private final Map<String, Integer> counts = new LinkedHashMap<>();
-        private long end;
+        private long intervalEnd;
 
-        Tier(int step, int most) {
-            this.step = step;
-            this.most = most;
+        Tier(int stepSeconds, int maxPoints) {
+            this.stepSeconds = stepSeconds;
+            this.maxPoints = maxPoints;
         }
 
-        void add(long second, Map<String, Double> figures) {
-            long due = second / step * step + step;
-            if (due != end) {
-                close();
-                end = due;
+        void add(long epochSecond, Map<String, Double> samples) {
+            long sampleIntervalEnd = epochSecond / stepSeconds * stepSeconds + stepSeconds;
+            if (sampleIntervalEnd != intervalEnd) {
+                finishInterval();
+                intervalEnd = sampleIntervalEnd;
             }
-            figures.forEach((name, value) -> {
+            samples.forEach((name, value) -> {
                 sums.merge(name, value, Double::sum);
                 counts.merge(name, 1, Integer::sum);
             });
         }
 
-        private void close() {
+        private void finishInterval() {
             if (!sums.isEmpty()) {
                 Map<String, Double> point = new LinkedHashMap<>();
                 sums.forEach(
                         (name, sum) -> point.put(name, Math.round(sum / counts.getOrDefault(name, 1) * 100) / 100.0));
-                points.put(end, point);
-                if (points.size() > most) {
+                points.put(intervalEnd, point);
+                if (points.size() > maxPoints) {
                     points.pollFirstEntry();
                 }
             }

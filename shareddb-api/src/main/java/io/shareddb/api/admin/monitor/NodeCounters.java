@@ -11,10 +11,10 @@ public interface NodeCounters {
     long reads();
 
     /** Returns the number of statements that are currently waiting for a leader. */
-    int waiting();
+    int waitingStatements();
 
     /** Returns a copy of the histogram of the time that commits waited for a quorum, in microseconds. */
-    Histogram commits();
+    Histogram commitLatencies();
 
     /** Returns the size of the engine's files, or 0 if unknown. */
     long dataBytes();

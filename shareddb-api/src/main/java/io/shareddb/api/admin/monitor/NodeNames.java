@@ -33,9 +33,9 @@ public record NodeNames(List<Member> members) {
     }
 
     String of(Member member) {
-        boolean alone = members.stream()
+        boolean unique = members.stream()
                 .noneMatch(other ->
                         other.name().equals(member.name()) && !other.id().equals(member.id()));
-        return alone ? member.name() : member.id().value();
+        return unique ? member.name() : member.id().value();
     }
 }

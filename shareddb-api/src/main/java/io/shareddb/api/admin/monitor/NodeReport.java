@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param operations the node's own running and recently finished operations
  */
 public record NodeReport(
-        @Nullable NodeFigures figures,
+        @Nullable NodeStatistics figures,
         @Nullable LeadershipNote leadership,
         @Nullable ChangedSettings settings,
         List<ClusterEvent> events,

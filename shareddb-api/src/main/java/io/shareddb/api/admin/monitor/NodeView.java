@@ -92,7 +92,7 @@ public record NodeView(
             long totalBytes,
             long logBytes,
             @Nullable Long dataBytes) {
-        private static @Nullable Disk of(@Nullable DiskStatus disk, @Nullable NodeFigures figures) {
+        private static @Nullable Disk of(@Nullable DiskStatus disk, @Nullable NodeStatistics figures) {
             return disk == null
                     ? null
                     : new Disk(
@@ -106,7 +106,7 @@ public record NodeView(
 
     /** Returns whether the node is leading or following, and its disk accepts writes. */
     public boolean healthy() {
-        return serves() && (disk == null || DiskLevel.valueOf(disk.level()).takesWrites());
+        return serves() && (disk == null || DiskLevel.valueOf(disk.level()).acceptsWrites());
     }
 
     /** Returns whether the node is leading or following, regardless of the state of its disk. */
@@ -122,7 +122,7 @@ public record NodeView(
 
     /** Builds node views from the cluster-wide data that they share. */
     record Context(NodeNames names, Optional<Members> members, long committedSeq) {
-        NodeView own(Member member, NodeStatus status, @Nullable NodeFigures figures) {
+        NodeView localView(Member member, NodeStatus status, @Nullable NodeStatistics figures) {
             return view(
                     member,
                     status,
@@ -130,11 +130,11 @@ public record NodeView(
                     role(member, status),
                     status.reason(),
                     0,
-                    new Heard(figures, 0.0));
+                    new ReportedStats(figures, 0.0));
         }
 
-        NodeView peer(PeerStatus peer, Heard heard) {
-            double age = peer.age().toMillis() / 1000.0;
+        NodeView peerView(PeerStatus peer, ReportedStats reported) {
+            double ageSeconds = peer.age().toMillis() / 1000.0;
             NodeStatus status = peer.lastKnown();
             return peer.reachable() && status != null
                     ? view(
@@ -143,12 +143,19 @@ public record NodeView(
                             status.state().name(),
                             role(peer.member(), status),
                             status.reason(),
-                            age,
-                            heard)
-                    : view(peer.member(), status, UNREACHABLE, "none", absence(peer), age, heard.lost());
+                            ageSeconds,
+                            reported)
+                    : view(
+                            peer.member(),
+                            status,
+                            UNREACHABLE,
+                            "none",
+                            unreachableReason(peer),
+                            ageSeconds,
+                            reported.asUnreachable());
         }
 
-        private static String absence(PeerStatus peer) {
+        private static String unreachableReason(PeerStatus peer) {
             NodeStatus last = peer.lastKnown();
             boolean stopped = last != null && isStopping(last.state().name(), last.reason());
             return stopped ? WAS_STOPPED : peer.problem();
@@ -160,10 +167,10 @@ public record NodeView(
                 String state,
                 String role,
                 String reason,
-                double age,
-                Heard heard) {
+                double ageSeconds,
+                ReportedStats reported) {
             String host = member.host().indexOf(':') >= 0 ? "[" + member.host() + "]" : member.host();
-            NodeFigures figures = heard.figures();
+            NodeStatistics figures = reported.figures();
             String seq = status == null ? null : String.valueOf(status.committedSeq());
             return new NodeView(
                     names.of(member),
@@ -173,7 +180,7 @@ public record NodeView(
                     state,
                     reason,
                     member.kind().name().toLowerCase(Locale.ROOT),
-                    members.map(log -> log.votes(member.id())).orElse(null),
+                    members.map(log -> log.isVoter(member.id())).orElse(null),
                     member.host(),
                     host + ":" + member.mysqlPort(),
                     host + ":" + member.uiPort(),
@@ -187,10 +194,10 @@ public record NodeView(
                     status == null ? null : status.engine(),
                     status == null ? null : Disk.of(status.disk(), figures),
                     status == null ? null : status.copyPercent(),
-                    age,
+                    ageSeconds,
                     figures == null ? null : Integer.valueOf(figures.clients()),
                     figures == null ? null : Double.valueOf(figures.readsPerSecond()),
-                    heard.roundTripMillis(),
+                    reported.roundTripMillis(),
                     figures == null ? null : figures.startedAt(),
                     figures == null ? null : figures.version());
         }
@@ -202,25 +209,26 @@ public record NodeView(
      * @param figures null if the node has not reported yet
      * @param roundTripMillis the time that the node took to respond
      */
-    record Heard(@Nullable NodeFigures figures, @Nullable Double roundTripMillis) {
-        static final Heard NOTHING = new Heard(null, null);
+    record ReportedStats(
+            @Nullable NodeStatistics figures, @Nullable Double roundTripMillis) {
+        static final ReportedStats NONE = new ReportedStats(null, null);
 
         /** Returns the statistics to show for an unreachable node, with all client activity reset to zero. */
-        Heard lost() {
-            NodeFigures known = figures;
-            return known == null
-                    ? NOTHING
-                    : new Heard(
-                            new NodeFigures(
-                                    known.startedAt(),
-                                    known.version(),
+        ReportedStats asUnreachable() {
+            NodeStatistics lastStats = figures;
+            return lastStats == null
+                    ? NONE
+                    : new ReportedStats(
+                            new NodeStatistics(
+                                    lastStats.startedAt(),
+                                    lastStats.version(),
                                     0,
                                     0,
                                     0,
                                     null,
                                     null,
-                                    known.dataBytes(),
-                                    known.oldestSeq()),
+                                    lastStats.dataBytes(),
+                                    lastStats.oldestSeq()),
                             null);
         }
     }

@@ -16,12 +16,12 @@ final class ReseedWatch implements Consumer<RoleView> {
     private final String node;
     private final Clock clock;
     private final Listener listener;
-    private @Nullable Instant began;
+    private @Nullable Instant startedAt;
     private String reason = "";
 
     /** Receives the events. The parameters are described at {@link ClusterEvent}. Must not block. */
     interface Listener {
-        void happened(String level, String text, String detail);
+        void onEvent(String level, String text, String detail);
     }
 
     ReseedWatch(String node, Clock clock, Listener listener) {
@@ -32,16 +32,16 @@ final class ReseedWatch implements Consumer<RoleView> {
 
     @Override
     public void accept(RoleView view) {
-        Instant since = began;
+        Instant since = startedAt;
         boolean reseeding = view.state() == NodeState.RESEEDING;
         if (since == null && reseeding) {
-            began = clock.instant();
+            startedAt = clock.instant();
             reason = view.reason();
-            listener.happened("warn", node + " is being reseeded", reason);
+            listener.onEvent("warn", node + " is being reseeded", reason);
         } else if (since != null && !reseeding && view.readable()) {
-            began = null;
-            String took = EventDetector.seconds(Duration.between(since, clock.instant()));
-            listener.happened("info", node + " was reseeded", "The reseed took " + took + ". Reason: " + reason);
+            startedAt = null;
+            String duration = EventDetector.formatDuration(Duration.between(since, clock.instant()));
+            listener.onEvent("info", node + " was reseeded", "The reseed took " + duration + ". Reason: " + reason);
         }
     }
 }

@@ -49,7 +49,7 @@ public record Operation(
     public static final String CANCELLED = "cancelled";
 
     /** Returns a copy with the given phase and no estimate of the remaining time. */
-    public Operation at(String otherPhase) {
+    public Operation withPhase(String newPhase) {
         return new Operation(
                 id,
                 kind,
@@ -61,7 +61,7 @@ public record Operation(
                 startedAt,
                 endedAt,
                 state,
-                otherPhase,
+                newPhase,
                 percent,
                 null,
                 cancellable,

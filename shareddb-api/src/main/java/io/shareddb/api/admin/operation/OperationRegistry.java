@@ -33,11 +33,11 @@ import org.slf4j.LoggerFactory;
 public final class OperationRegistry implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OperationRegistry.class);
     private static final int MAX_RUNNING = 16;
-    private static final int MAX_KEPT = 200;
+    private static final int MAX_RETAINED = 200;
 
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
-    private final ExecutorService threads;
+    private final ExecutorService executor;
     private final List<Consumer<Operation>> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, Run> runs = new LinkedHashMap<>(); // guarded by this, oldest first
 
@@ -48,7 +48,7 @@ public final class OperationRegistry implements AutoCloseable {
      */
     public OperationRegistry(String node, Clock clock) {
         this.clock = clock;
-        this.threads = new ThreadPoolExecutor(0, MAX_RUNNING, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+        this.executor = new ThreadPoolExecutor(0, MAX_RUNNING, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
             Thread thread = new Thread(task, node + "-operation");
             thread.setDaemon(true);
             return thread;
@@ -65,7 +65,7 @@ public final class OperationRegistry implements AutoCloseable {
      * @param key the idempotency key; a caller that repeats a request with the same key gets the existing operation
      * @param requestHash identifies the request that carried the key; null without a key
      */
-    public record Order(
+    public record OperationRequest(
             String kind,
             String title,
             @Nullable String node,
@@ -83,34 +83,34 @@ public final class OperationRegistry implements AutoCloseable {
      *
      * @throws ProblemException if too many operations are already running
      */
-    public Operation start(Order order, Task task) {
+    public Operation start(OperationRequest request, Task task) {
         Run run;
         synchronized (this) {
             Optional<Run> before = runs.values().stream()
-                    .filter(other -> order.key().isPresent() && other.order.equals(order))
+                    .filter(other -> request.key().isPresent() && other.request.equals(request))
                     .findFirst();
             if (before.isPresent()) {
-                return before.get().now();
+                return before.get().snapshot();
             }
             byte[] id = new byte[6];
             random.nextBytes(id);
-            run = new Run("op-" + HexFormat.of().formatHex(id), order, task, clock.instant());
-            forgetOldest();
+            run = new Run("op-" + HexFormat.of().formatHex(id), request, task, clock.instant());
+            evictOldest();
             try {
-                run.thread = threads.submit(run);
+                run.future = executor.submit(run);
             } catch (RejectedExecutionException e) {
                 throw new ProblemException(Problem.busy(MAX_RUNNING + " operations are already running")
                         .withRemedy("Wait for an operation to finish."));
             }
             runs.put(run.id, run);
         }
-        return run.now();
+        return run.snapshot();
     }
 
-    private void forgetOldest() {
-        if (runs.size() >= MAX_KEPT) {
+    private void evictOldest() {
+        if (runs.size() >= MAX_RETAINED) {
             runs.values().stream()
-                    .filter(run -> !run.now().running())
+                    .filter(run -> !run.snapshot().running())
                     .findFirst()
                     .ifPresent(oldest -> runs.remove(oldest.id));
         }
@@ -119,13 +119,13 @@ public final class OperationRegistry implements AutoCloseable {
     /** Returns all retained operations, newest first. */
     public synchronized List<Operation> all() {
         List<Operation> all = new ArrayList<>();
-        runs.values().forEach(run -> all.add(run.now()));
+        runs.values().forEach(run -> all.add(run.snapshot()));
         all.sort(Comparator.comparing(Operation::startedAt).reversed());
         return all;
     }
 
     public synchronized Optional<Operation> find(String id) {
-        return Optional.ofNullable(runs.get(id)).map(Run::now);
+        return Optional.ofNullable(runs.get(id)).map(Run::snapshot);
     }
 
     /**
@@ -143,36 +143,36 @@ public final class OperationRegistry implements AutoCloseable {
             return Optional.empty();
         }
         run.cancel();
-        return Optional.of(run.now());
+        return Optional.of(run.snapshot());
     }
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 
     private final class Run implements Runnable, Progress {
         private final String id;
-        private final Order order;
+        private final OperationRequest request;
         private final Task task;
-        private final Instant started;
-        private java.util.concurrent.@Nullable Future<?> thread; // guarded by the registry until the task has started
-        private Operation now; // guarded by this
+        private final Instant startedAt;
+        private java.util.concurrent.@Nullable Future<?> future; // guarded by the registry until the task has started
+        private Operation snapshot; // guarded by this
 
-        Run(String id, Order order, Task task, Instant started) {
+        Run(String id, OperationRequest request, Task task, Instant startedAt) {
             this.id = id;
-            this.order = order;
+            this.request = request;
             this.task = task;
-            this.started = started;
-            this.now = new Operation(
+            this.startedAt = startedAt;
+            this.snapshot = new Operation(
                     id,
-                    order.kind(),
-                    order.title(),
-                    order.node(),
-                    order.by(),
-                    order.key().orElse(null),
-                    order.requestHash(),
-                    started.toString(),
+                    request.kind(),
+                    request.title(),
+                    request.node(),
+                    request.by(),
+                    request.key().orElse(null),
+                    request.requestHash(),
+                    startedAt.toString(),
                     null,
                     Operation.RUNNING,
                     "starting",
@@ -183,26 +183,26 @@ public final class OperationRegistry implements AutoCloseable {
                     null);
         }
 
-        synchronized Operation now() {
-            return now;
+        synchronized Operation snapshot() {
+            return snapshot;
         }
 
         @Override
         public void run() {
-            log.info("operation {} started: {} by={}", id, order.title(), order.by());
+            log.info("operation {} started: {} by={}", id, request.title(), request.by());
             try {
                 Object result = task.run(this);
-                end(Operation.DONE, result, null);
+                finish(Operation.DONE, result, null);
             } catch (InterruptedException e) {
-                end(Operation.CANCELLED, null, null);
+                finish(Operation.CANCELLED, null, null);
             } catch (ProblemException e) {
-                end(Operation.FAILED, null, e.problem());
+                finish(Operation.FAILED, null, e.problem());
             } catch (Exception | Error e) { // The future would swallow an Error.
-                end(Operation.FAILED, null, problem(e));
+                finish(Operation.FAILED, null, toProblem(e));
             }
         }
 
-        private Problem problem(Throwable e) {
+        private Problem toProblem(Throwable e) {
             Throwable cause = e;
             while ((cause instanceof ExecutionException || cause instanceof CompletionException)
                     && cause.getCause() != null) {
@@ -219,9 +219,9 @@ public final class OperationRegistry implements AutoCloseable {
             return Problem.internal("the operation failed; see this node's log for the cause");
         }
 
-        private void end(String state, @Nullable Object result, @Nullable Problem problem) {
+        private void finish(String state, @Nullable Object result, @Nullable Problem problem) {
             log.info("operation {} is {}{}", id, state, problem == null ? "" : ": " + problem.detail());
-            change(before -> before.running()
+            update(before -> before.running()
                     ? new Operation(
                             id,
                             before.kind(),
@@ -242,8 +242,9 @@ public final class OperationRegistry implements AutoCloseable {
                     : before);
         }
 
-        private void running(String phase, @Nullable Integer percent, @Nullable Integer secondsLeft, boolean stops) {
-            change(before -> before.running()
+        private void updateProgress(
+                String phase, @Nullable Integer percent, @Nullable Integer secondsLeft, boolean cancellable) {
+            update(before -> before.running()
                     ? new Operation(
                             id,
                             before.kind(),
@@ -258,19 +259,19 @@ public final class OperationRegistry implements AutoCloseable {
                             phase,
                             percent,
                             secondsLeft,
-                            stops,
+                            cancellable,
                             null,
                             null)
                     : before);
         }
 
-        private void change(java.util.function.UnaryOperator<Operation> step) {
+        private void update(java.util.function.UnaryOperator<Operation> transition) {
             Operation before;
             Operation after;
             synchronized (this) {
-                before = now;
-                after = step.apply(before);
-                now = after;
+                before = snapshot;
+                after = transition.apply(before);
+                snapshot = after;
             }
             if (!after.equals(before)) {
                 listeners.forEach(listener -> listener.accept(after));
@@ -279,22 +280,27 @@ public final class OperationRegistry implements AutoCloseable {
 
         @Override
         public void phase(String text) {
-            Operation known = now();
-            running(text, known.percent(), known.secondsLeft(), known.cancellable());
+            Operation current = snapshot();
+            updateProgress(text, current.percent(), current.secondsLeft(), current.cancellable());
         }
 
         @Override
-        public void percent(double done) {
-            Operation known = now();
-            double elapsed = Duration.between(started, clock.instant()).toMillis() / 1000.0;
-            Integer left = done < 1 ? null : Integer.valueOf((int) Math.ceil(elapsed * (100 - done) / done));
-            running(known.phase(), Integer.valueOf((int) Math.min(100, Math.max(0, done))), left, known.cancellable());
+        public void percent(double percent) {
+            Operation current = snapshot();
+            double elapsedSeconds = Duration.between(startedAt, clock.instant()).toMillis() / 1000.0;
+            Integer secondsLeft =
+                    percent < 1 ? null : Integer.valueOf((int) Math.ceil(elapsedSeconds * (100 - percent) / percent));
+            updateProgress(
+                    current.phase(),
+                    Integer.valueOf((int) Math.min(100, Math.max(0, percent))),
+                    secondsLeft,
+                    current.cancellable());
         }
 
         @Override
-        public void cancellable(boolean can) {
-            Operation known = now();
-            running(known.phase(), known.percent(), known.secondsLeft(), can);
+        public void cancellable(boolean cancellable) {
+            Operation current = snapshot();
+            updateProgress(current.phase(), current.percent(), current.secondsLeft(), cancellable);
         }
 
         /**
@@ -302,23 +308,23 @@ public final class OperationRegistry implements AutoCloseable {
          * already interrupted or never will be.
          */
         void cancel() {
-            java.util.concurrent.Future<?> running;
+            java.util.concurrent.Future<?> taskFuture;
             synchronized (OperationRegistry.this) {
-                running = thread;
+                taskFuture = future;
             }
             synchronized (this) {
-                if (!now.running()) {
+                if (!snapshot.running()) {
                     return;
                 }
-                if (!now.cancellable()) {
-                    throw new ProblemException(
-                            Problem.conflict(order.title() + " cannot be cancelled in this phase: " + now.phase()));
+                if (!snapshot.cancellable()) {
+                    throw new ProblemException(Problem.conflict(
+                            request.title() + " cannot be cancelled in this phase: " + snapshot.phase()));
                 }
-                if (running != null) {
-                    running.cancel(true);
+                if (taskFuture != null) {
+                    taskFuture.cancel(true);
                 }
             }
-            end(Operation.CANCELLED, null, null);
+            finish(Operation.CANCELLED, null, null);
         }
     }
 }

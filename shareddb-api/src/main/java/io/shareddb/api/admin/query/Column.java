@@ -6,11 +6,11 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
  * A column of a result set.
  *
  * @param name the column label in the query
- * @param type the engine's type name, for example {@code bigint unsigned}; determines the {@link ColumnForm}
+ * @param type the engine's type name, for example {@code bigint unsigned}; determines the {@link ColumnFormat}
  */
 record Column(String name, String type) {
     @JsonIgnore
-    ColumnForm form() {
-        return ColumnForm.of(type);
+    ColumnFormat form() {
+        return ColumnFormat.of(type);
     }
 }

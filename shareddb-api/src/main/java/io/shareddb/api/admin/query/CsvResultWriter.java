@@ -20,43 +20,43 @@ import org.jspecify.annotations.Nullable;
  * @see <a href="https://www.rfc-editor.org/rfc/rfc4180">RFC 4180</a>
  */
 public final class CsvResultWriter implements ResultWriter {
-    private static final String BEGINS_FORMULA = "=+-@\t\r";
-    private static final int PIECE_BYTES = 3 * 1024; // A multiple of three needs no Base64 padding.
+    private static final String FORMULA_PREFIXES = "=+-@\t\r";
+    private static final int CHUNK_BYTES = 3 * 1024; // A multiple of three needs no Base64 padding.
 
     private final OutputStream out;
-    private final boolean formulas;
+    private final boolean allowFormulas;
     private List<Column> columns = List.of();
 
     /**
      * Creates a writer.
      *
-     * @param formulas whether text that starts like a formula is written without the protective apostrophe
+     * @param allowFormulas whether text that starts like a formula is written without the protective apostrophe
      */
-    public CsvResultWriter(OutputStream out, boolean formulas) {
+    public CsvResultWriter(OutputStream out, boolean allowFormulas) {
         this.out = new BufferedOutputStream(out);
-        this.formulas = formulas;
+        this.allowFormulas = allowFormulas;
     }
 
     @Override
-    public void begin(List<Column> found) throws IOException {
-        columns = found;
-        for (int i = 0; i < found.size(); i++) {
-            cell(i, ColumnForm.TEXT, found.get(i).name().getBytes(StandardCharsets.UTF_8));
+    public void begin(List<Column> resultColumns) throws IOException {
+        columns = resultColumns;
+        for (int i = 0; i < resultColumns.size(); i++) {
+            writeField(i, ColumnFormat.TEXT, resultColumns.get(i).name().getBytes(StandardCharsets.UTF_8));
         }
         endLine();
     }
 
     @Override
-    public boolean row(List<byte @Nullable []> values) throws IOException {
+    public boolean writeRow(List<byte @Nullable []> values) throws IOException {
         for (int i = 0; i < values.size(); i++) {
-            cell(i, columns.get(i).form(), values.get(i));
+            writeField(i, columns.get(i).form(), values.get(i));
         }
         endLine();
         return true;
     }
 
     /** Writes one field without copying the whole value, which may be megabytes long. */
-    private void cell(int index, ColumnForm form, byte @Nullable [] value) throws IOException {
+    private void writeField(int index, ColumnFormat form, byte @Nullable [] value) throws IOException {
         if (index > 0) {
             out.write(',');
         }
@@ -67,20 +67,20 @@ public final class CsvResultWriter implements ResultWriter {
             case INTEGER, DECIMAL, FLOAT -> out.write(value);
             case BIT -> out.write(new BigInteger(1, value).toString().getBytes(StandardCharsets.US_ASCII));
             case BINARY -> {
-                text(base64(value, 0));
-                for (int from = PIECE_BYTES; from < value.length; from += PIECE_BYTES) {
-                    out.write(base64(value, from));
+                writeText(encodeChunk(value, 0));
+                for (int from = CHUNK_BYTES; from < value.length; from += CHUNK_BYTES) {
+                    out.write(encodeChunk(value, from));
                 }
             }
-            case TEXT, JSON -> text(value);
+            case TEXT, JSON -> writeText(value);
         }
     }
 
-    private static byte[] base64(byte[] value, int from) {
-        return Base64.getEncoder().encode(Arrays.copyOfRange(value, from, Math.min(value.length, from + PIECE_BYTES)));
+    private static byte[] encodeChunk(byte[] value, int from) {
+        return Base64.getEncoder().encode(Arrays.copyOfRange(value, from, Math.min(value.length, from + CHUNK_BYTES)));
     }
 
-    private void text(byte[] value) throws IOException {
+    private void writeText(byte[] value) throws IOException {
         boolean quoted = value.length == 0;
         for (byte c : value) {
             quoted |= c == '"' || c == ',' || c == '\r' || c == '\n';
@@ -88,7 +88,7 @@ public final class CsvResultWriter implements ResultWriter {
         if (quoted) {
             out.write('"');
         }
-        if (!formulas && value.length > 0 && BEGINS_FORMULA.indexOf(value[0]) >= 0) {
+        if (!allowFormulas && value.length > 0 && FORMULA_PREFIXES.indexOf(value[0]) >= 0) {
             out.write('\'');
         }
         int from = 0;

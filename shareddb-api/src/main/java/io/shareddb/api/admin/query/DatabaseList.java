@@ -15,7 +15,8 @@ import java.util.Map;
  * @param items the databases, ordered by name
  */
 public record DatabaseList(List<Database> items) {
-    private static final String SYSTEM = "('information_schema','performance_schema','mysql','sys','shareddb')";
+    private static final String SYSTEM_DATABASES =
+            "('information_schema','performance_schema','mysql','sys','shareddb')";
 
     /**
      * One database.
@@ -36,22 +37,22 @@ public record DatabaseList(List<Database> items) {
 
     public static DatabaseList read(Connection connection) throws SQLException {
         Map<String, List<Table>> databases = new LinkedHashMap<>();
-        Sql.rows(
+        Sql.query(
                         connection,
                         row -> row.getString(1),
-                        "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN " + SYSTEM
-                                + " ORDER BY SCHEMA_NAME")
+                        "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN "
+                                + SYSTEM_DATABASES + " ORDER BY SCHEMA_NAME")
                 .forEach(name -> databases.put(name, new ArrayList<>()));
-        Map<String, Map<String, List<String>>> columns = columns(connection);
-        Sql.rows(
+        Map<String, Map<String, List<String>>> columns = readColumns(connection);
+        Sql.query(
                 connection,
                 row -> {
                     List<Table> tables = databases.get(row.getString(1));
                     return tables == null // The database was created after the first query.
-                            || tables.add(table(row, columns.getOrDefault(row.getString(1), Map.of())));
+                            || tables.add(mapTable(row, columns.getOrDefault(row.getString(1), Map.of())));
                 },
                 "SELECT TABLE_SCHEMA, TABLE_NAME, TABLE_TYPE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH"
-                        + " FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN " + SYSTEM
+                        + " FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN " + SYSTEM_DATABASES
                         + " ORDER BY TABLE_SCHEMA, TABLE_NAME");
         return new DatabaseList(databases.entrySet().stream()
                 .map(entry -> new Database(
@@ -61,7 +62,7 @@ public record DatabaseList(List<Database> items) {
                 .toList());
     }
 
-    private static Table table(ResultSet row, Map<String, List<String>> columns) throws SQLException {
+    private static Table mapTable(ResultSet row, Map<String, List<String>> columns) throws SQLException {
         String name = row.getString(2);
         return new Table(
                 name,
@@ -71,15 +72,15 @@ public record DatabaseList(List<Database> items) {
                 columns.getOrDefault(name, List.of()));
     }
 
-    private static Map<String, Map<String, List<String>>> columns(Connection connection) throws SQLException {
+    private static Map<String, Map<String, List<String>>> readColumns(Connection connection) throws SQLException {
         Map<String, Map<String, List<String>>> all = new LinkedHashMap<>();
-        Sql.rows(
+        Sql.query(
                 connection,
                 row -> all.computeIfAbsent(row.getString(1), database -> new LinkedHashMap<>())
                         .computeIfAbsent(row.getString(2), table -> new ArrayList<>())
                         .add(row.getString(3)),
                 "SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS"
-                        + " WHERE TABLE_SCHEMA NOT IN " + SYSTEM
+                        + " WHERE TABLE_SCHEMA NOT IN " + SYSTEM_DATABASES
                         + " ORDER BY TABLE_SCHEMA, TABLE_NAME, ORDINAL_POSITION");
         return all;
     }

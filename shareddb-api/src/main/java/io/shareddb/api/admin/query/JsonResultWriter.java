@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonResultWriter implements ResultWriter {
     private final JsonGenerator out;
-    private final boolean lines;
+    private final boolean newlineDelimited;
     private final CountingStream bytes;
     private final long maxBytes;
     private List<Column> columns = List.of();
@@ -30,24 +30,24 @@ public final class JsonResultWriter implements ResultWriter {
     /**
      * Creates a writer.
      *
-     * @param lines whether to write newline-delimited JSON
+     * @param newlineDelimited whether to write newline-delimited JSON
      * @param maxBytes the output size at which the writer accepts no more rows
      */
-    public JsonResultWriter(OutputStream out, boolean lines, long maxBytes) throws IOException {
+    public JsonResultWriter(OutputStream out, boolean newlineDelimited, long maxBytes) throws IOException {
         this.bytes = new CountingStream(out);
         this.out = ClusterJson.mapper().createGenerator(bytes);
         this.out.disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM);
         this.out.setRootValueSeparator(null);
-        this.lines = lines;
+        this.newlineDelimited = newlineDelimited;
         this.maxBytes = maxBytes;
     }
 
     @Override
-    public void begin(List<Column> found) throws IOException {
-        columns = found;
+    public void begin(List<Column> resultColumns) throws IOException {
+        columns = resultColumns;
         out.writeStartObject();
-        out.writeObjectField("columns", found);
-        if (lines) {
+        out.writeObjectField("columns", resultColumns);
+        if (newlineDelimited) {
             out.writeEndObject();
             out.writeRaw('\n');
         } else {
@@ -56,13 +56,13 @@ public final class JsonResultWriter implements ResultWriter {
     }
 
     @Override
-    public boolean row(List<byte @Nullable []> values) throws IOException {
+    public boolean writeRow(List<byte @Nullable []> values) throws IOException {
         out.writeStartArray();
         for (int i = 0; i < values.size(); i++) {
             Values.write(out, columns.get(i).form(), values.get(i));
         }
         out.writeEndArray();
-        if (lines) {
+        if (newlineDelimited) {
             out.writeRaw('\n');
         }
         return bytes.count() < maxBytes;
@@ -70,7 +70,7 @@ public final class JsonResultWriter implements ResultWriter {
 
     @Override
     public void end(Summary summary) throws IOException {
-        if (lines) {
+        if (newlineDelimited) {
             out.writeStartObject();
         } else {
             out.writeEndArray();
@@ -86,7 +86,7 @@ public final class JsonResultWriter implements ResultWriter {
         out.writeStringField("role", summary.origin().role());
         out.writeStringField("seq", summary.origin().seq());
         out.writeEndObject();
-        if (lines) {
+        if (newlineDelimited) {
             out.writeRaw('\n');
         }
         out.flush();

@@ -41,20 +41,20 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
         while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
             tokens.skipExecutableComment();
             int colon = tokens.begin();
-            if (tokens.isSymbol(':') && isName(sql, colon)) {
+            if (tokens.isSymbol(':') && startsParameter(sql, colon)) {
                 int end = colon + 1;
-                while (end < sql.length() && isWord(sql.charAt(end))) {
+                while (end < sql.length() && isWordCharacter(sql.charAt(end))) {
                     end++;
                 }
                 text.append(sql, copied, colon)
-                        .append(places(sql.substring(colon + 1, end), parameters, names, values));
+                        .append(expandParameter(sql.substring(colon + 1, end), parameters, names, values));
                 copied = end;
             }
         }
         return new NamedParameters(text.append(sql, copied, sql.length()).toString(), names, values);
     }
 
-    private static String places(String name, JsonNode parameters, List<String> names, List<JsonNode> values) {
+    private static String expandParameter(String name, JsonNode parameters, List<String> names, List<JsonNode> values) {
         JsonNode value = parameters.get(name);
         if (value == null) {
             throw new ProblemException(new Problem(
@@ -63,33 +63,33 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
                     "The parameter " + name + " has no value",
                     "the statement uses :" + name + ", but \"parameters\" does not define it"));
         }
-        StringJoiner places = new StringJoiner(", ");
-        for (JsonNode one : value.isArray() ? value : List.of(value)) {
+        StringJoiner placeholders = new StringJoiner(", ");
+        for (JsonNode element : value.isArray() ? value : List.of(value)) {
             names.add(name);
-            values.add(one);
-            places.add("?");
+            values.add(element);
+            placeholders.add("?");
         }
-        if (places.length() == 0) {
+        if (placeholders.length() == 0) {
             throw new ProblemException(Problem.badRequest(name + ": [] (expected: at least one value)"));
         }
-        return places.toString();
+        return placeholders.toString();
     }
 
-    private static boolean isName(String sql, int at) {
-        return at + 1 < sql.length()
-                && isWord(sql.charAt(at + 1))
-                && !Character.isDigit(sql.charAt(at + 1))
-                && (at == 0 || (sql.charAt(at - 1) != ':' && !isWord(sql.charAt(at - 1))));
+    private static boolean startsParameter(String sql, int index) {
+        return index + 1 < sql.length()
+                && isWordCharacter(sql.charAt(index + 1))
+                && !Character.isDigit(sql.charAt(index + 1))
+                && (index == 0 || (sql.charAt(index - 1) != ':' && !isWordCharacter(sql.charAt(index - 1))));
     }
 
-    private static boolean isWord(char c) {
+    private static boolean isWordCharacter(char c) {
         return Character.isLetterOrDigit(c) || c == '_';
     }
 
     /** Binds the values to a statement that was prepared from {@link #sql}. */
     void bind(PreparedStatement statement) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
-            Values.bind(statement, i + 1, names.get(i), ColumnForm.TEXT, values.get(i));
+            Values.bind(statement, i + 1, names.get(i), ColumnFormat.TEXT, values.get(i));
         }
     }
 }

@@ -18,31 +18,31 @@ import java.util.Set;
 public record QueryRequest(NamedParameters statement, SqlConnections.Options options, int limit, String atSeq) {
     private static final Set<String> FIELDS =
             Set.of("sql", "parameters", "database", "consistency", "write", "limit", "timeoutSeconds", "atSeq");
-    private static final Set<String> CONSISTENCIES = Set.of("", "eventual", "session", "node", "strong");
-    private static final int USUAL_TIMEOUT_SECONDS = 60;
+    private static final Set<String> CONSISTENCY_LEVELS = Set.of("", "eventual", "session", "node", "strong");
+    private static final int DEFAULT_TIMEOUT_SECONDS = 60;
     private static final int MAX_TIMEOUT_SECONDS = 3600;
 
     /**
      * Parses and validates a request body.
      *
-     * @param usualLimit the row limit if the request specifies none
+     * @param defaultLimit the row limit if the request specifies none
      */
-    public static QueryRequest of(Caller caller, InputStream json, int usualLimit) {
+    public static QueryRequest of(Caller caller, InputStream json, int defaultLimit) {
         JsonNode body = Values.read(json);
         body.fieldNames()
                 .forEachRemaining(name -> check(FIELDS.contains(name), name + " (expected: one of " + FIELDS + ")"));
-        String sql = text(body, "sql");
+        String sql = textField(body, "sql");
         check(!sql.isBlank(), "sql: empty (expected: a statement)");
 
-        String consistency = text(body, "consistency");
+        String consistency = textField(body, "consistency");
         check(
-                CONSISTENCIES.contains(consistency),
+                CONSISTENCY_LEVELS.contains(consistency),
                 "consistency: " + consistency + " (expected: eventual, session, node or strong)");
         boolean write = body.path("write").asBoolean(false);
         if (write && !caller.scope().includes(Scope.WRITE)) {
             throw new ProblemException(Problem.forbidden(caller.name() + " has read-only access"));
         }
-        String atSeq = text(body, "atSeq");
+        String atSeq = textField(body, "atSeq");
         check(!write || atSeq.isEmpty(), "a point-in-time query cannot write (expected: either write or atSeq)");
         JsonNode parameters = body.path("parameters");
         check(
@@ -51,12 +51,12 @@ public record QueryRequest(NamedParameters statement, SqlConnections.Options opt
         return new QueryRequest(
                 NamedParameters.of(sql, parameters),
                 new SqlConnections.Options(
-                        text(body, "database"),
+                        textField(body, "database"),
                         write,
                         consistency,
                         Duration.ofSeconds(
-                                number(body, "timeoutSeconds", USUAL_TIMEOUT_SECONDS, 1, MAX_TIMEOUT_SECONDS))),
-                number(body, "limit", usualLimit, 0, Integer.MAX_VALUE - 1),
+                                intField(body, "timeoutSeconds", DEFAULT_TIMEOUT_SECONDS, 1, MAX_TIMEOUT_SECONDS))),
+                intField(body, "limit", defaultLimit, 0, Integer.MAX_VALUE - 1),
                 atSeq);
     }
 
@@ -66,23 +66,23 @@ public record QueryRequest(NamedParameters statement, SqlConnections.Options opt
         }
     }
 
-    private static String text(JsonNode body, String name) {
+    private static String textField(JsonNode body, String name) {
         JsonNode value = body.path(name);
         check(value.isMissingNode() || value.isNull() || value.isTextual(), name + ": " + value + " (expected: text)");
         return value.asText("");
     }
 
-    private static int number(JsonNode body, String name, int otherwise, int least, int most) {
+    private static int intField(JsonNode body, String name, int defaultValue, int min, int max) {
         JsonNode value = body.path(name);
         if (value.isMissingNode() || value.isNull()) {
-            return otherwise;
+            return defaultValue;
         }
         check(
                 value.isIntegralNumber()
                         && value.canConvertToInt()
-                        && value.intValue() >= least
-                        && value.intValue() <= most,
-                name + ": " + value + " (expected: " + least + " to " + most + ")");
+                        && value.intValue() >= min
+                        && value.intValue() <= max,
+                name + ": " + value + " (expected: " + min + " to " + max + ")");
         return value.intValue();
     }
 }

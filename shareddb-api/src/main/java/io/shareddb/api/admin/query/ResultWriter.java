@@ -10,7 +10,7 @@ public interface ResultWriter {
     void begin(List<Column> columns) throws IOException;
 
     /** Writes one row, with each value as the engine sent it. Returns false if the writer cannot accept another row. */
-    boolean row(List<byte @Nullable []> values) throws IOException;
+    boolean writeRow(List<byte @Nullable []> values) throws IOException;
 
     /** Completes a successful result. This method is never called after a failure. */
     void end(Summary summary) throws IOException;

@@ -45,10 +45,10 @@ public record RowFilter(TableStructure.Field column, Operator operator, String v
     public static RowFilter of(TableStructure table, String filter) {
         for (TableStructure.Field column : table.columns()) { // Column names may contain colons.
             for (Operator operator : Operator.values()) {
-                String start = column.name() + ":" + operator.text();
-                if (filter.startsWith(start + ":") || filter.equals(start)) {
+                String prefix = column.name() + ":" + operator.text();
+                if (filter.startsWith(prefix + ":") || filter.equals(prefix)) {
                     return new RowFilter(
-                            column, operator, filter.substring(Math.min(filter.length(), start.length() + 1)));
+                            column, operator, filter.substring(Math.min(filter.length(), prefix.length() + 1)));
                 }
             }
         }
@@ -59,8 +59,11 @@ public record RowFilter(TableStructure.Field column, Operator operator, String v
     }
 
     String condition() {
-        boolean compares = operator.compareTo(Operator.LE) <= 0;
-        return String.format(Locale.ROOT, operator.sql, compares ? RowKey.asShown(column) : Sql.name(column.name()));
+        boolean isComparison = operator.compareTo(Operator.LE) <= 0;
+        return String.format(
+                Locale.ROOT,
+                operator.sql,
+                isComparison ? RowKey.displayedValue(column) : Sql.quoteIdentifier(column.name()));
     }
 
     /** Binds the condition's placeholder, if it has one, and returns the next parameter index. */

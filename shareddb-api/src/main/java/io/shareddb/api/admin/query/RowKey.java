@@ -53,7 +53,7 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
 
     /** Returns a SQL condition with one placeholder per value. */
     String condition() {
-        return columns.stream().map(column -> asShown(column) + " = ?").collect(Collectors.joining(" AND "));
+        return columns.stream().map(column -> displayedValue(column) + " = ?").collect(Collectors.joining(" AND "));
     }
 
     /** Rejects a key whose text also represents a row with different bytes, because it could address the wrong row. */
@@ -63,10 +63,10 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         for (int i = 0; i < columns.size(); i++) {
             TableStructure.Field column = columns.get(i);
             if (column.mayLoseCharacters() && AMBIGUOUS.matcher(values.get(i)).find()) {
-                conditions.add("CAST(CONVERT(" + Sql.name(column.name()) + " USING utf8mb4) AS BINARY) = ?");
-                exact.add(column.survivesConversion());
+                conditions.add("CAST(CONVERT(" + Sql.quoteIdentifier(column.name()) + " USING utf8mb4) AS BINARY) = ?");
+                exact.add(column.roundTripCondition());
             } else {
-                conditions.add(asShown(column) + " = ?");
+                conditions.add(displayedValue(column) + " = ?");
             }
         }
         if (exact.isEmpty()) {
@@ -89,8 +89,8 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
      * Returns the SQL expression for comparing a column with its displayed value. A {@code FLOAT} is displayed with six
      * digits, so it is rounded the same way for the comparison.
      */
-    static String asShown(TableStructure.Field column) {
-        String name = Sql.name(column.name());
+    static String displayedValue(TableStructure.Field column) {
+        String name = Sql.quoteIdentifier(column.name());
         return column.type().startsWith("float") ? "CAST(CAST(" + name + " AS CHAR) AS DOUBLE)" : name;
     }
 
@@ -109,15 +109,15 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
     static void bind(PreparedStatement statement, int index, TableStructure.Field column, String text)
             throws SQLException {
         switch (column.form()) {
-            case INTEGER, DECIMAL, BIT -> statement.setBigDecimal(index, number(column, text));
-            case FLOAT -> statement.setDouble(index, approximate(column, text));
-            case BINARY -> statement.setBytes(index, Values.bytes(column.name(), text));
-            case TEXT, JSON -> statement.setString(index, checked(column, text));
+            case INTEGER, DECIMAL, BIT -> statement.setBigDecimal(index, parseNumber(column, text));
+            case FLOAT -> statement.setDouble(index, parseDouble(column, text));
+            case BINARY -> statement.setBytes(index, Values.decodeBase64(column.name(), text));
+            case TEXT, JSON -> statement.setString(index, validateTemporal(column, text));
         }
     }
 
     /** Validates a date or time. Engines compare a malformed one as zero and only issue a warning. */
-    private static String checked(TableStructure.Field column, String text) {
+    private static String validateTemporal(TableStructure.Field column, String text) {
         boolean date = column.type().startsWith("date") || column.type().startsWith("timestamp");
         if (date
                 ? !DATE.matcher(text).matches()
@@ -132,15 +132,15 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
      * Parses a floating-point value. A decimal literal is unsuitable, because engines truncate it to 65 digits and then
      * compare a different number.
      */
-    private static double approximate(TableStructure.Field column, String text) {
-        double number = number(column, text).doubleValue();
+    private static double parseDouble(TableStructure.Field column, String text) {
+        double number = parseNumber(column, text).doubleValue();
         if (Double.isInfinite(number)) {
             throw new ProblemException(Problem.badRequest(column.name() + ": " + text + " is out of range"));
         }
         return number;
     }
 
-    private static BigDecimal number(TableStructure.Field column, String text) {
+    private static BigDecimal parseNumber(TableStructure.Field column, String text) {
         try {
             BigDecimal number = text.length() > MAX_DIGITS ? null : new BigDecimal(text);
             if (number != null && Math.abs((long) number.scale()) <= MAX_DIGITS) {

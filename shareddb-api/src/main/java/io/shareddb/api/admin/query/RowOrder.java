@@ -31,7 +31,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
     private static final long DAY_SECONDS = 86_400;
 
     /** Engines compare these types differently from how they sort them, or sort them by a prefix only. */
-    private static final Set<String> UNSUITABLE = Set.of(
+    private static final Set<String> NON_CURSOR_TYPES = Set.of(
             "enum", "set", "tinytext", "text", "mediumtext", "longtext", "tinyblob", "blob", "mediumblob", "longblob");
 
     /** The API's sessions sort by the first 16 KB of a value, which is enough for 999 characters in any collation. */
@@ -43,9 +43,9 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
      * @param sort a column name, with a leading minus for descending order; empty to sort by the key
      */
     public static RowOrder of(TableStructure table, String sort) {
-        boolean named =
+        boolean isColumnName =
                 table.columns().stream().anyMatch(column -> column.name().equals(sort));
-        boolean descending = !named && sort.startsWith("-");
+        boolean descending = !isColumnName && sort.startsWith("-");
         String first = descending ? sort.substring(1) : sort;
         List<TableStructure.Field> columns = Stream.concat(Stream.of(first), table.key().stream())
                 .filter(name -> !name.isEmpty())
@@ -56,30 +56,31 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
     }
 
     /** Returns the {@code ORDER BY} clause, or an empty string if the order is unspecified. */
-    String clause() {
+    String orderByClause() {
         return columns.isEmpty()
                 ? ""
                 : " ORDER BY "
                         + columns.stream()
-                                .map(column -> Sql.name(column.name()) + (descending ? " DESC" : ""))
+                                .map(column -> Sql.quoteIdentifier(column.name()) + (descending ? " DESC" : ""))
                                 .collect(Collectors.joining(", "));
     }
 
     /** Returns whether the values of the sort columns identify a row's position. */
-    private boolean hasPlaces() {
+    private boolean supportsCursors() {
         return !table.key().isEmpty()
                 && columns.stream()
-                        .allMatch(column -> (column.form().isOrdered() || column.form() == ColumnForm.BINARY)
-                                && !UNSUITABLE.contains(column.type().split("[( ]", 2)[0])
+                        .allMatch(column -> (column.form().isOrdered() || column.form() == ColumnFormat.BINARY)
+                                && !NON_CURSOR_TYPES.contains(column.type().split("[( ]", 2)[0])
                                 && !LONG_STRING.matcher(column.type()).lookingAt());
     }
 
-    /** Returns the expressions that a query must select after the table's columns for {@link #place}. */
-    List<String> extraValues() {
+    /** Returns the expressions that a query must select after the table's columns for {@link #cursor}. */
+    List<String> cursorExpressions() {
         return columns.stream()
                 .filter(column -> isTimestamp(column) || column.mayLoseCharacters())
-                .map(column ->
-                        isTimestamp(column) ? compared(column) : "NULLIF(" + column.survivesConversion() + ", 0)")
+                .map(column -> isTimestamp(column)
+                        ? comparisonExpression(column)
+                        : "NULLIF(" + column.roundTripCondition() + ", 0)")
                 .toList();
     }
 
@@ -91,32 +92,32 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
      * Returns the SQL expression by which a column is compared. A {@code TIMESTAMP} is compared as seconds since the
      * Unix epoch, because local time is ambiguous when daylight saving time ends.
      */
-    private static String compared(TableStructure.Field column) {
-        String name = Sql.name(column.name());
+    private static String comparisonExpression(TableStructure.Field column) {
+        String name = Sql.quoteIdentifier(column.name());
         return isTimestamp(column) ? "IF(" + name + " IS NULL, NULL, IFNULL(UNIX_TIMESTAMP(" + name + "), 0))" : name;
     }
 
     /**
      * Returns the cursor to pass to {@link #after}, or empty if the row has none. The row must include its
-     * {@link #extraValues}.
+     * {@link #cursorExpressions}.
      */
-    Optional<String> place(List<byte @Nullable []> row) {
-        if (!hasPlaces()) {
+    Optional<String> cursor(List<byte @Nullable []> row) {
+        if (!supportsCursors()) {
             return Optional.empty();
         }
         ArrayNode values = ClusterJson.mapper().createArrayNode();
-        int extra = table.columns().size();
+        int extraIndex = table.columns().size();
         for (TableStructure.Field column : columns) {
-            if (column.mayLoseCharacters() && row.get(extra++) == null) {
+            if (column.mayLoseCharacters() && row.get(extraIndex++) == null) {
                 return Optional.empty(); // The text would denote a different position.
             }
             byte[] value =
-                    row.get(isTimestamp(column) ? extra++ : table.columns().indexOf(column));
+                    row.get(isTimestamp(column) ? extraIndex++ : table.columns().indexOf(column));
             String text = value == null
                     ? null
-                    : column.form() == ColumnForm.BINARY
+                    : column.form() == ColumnFormat.BINARY
                             ? Base64.getEncoder().encodeToString(value)
-                            : Values.text(value);
+                            : Values.decodeUtf8(value);
             if (value != null && text == null) {
                 return Optional.empty();
             }
@@ -142,14 +143,14 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
     }
 
     /**
-     * Returns the condition that selects the rows after the cursor {@code place}.
+     * Returns the condition that selects the rows after the cursor {@code cursor}.
      *
      * @throws ProblemException if the cursor is not valid for this sort order
      */
-    public Condition after(String place) {
+    public Condition after(String cursor) {
         List<@Nullable String> values = new ArrayList<>();
         try {
-            JsonNode json = ClusterJson.mapper().readTree(Base64.getUrlDecoder().decode(place));
+            JsonNode json = ClusterJson.mapper().readTree(Base64.getUrlDecoder().decode(cursor));
             if (json != null && json.isArray()) {
                 json.forEach(value -> values.add(value.isTextual() ? value.textValue() : null));
             }
@@ -158,14 +159,17 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
         } catch (IOException e) {
             throw new IllegalStateException("cannot parse the array", e);
         }
-        if (!hasPlaces()
+        if (!supportsCursors()
                 || values.size() != columns.size()
                 || values.subList(1, values.size()).contains(null)) {
             throw new ProblemException(Problem.badRequest(
-                    "after: " + place + " (expected: the \"next\" value of a response with the same sort order)"));
+                    "after: " + cursor + " (expected: the \"next\" value of a response with the same sort order)"));
         }
         Builder builder = new Builder(values);
-        return new Condition(builder.from(0) + indexRange(values.get(0)), builder.places, builder.given);
+        return new Condition(
+                builder.conditionFrom(0) + indexRange(values.get(0)),
+                builder.parameterColumns,
+                builder.parameterValues);
     }
 
     /** Returns a loose bound on a leading {@code TIMESTAMP} column, with which the engine can use an index. */
@@ -175,7 +179,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
             return "";
         }
         long bound = new BigDecimal(seconds).longValue() + (descending ? DAY_SECONDS : -DAY_SECONDS);
-        String name = Sql.name(first.name());
+        String name = Sql.quoteIdentifier(first.name());
         return bound > Integer.MAX_VALUE
                 ? ""
                 : descending
@@ -186,43 +190,43 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
     /** Builds the condition {@code a > ? OR (a = ? AND (b > ? OR …))}. NULL sorts before all other values. */
     private final class Builder {
         private final List<@Nullable String> values;
-        private final List<TableStructure.Field> places = new ArrayList<>();
-        private final List<String> given = new ArrayList<>();
+        private final List<TableStructure.Field> parameterColumns = new ArrayList<>();
+        private final List<String> parameterValues = new ArrayList<>();
 
         Builder(List<@Nullable String> values) {
             this.values = values;
         }
 
-        private String from(int at) {
-            TableStructure.Field column = columns.get(at);
-            String name = compared(column);
-            boolean last = at == columns.size() - 1;
-            String value = values.get(at);
+        private String conditionFrom(int index) {
+            TableStructure.Field column = columns.get(index);
+            String name = comparisonExpression(column);
+            boolean last = index == columns.size() - 1;
+            String value = values.get(index);
             if (value == null) {
-                String same = name + " IS NULL" + (last ? "" : " AND " + from(at + 1));
+                String same = name + " IS NULL" + (last ? "" : " AND " + conditionFrom(index + 1));
                 return "(" + same + (descending ? "" : " OR " + name + " IS NOT NULL") + ")";
             }
             String direction = descending ? " < ?" : " > ?";
             String nulls = descending && column.nullable() ? " OR " + name + " IS NULL" : "";
-            add(column, value);
+            addParameter(column, value);
             if (last) {
                 return "(" + name + direction + nulls + ")";
             }
             if (nulls.isEmpty()) { // Engines use an index range scan only if the bound is a separate term.
-                add(column, value);
+                addParameter(column, value);
                 return "(" + name + (descending ? " <= ?" : " >= ?") + " AND (" + name + direction + " OR "
-                        + from(at + 1) + "))";
+                        + conditionFrom(index + 1) + "))";
             }
-            add(column, value);
-            return "(" + name + direction + nulls + " OR (" + name + " = ? AND " + from(at + 1) + "))";
+            addParameter(column, value);
+            return "(" + name + direction + nulls + " OR (" + name + " = ? AND " + conditionFrom(index + 1) + "))";
         }
 
-        private void add(TableStructure.Field column, String value) {
-            places.add(
+        private void addParameter(TableStructure.Field column, String value) {
+            parameterColumns.add(
                     isTimestamp(column)
                             ? new TableStructure.Field(column.name(), "decimal", true, null, null, null, null)
                             : column);
-            given.add(value);
+            parameterValues.add(value);
         }
     }
 }

@@ -36,16 +36,16 @@ public record RowPage(
     private static final int MAX_BYTES = 8 << 20;
 
     /** The number of characters or bytes that are shown of a truncated value. */
-    private static final int BEGINNING = 256;
+    private static final int PREFIX_LENGTH = 256;
 
     /** Tables with up to about this many rows are counted exactly. Larger tables report the engine's estimate. */
-    private static final int COUNTED_ROWS = 10_000;
+    private static final int MAX_EXACT_COUNT_ROWS = 10_000;
 
-    private String sql(String what) {
+    private String selectSql(String selectList) {
         List<String> conditions = new ArrayList<>();
         filter.map(RowFilter::condition).ifPresent(conditions::add);
         after.map(RowOrder.Condition::sql).ifPresent(conditions::add);
-        return "SELECT " + what + " FROM " + table.sqlName()
+        return "SELECT " + selectList + " FROM " + table.sqlName()
                 + (conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions));
     }
 
@@ -68,37 +68,40 @@ public record RowPage(
                     table.columns().stream()
                             .map(column -> new Column(column.name(), column.type()))
                             .toList());
-            rows(session, out, bytes);
+            writeRows(session, out, bytes);
             SqlSession.Origin origin = session.origin();
-            count(session, out);
+            writeTotal(session, out);
             out.writeStringField("seq", origin.seq());
             out.writeEndObject();
         }
     }
 
-    private boolean mayCut(TableStructure.Field column) {
+    private boolean mayTruncate(TableStructure.Field column) {
         return maxValueBytes > 0 && column.holdsLongValues() && !table.key().contains(column.name());
     }
 
     /** Returns the select expression for a column. A column that may be truncated is followed by its length. */
-    private String selected(TableStructure.Field column) {
-        String name = Sql.name(column.name());
-        return mayCut(column)
+    private String selectExpression(TableStructure.Field column) {
+        String name = Sql.quoteIdentifier(column.name());
+        return mayTruncate(column)
                 ? String.format(
                         Locale.ROOT,
                         "LEFT(%1$s, IF(LENGTH(%1$s) > %2$d, %3$d, %2$d)), LENGTH(%1$s)",
                         name,
                         maxValueBytes,
-                        BEGINNING)
+                        PREFIX_LENGTH)
                 : name;
     }
 
     /** Writes the rows, whether more rows follow, and the cursor of the last row. */
-    private void rows(SqlSession session, JsonGenerator out, CountingStream bytes) throws SQLException, IOException {
-        String sql = sql(Stream.concat(table.columns().stream().map(this::selected), order.extraValues().stream())
+    private void writeRows(SqlSession session, JsonGenerator out, CountingStream bytes)
+            throws SQLException, IOException {
+        String sql = selectSql(Stream.concat(
+                                table.columns().stream().map(this::selectExpression),
+                                order.cursorExpressions().stream())
                         .collect(Collectors.joining(", ")))
-                + order.clause() + " LIMIT " + (limit + 1L) + " OFFSET " + offset;
-        Optional<String> place = Optional.empty();
+                + order.orderByClause() + " LIMIT " + (limit + 1L) + " OFFSET " + offset;
+        Optional<String> cursor = Optional.empty();
         boolean more;
         out.writeArrayFieldStart("rows");
         try (PreparedStatement statement = session.connection().prepareStatement(sql)) {
@@ -106,14 +109,14 @@ public record RowPage(
             try (ResultSet rows = statement.executeQuery()) {
                 int count = 0;
                 while (count++ < limit && bytes.count() <= MAX_BYTES && rows.next()) {
-                    place = order.place(writeRow(out, rows));
+                    cursor = order.cursor(writeRow(out, rows));
                 }
                 more = rows.next();
             }
         }
         out.writeEndArray();
         out.writeBooleanField("more", more);
-        out.writeStringField("next", more ? place.orElse(null) : null);
+        out.writeStringField("next", more ? cursor.orElse(null) : null);
     }
 
     private List<byte @Nullable []> writeRow(JsonGenerator out, ResultSet rows) throws SQLException, IOException {
@@ -122,7 +125,7 @@ public record RowPage(
         out.writeStartArray();
         for (TableStructure.Field column : table.columns()) {
             byte[] value = rows.getBytes(index++);
-            long length = mayCut(column) ? rows.getLong(index++) : 0;
+            long length = mayTruncate(column) ? rows.getLong(index++) : 0;
             row.add(value);
             if (length > maxValueBytes) {
                 out.writeStartObject();
@@ -135,26 +138,26 @@ public record RowPage(
             }
         }
         out.writeEndArray();
-        for (int extra = order.extraValues().size(); extra > 0; extra--) {
+        for (int extra = order.cursorExpressions().size(); extra > 0; extra--) {
             row.add(rows.getBytes(index++));
         }
         return row;
     }
 
     /** Writes the total row count. The count is null for a view, and with a filter, which could require a full scan. */
-    private void count(SqlSession session, JsonGenerator out) throws SQLException, IOException {
-        boolean counts = table.kind().equals("table") && filter.isEmpty();
-        boolean exact = counts && table.rows() <= COUNTED_ROWS;
+    private void writeTotal(SqlSession session, JsonGenerator out) throws SQLException, IOException {
+        boolean countable = table.kind().equals("table") && filter.isEmpty();
+        boolean exact = countable && table.rows() <= MAX_EXACT_COUNT_ROWS;
         if (exact) {
             out.writeNumberField(
                     "total",
-                    Sql.rows(session.connection(), row -> row.getLong(1), "SELECT COUNT(*) FROM " + table.sqlName())
+                    Sql.query(session.connection(), row -> row.getLong(1), "SELECT COUNT(*) FROM " + table.sqlName())
                             .get(0));
-        } else if (counts) {
+        } else if (countable) {
             out.writeNumberField("total", table.rows());
         } else {
             out.writeNullField("total");
         }
-        out.writeBooleanField("estimated", counts && !exact);
+        out.writeBooleanField("estimated", countable && !exact);
     }
 }

@@ -18,12 +18,12 @@ final class Sql {
     private Sql() {}
 
     /** Quotes an arbitrary identifier with backticks. */
-    static String name(String name) {
+    static String quoteIdentifier(String name) {
         return "`" + name.replace("`", "``") + "`";
     }
 
     /** Executes a query and returns all mapped rows. */
-    static <T> List<T> rows(Connection connection, RowMapper<T> mapper, String sql, String... parameters)
+    static <T> List<T> query(Connection connection, RowMapper<T> mapper, String sql, String... parameters)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {

@@ -32,16 +32,16 @@ public interface SqlConnections {
      * @param limit the timeout for each statement; the session is unusable after a timeout
      */
     record Options(String database, boolean write, String consistency, Duration limit) {
-        private static final Duration USUAL_LIMIT = Duration.ofSeconds(30);
+        private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
         /** Returns the options for a read-only session that sees every write that this node has acknowledged. */
-        public static Options reading() {
-            return new Options("", false, "node", USUAL_LIMIT);
+        public static Options readOnly() {
+            return new Options("", false, "node", DEFAULT_TIMEOUT);
         }
 
         /** Returns the options for a read-write session. */
-        public static Options writing() {
-            return new Options("", true, "node", USUAL_LIMIT);
+        public static Options readWrite() {
+            return new Options("", true, "node", DEFAULT_TIMEOUT);
         }
     }
 }

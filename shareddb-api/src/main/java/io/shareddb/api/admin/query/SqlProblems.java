@@ -10,16 +10,16 @@ import java.util.Set;
  */
 public final class SqlProblems {
     private static final int READ_ONLY_TRANSACTION = 1792;
-    private static final int SYNTAX = 1064;
-    private static final String MANUAL = "; check the manual";
+    private static final int SYNTAX_ERROR = 1064;
+    private static final String MANUAL_HINT = "; check the manual";
 
     /**
      * The errors for denied access to a database, table, column, routine or another user's session, or for another
      * missing privilege.
      */
-    private static final Set<Integer> DENIED = Set.of(1044, 1095, 1142, 1143, 1227, 1370, 1410, 1419);
+    private static final Set<Integer> ACCESS_DENIED_ERRORS = Set.of(1044, 1095, 1142, 1143, 1227, 1370, 1410, 1419);
 
-    private static final Set<Integer> LOGIN = Set.of(1045, 1698, 1862, 3118, 4151);
+    private static final Set<Integer> LOGIN_ERRORS = Set.of(1045, 1698, 1862, 3118, 4151);
 
     private SqlProblems() {}
 
@@ -39,7 +39,7 @@ public final class SqlProblems {
             StatementKeywords.unknownFirstWord(sql).ifPresent(word -> {
                 throw new ProblemException(new Problem(
                         400,
-                        "ERROR " + SYNTAX + " (42000)",
+                        "ERROR " + SYNTAX_ERROR + " (42000)",
                         "You have an error in your SQL syntax",
                         "no statement begins with '" + word + "'"));
             });
@@ -48,10 +48,10 @@ public final class SqlProblems {
 
     static Problem problem(SQLException error) {
         String message = String.valueOf(error.getMessage());
-        String state = error.getSQLState() == null ? "" : error.getSQLState();
-        String code = "ERROR " + error.getErrorCode() + " (" + (state.isEmpty() ? "HY000" : state) + ")";
-        int number = error.getErrorCode();
-        if (number == READ_ONLY_TRANSACTION) {
+        String sqlState = error.getSQLState() == null ? "" : error.getSQLState();
+        String code = "ERROR " + error.getErrorCode() + " (" + (sqlState.isEmpty() ? "HY000" : sqlState) + ")";
+        int errorCode = error.getErrorCode();
+        if (errorCode == READ_ONLY_TRANSACTION) {
             return new Problem(
                     403,
                     "read-only",
@@ -59,37 +59,38 @@ public final class SqlProblems {
                     "a request without \"write\": true can run only a single read-only statement",
                     "Allow writes to run this statement.");
         }
-        if (number == SYNTAX && message.contains(MANUAL)) {
+        if (errorCode == SYNTAX_ERROR && message.contains(MANUAL_HINT)) {
             int near = message.indexOf("near '");
             return new Problem(
                     400,
                     code,
-                    message.substring(0, message.indexOf(MANUAL)),
+                    message.substring(0, message.indexOf(MANUAL_HINT)),
                     near < 0 ? message : message.substring(near));
         }
-        Problem problem = new Problem(status(number, state), code, message, "the engine returned an error");
-        if (state.equals("40001")) {
+        Problem problem = new Problem(status(errorCode, sqlState), code, message, "the engine returned an error");
+        if (sqlState.equals("40001")) {
             return problem.withRemedy("Nothing was changed. Try again.");
         }
-        if (state.startsWith("08")) {
+        if (sqlState.startsWith("08")) {
             return problem.withRemedy("If the statement was a write, check whether it was committed before you retry.");
         }
-        return DENIED.contains(number)
+        return ACCESS_DENIED_ERRORS.contains(errorCode)
                 ? problem.withRemedy("Use an account with the required privilege, or grant the privilege.")
                 : problem;
     }
 
-    private static int status(int number, String state) {
-        if (LOGIN.contains(number)) {
+    private static int status(int errorCode, String sqlState) {
+        if (LOGIN_ERRORS.contains(errorCode)) {
             return 401;
         }
-        if (DENIED.contains(number)) {
+        if (ACCESS_DENIED_ERRORS.contains(errorCode)) {
             return 403;
         }
-        if (state.startsWith("23")) {
+        if (sqlState.startsWith("23")) {
             return 409;
         }
-        boolean later = state.startsWith("08") || state.equals("40001") || number == 1290 || number == 1040;
-        return later ? 503 : 400;
+        boolean retryable =
+                sqlState.startsWith("08") || sqlState.equals("40001") || errorCode == 1290 || errorCode == 1040;
+        return retryable ? 503 : 400;
     }
 }

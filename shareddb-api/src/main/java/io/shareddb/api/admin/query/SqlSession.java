@@ -21,7 +21,7 @@ public interface SqlSession extends AutoCloseable {
     boolean isExpired();
 
     /** Drops the connection without reading the remaining rows. */
-    void abandon();
+    void abort();
 
     @Override
     void close();

@@ -11,7 +11,7 @@ import java.util.Set;
  */
 final class StatementKeywords {
     /** The keywords that can start a MariaDB or MySQL statement. */
-    private static final Set<String> FIRST = Set.of("""
+    private static final Set<String> LEADING_KEYWORDS = Set.of("""
             ALTER ANALYZE BACKUP BEGIN BINLOG CACHE CALL CASE CHANGE CHECK CHECKSUM CLONE COMMIT CREATE DEALLOCATE
             DECLARE DELETE DESC DESCRIBE DO DROP EXECUTE EXPLAIN FLUSH FOR GET GRANT HANDLER HELP IF IMPORT INSERT
             INSTALL KILL LOAD LOCK LOOP OPTIMIZE PREPARE PURGE RELEASE RENAME REPAIR REPEAT REPLACE RESET RESIGNAL
@@ -30,9 +30,10 @@ final class StatementKeywords {
             if (tokens.kind() == SqlTokens.Kind.COMMENT || tokens.isQuoted()) {
                 continue;
             }
-            for (int at = tokens.begin(); at < tokens.mark(); at++) {
-                if (Character.isLetter(sql.charAt(at))) {
-                    return Optional.of(wordAt(sql, at)).filter(word -> !FIRST.contains(word.toUpperCase(Locale.ROOT)));
+            for (int index = tokens.begin(); index < tokens.mark(); index++) {
+                if (Character.isLetter(sql.charAt(index))) {
+                    return Optional.of(wordAt(sql, index))
+                            .filter(word -> !LEADING_KEYWORDS.contains(word.toUpperCase(Locale.ROOT)));
                 }
             }
         }

@@ -45,10 +45,10 @@ public record TableStructure(
     /**
      * Adds binary comparisons, because {@code information_schema} ignores case and table names can differ only in case.
      */
-    private static final String OF_TABLE = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?"
+    private static final String TABLE_CONDITION = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?"
             + " AND CAST(TABLE_SCHEMA AS BINARY) = ? AND CAST(TABLE_NAME AS BINARY) = ?";
 
-    private static final String WITHOUT_KEY =
+    private static final String NO_KEY_REASON =
             "the table has no primary key and no unique key on NOT NULL columns, so its rows" + " cannot be identified";
 
     /**
@@ -73,8 +73,8 @@ public record TableStructure(
 
             @JsonIgnore @Nullable String charset) {
         @JsonIgnore
-        ColumnForm form() {
-            return ColumnForm.of(type);
+        ColumnFormat form() {
+            return ColumnFormat.of(type);
         }
 
         /** Returns whether different values can have the same Unicode text, such as {@code ?} for unmapped bytes. */
@@ -83,9 +83,9 @@ public record TableStructure(
         }
 
         /** Returns a condition that holds if the Unicode text of the value converts back to the same bytes. */
-        String survivesConversion() {
-            return "CAST(CONVERT(CONVERT(" + Sql.name(name) + " USING utf8mb4) USING " + charset
-                    + ") AS BINARY) <=> CAST(" + Sql.name(name) + " AS BINARY)";
+        String roundTripCondition() {
+            return "CAST(CONVERT(CONVERT(" + Sql.quoteIdentifier(name) + " USING utf8mb4) USING " + charset
+                    + ") AS BINARY) <=> CAST(" + Sql.quoteIdentifier(name) + " AS BINARY)";
         }
 
         /** Returns whether the column has a TEXT, BLOB or JSON type. */
@@ -104,7 +104,7 @@ public record TableStructure(
      */
     record ForeignKey(String name, List<String> columns, String references, String onDelete, String onUpdate) {
         /** Returns this key extended by the column of {@code next}. */
-        private ForeignKey and(ForeignKey next) {
+        private ForeignKey merge(ForeignKey next) {
             List<String> all = new ArrayList<>(columns);
             all.addAll(next.columns());
             String column = next.references().substring(next.references().lastIndexOf('(') + 1);
@@ -124,11 +124,11 @@ public record TableStructure(
      */
     public static TableStructure read(Connection connection, String database, String name) throws SQLException {
         boolean mariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
-        List<Field> columns = Sql.rows(
+        List<Field> columns = Sql.query(
                 connection,
-                row -> field(row, mariaDb),
+                row -> mapField(row, mariaDb),
                 "SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, COLUMN_DEFAULT, EXTRA, COLUMN_COMMENT,"
-                        + " CHARACTER_SET_NAME FROM information_schema.COLUMNS" + OF_TABLE
+                        + " CHARACTER_SET_NAME FROM information_schema.COLUMNS" + TABLE_CONDITION
                         + " ORDER BY ORDINAL_POSITION",
                 database,
                 name,
@@ -136,7 +136,7 @@ public record TableStructure(
                 name);
         List<Index> indexes = indexes(connection, database, name);
         List<String> key = key(indexes, columns);
-        List<TableStructure> found = Sql.rows(
+        List<TableStructure> found = Sql.query(
                 connection,
                 row -> {
                     String kind = kind(row.getString(1));
@@ -151,13 +151,13 @@ public record TableStructure(
                             created == 0 ? null : Instant.ofEpochSecond(created).toString(),
                             row.getLong(5),
                             key,
-                            kind.equals("table") ? (key.isEmpty() ? WITHOUT_KEY : null) : "the object is a " + kind,
+                            kind.equals("table") ? (key.isEmpty() ? NO_KEY_REASON : null) : "the object is a " + kind,
                             columns,
                             indexes,
                             List.of());
                 },
                 "SELECT TABLE_TYPE, ENGINE, TABLE_COLLATION, UNIX_TIMESTAMP(CREATE_TIME), TABLE_ROWS"
-                        + " FROM information_schema.TABLES" + OF_TABLE,
+                        + " FROM information_schema.TABLES" + TABLE_CONDITION,
                 database,
                 name,
                 database,
@@ -172,7 +172,7 @@ public record TableStructure(
         return found.get(0);
     }
 
-    private static Field field(ResultSet row, boolean mariaDb) throws SQLException {
+    private static Field mapField(ResultSet row, boolean mariaDb) throws SQLException {
         String standard = row.getString(4);
         String extra = row.getString(5);
         String comment = row.getString(6);
@@ -180,14 +180,14 @@ public record TableStructure(
                 row.getString(1),
                 row.getString(2),
                 row.getString(3).equals("YES"),
-                standard != null && mariaDb ? unquoted(standard) : standard,
+                standard != null && mariaDb ? unquote(standard) : standard,
                 extra == null || extra.isEmpty() ? null : extra,
                 comment == null || comment.isEmpty() ? null : comment,
                 row.getString(7));
     }
 
     /** Unquotes a default value, which MariaDB reports as a SQL literal such as {@code 'new'} or {@code NULL}. */
-    private static @Nullable String unquoted(String sql) {
+    private static @Nullable String unquote(String sql) {
         if (sql.equals("NULL")) {
             return null;
         }
@@ -195,17 +195,17 @@ public record TableStructure(
         return quoted ? sql.substring(1, sql.length() - 1).replace("''", "'") : sql;
     }
 
-    private record Part(String index, boolean unique, String column) {}
+    private record IndexPart(String index, boolean unique, String column) {}
 
     private static List<Index> indexes(Connection connection, String database, String name) throws SQLException {
-        Map<String, List<Part>> parts = new LinkedHashMap<>();
-        for (Part part : Sql.rows(
+        Map<String, List<IndexPart>> parts = new LinkedHashMap<>();
+        for (IndexPart part : Sql.query(
                 connection,
-                row -> new Part(
+                row -> new IndexPart(
                         row.getString(1),
                         row.getInt(2) == 0,
                         Optional.ofNullable(row.getString(3)).orElse("(expression)")),
-                "SELECT INDEX_NAME, NON_UNIQUE, COLUMN_NAME FROM information_schema.STATISTICS" + OF_TABLE
+                "SELECT INDEX_NAME, NON_UNIQUE, COLUMN_NAME FROM information_schema.STATISTICS" + TABLE_CONDITION
                         + " ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX",
                 database,
                 name,
@@ -216,18 +216,18 @@ public record TableStructure(
         return parts.values().stream()
                 .map(index -> new Index(
                         index.get(0).index(),
-                        index.stream().map(Part::column).toList(),
+                        index.stream().map(IndexPart::column).toList(),
                         index.get(0).unique()))
                 .toList();
     }
 
     private static List<String> key(List<Index> indexes, List<Field> columns) {
-        List<String> certain = columns.stream()
+        List<String> notNullColumns = columns.stream()
                 .filter(column -> !column.nullable())
                 .map(Field::name)
                 .toList();
         return indexes.stream()
-                .filter(index -> index.unique() && certain.containsAll(index.columns()))
+                .filter(index -> index.unique() && notNullColumns.containsAll(index.columns()))
                 .findFirst() // The primary key is listed first.
                 .map(Index::columns)
                 .orElse(List.of());
@@ -236,7 +236,7 @@ public record TableStructure(
     /** Returns a copy that includes the foreign keys, which are only needed for display. */
     public TableStructure withForeignKeys(Connection connection) throws SQLException {
         Map<String, ForeignKey> keys = new LinkedHashMap<>();
-        Sql.rows(
+        Sql.query(
                 connection,
                 row -> keys.merge(
                         row.getString(1),
@@ -246,7 +246,7 @@ public record TableStructure(
                                 row.getString(3) + "." + row.getString(4) + " (" + row.getString(5) + ")",
                                 row.getString(6),
                                 row.getString(7)),
-                        ForeignKey::and),
+                        ForeignKey::merge),
                 "SELECT k.CONSTRAINT_NAME, k.COLUMN_NAME, k.REFERENCED_TABLE_SCHEMA, k.REFERENCED_TABLE_NAME,"
                         + " k.REFERENCED_COLUMN_NAME, r.DELETE_RULE, r.UPDATE_RULE"
                         + " FROM information_schema.KEY_COLUMN_USAGE k"
@@ -277,7 +277,7 @@ public record TableStructure(
 
     /** Returns the quoted, qualified table name. */
     String sqlName() {
-        return Sql.name(database) + "." + Sql.name(name);
+        return Sql.quoteIdentifier(database) + "." + Sql.quoteIdentifier(name);
     }
 
     /**
@@ -287,7 +287,7 @@ public record TableStructure(
      */
     Field column(String column) {
         return columns.stream()
-                .filter(one -> one.name().equals(column))
+                .filter(candidate -> candidate.name().equals(column))
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(new Problem(
                         400,

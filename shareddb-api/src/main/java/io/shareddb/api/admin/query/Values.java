@@ -31,12 +31,12 @@ public final class Values {
     static final String BASE64 = "base64";
 
     private static final Pattern ZEROFILL = Pattern.compile("^0+(?=\\d)"); // JSON forbids leading zeros.
-    private static final int PIECE_CHARACTERS = 4096;
-    private static final BigInteger LARGEST_NUMBER = BigInteger.TWO.pow(53);
+    private static final int CHUNK_CHARS = 4096;
+    private static final BigInteger MAX_JSON_INTEGER = BigInteger.TWO.pow(53);
     // No column holds more, and formatting a larger number could exhaust the heap.
-    private static final int LARGEST_EXPONENT = 400;
+    private static final int MAX_EXPONENT = 400;
 
-    private static final JsonMapper EXACT = JsonMapper.builder()
+    private static final JsonMapper EXACT_MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(DeserializationFeature.USE_BIG_INTEGER_FOR_INTS)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -51,7 +51,7 @@ public final class Values {
      */
     public static JsonNode read(InputStream body) {
         try {
-            JsonNode json = EXACT.readTree(body);
+            JsonNode json = EXACT_MAPPER.readTree(body);
             if (json != null && json.isObject()) {
                 return json;
             }
@@ -63,16 +63,16 @@ public final class Values {
     }
 
     /** Returns the JSON that {@link #write} produces for a value. */
-    static JsonNode json(ColumnForm form, byte @Nullable [] value) throws IOException {
+    static JsonNode toJson(ColumnFormat form, byte @Nullable [] value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = EXACT.createGenerator(bytes)) {
+        try (JsonGenerator out = EXACT_MAPPER.createGenerator(bytes)) {
             write(out, form, value);
         }
-        return EXACT.readTree(bytes.toByteArray());
+        return EXACT_MAPPER.readTree(bytes.toByteArray());
     }
 
     /** Writes a value from the engine as JSON. Does not copy text or bytes, which may be megabytes long. */
-    static void write(JsonGenerator out, ColumnForm form, byte @Nullable [] value) throws IOException {
+    static void write(JsonGenerator out, ColumnFormat form, byte @Nullable [] value) throws IOException {
         if (value == null) {
             out.writeNull();
             return;
@@ -92,7 +92,7 @@ public final class Values {
     }
 
     private static void writeInteger(JsonGenerator out, BigInteger value) throws IOException {
-        if (value.abs().compareTo(LARGEST_NUMBER) <= 0) {
+        if (value.abs().compareTo(MAX_JSON_INTEGER) <= 0) {
             out.writeNumber(value.longValueExact());
         } else {
             out.writeString(value.toString());
@@ -110,17 +110,17 @@ public final class Values {
     }
 
     /** Decodes a value as UTF-8. Returns null if the value is malformed. */
-    static @Nullable String text(byte[] value) {
+    static @Nullable String decodeUtf8(byte[] value) {
         return isUtf8(value) ? new String(value, StandardCharsets.UTF_8) : null;
     }
 
     private static boolean isUtf8(byte[] value) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder(); // A new decoder reports malformed input.
         ByteBuffer bytes = ByteBuffer.wrap(value);
-        CharBuffer piece = CharBuffer.allocate(Math.min(value.length, PIECE_CHARACTERS));
+        CharBuffer chunk = CharBuffer.allocate(Math.min(value.length, CHUNK_CHARS));
         CoderResult result;
         do {
-            result = decoder.decode(bytes, piece.clear(), true);
+            result = decoder.decode(bytes, chunk.clear(), true);
         } while (result.isOverflow());
         return !result.isError();
     }
@@ -129,24 +129,24 @@ public final class Values {
      * Binds a JSON value to a statement parameter.
      *
      * @param name the name of the column or parameter, for error messages
-     * @param form the format of the column; {@link ColumnForm#TEXT} for query parameters
+     * @param form the format of the column; {@link ColumnFormat#TEXT} for query parameters
      * @throws ProblemException if the value is not valid for the format
      */
-    static void bind(PreparedStatement statement, int index, String name, ColumnForm form, JsonNode value)
+    static void bind(PreparedStatement statement, int index, String name, ColumnFormat form, JsonNode value)
             throws SQLException {
         if (value.isNull()) {
             statement.setNull(index, Types.NULL);
         } else if (value.isBoolean()) {
             statement.setInt(index, value.booleanValue() ? 1 : 0);
-        } else if (value.isNumber() && form == ColumnForm.FLOAT) {
+        } else if (value.isNumber() && form == ColumnFormat.FLOAT) {
             statement.setDouble(index, value.doubleValue()); // A decimal literal might have too many digits.
         } else if (value.isNumber()) {
-            statement.setBigDecimal(index, number(name, value.decimalValue()));
+            statement.setBigDecimal(index, checkMagnitude(name, value.decimalValue()));
         } else if (value.isTextual()) {
             bindText(statement, index, name, form, value.textValue());
         } else if (value.isObject() && value.size() == 1 && value.path(BASE64).isTextual()) {
-            statement.setBytes(index, bytes(name, value.path(BASE64).textValue()));
-        } else if (form == ColumnForm.JSON || form == ColumnForm.TEXT) { // MariaDB stores JSON in text columns.
+            statement.setBytes(index, decodeBase64(name, value.path(BASE64).textValue()));
+        } else if (form == ColumnFormat.JSON || form == ColumnFormat.TEXT) { // MariaDB stores JSON in text columns.
             statement.setString(index, value.toString());
         } else {
             throw new ProblemException(Problem.badRequest(name + ": " + value.getNodeType()
@@ -154,32 +154,32 @@ public final class Values {
         }
     }
 
-    private static void bindText(PreparedStatement statement, int index, String name, ColumnForm form, String text)
+    private static void bindText(PreparedStatement statement, int index, String name, ColumnFormat form, String text)
             throws SQLException {
         switch (form) {
-            case BINARY -> statement.setBytes(index, bytes(name, text));
-            case BIT -> statement.setBigDecimal(index, bits(name, text));
+            case BINARY -> statement.setBytes(index, decodeBase64(name, text));
+            case BIT -> statement.setBigDecimal(index, parseBits(name, text));
             default -> statement.setString(index, text);
         }
     }
 
-    private static BigDecimal number(String name, BigDecimal value) {
-        if (Math.abs((long) value.precision() - value.scale()) > LARGEST_EXPONENT
-                || Math.abs((long) value.scale()) > LARGEST_EXPONENT) {
+    private static BigDecimal checkMagnitude(String name, BigDecimal value) {
+        if (Math.abs((long) value.precision() - value.scale()) > MAX_EXPONENT
+                || Math.abs((long) value.scale()) > MAX_EXPONENT) {
             throw new ProblemException(Problem.badRequest(name + ": the number has too many digits"));
         }
         return value;
     }
 
-    private static BigDecimal bits(String name, String text) {
+    private static BigDecimal parseBits(String name, String text) {
         try {
-            return number(name, new BigDecimal(new BigInteger(text)));
+            return checkMagnitude(name, new BigDecimal(new BigInteger(text)));
         } catch (NumberFormatException e) {
             throw new ProblemException(Problem.badRequest(name + ": " + text + " (expected: an integer)"));
         }
     }
 
-    static byte[] bytes(String name, String base64) {
+    static byte[] decodeBase64(String name, String base64) {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {

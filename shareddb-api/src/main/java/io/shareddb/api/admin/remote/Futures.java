@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits for asynchronous cluster calls and reports their failures as problems. Stateless. */
 public final class Futures {
-    private static final int LIMIT_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private Futures() {}
 
@@ -22,7 +22,7 @@ public final class Futures {
      */
     public static <T> T await(CompletionStage<T> operation) {
         try {
-            return operation.toCompletableFuture().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            return operation.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             String text = String.valueOf(cause == null ? e.getMessage() : cause.getMessage());
@@ -34,7 +34,7 @@ public final class Futures {
             }
             throw new IllegalStateException(text, cause);
         } catch (TimeoutException e) {
-            throw new ProblemException(Problem.unavailable("the request did not finish within " + LIMIT_SECONDS
+            throw new ProblemException(Problem.unavailable("the request did not finish within " + TIMEOUT_SECONDS
                     + "s and may still complete; check the cluster status"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

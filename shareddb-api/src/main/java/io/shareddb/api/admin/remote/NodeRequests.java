@@ -8,16 +8,16 @@ import java.util.concurrent.CompletionStage;
 /** Forwards requests to other nodes over the cluster port. Thread-safe and non-blocking. */
 public interface NodeRequests {
     /** Returns the ID of this node. */
-    NodeId own();
+    NodeId localId();
 
     /** Returns the current leader, or empty if none is known. */
     Optional<NodeId> leader();
 
     /** Finds a member by its ID or name. */
-    Optional<NodeId> named(String node);
+    Optional<NodeId> findMember(String node);
 
     /** Returns all members except this node. */
-    List<NodeId> others();
+    List<NodeId> peerIds();
 
     /**
      * Sends {@code request} to {@code node}.

@@ -33,16 +33,16 @@ public final class Peers {
     }
 
     /** Sends a request to every member except this node. Only the transport's timeout applies. */
-    public static Peers askAll(NodeRequests nodes, Function<NodeId, ForwardedRequest> request) {
-        return ask(nodes, nodes.others(), request);
+    public static Peers broadcast(NodeRequests nodes, Function<NodeId, ForwardedRequest> request) {
+        return send(nodes, nodes.peerIds(), request);
     }
 
     /** Sends a request to each of {@code targets} except this node. Only the transport's timeout applies. */
-    public static Peers ask(
+    public static Peers send(
             NodeRequests nodes, Collection<NodeId> targets, Function<NodeId, ForwardedRequest> request) {
         Map<NodeId, CompletableFuture<ForwardedResponse>> responses = new LinkedHashMap<>();
         for (NodeId node : targets) {
-            if (!node.equals(nodes.own())) {
+            if (!node.equals(nodes.localId())) {
                 responses.put(node, nodes.send(node, request.apply(node)).toCompletableFuture());
             }
         }

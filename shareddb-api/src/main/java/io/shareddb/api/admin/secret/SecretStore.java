@@ -2,7 +2,7 @@ package io.shareddb.api.admin.secret;
 
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.metadata.SecretRecords;
 import io.shareddb.api.admin.metadata.SecretRecords.Content;
 import io.shareddb.api.admin.metadata.SecretRecords.Summary;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SecretStore {
     static final int KEPT_VERSIONS = 10;
-    private static final long NOTE_READ_MILLIS = 60_000;
+    private static final long READ_RECORD_INTERVAL_MILLIS = 60_000;
 
     private final SecretRecords records;
-    private final Sealer sealer;
+    private final AeadCipher cipher;
     private final Clock clock;
 
     /**
@@ -31,7 +31,7 @@ public final class SecretStore {
      *
      * @param readAt the time of the last read, accurate to a minute; null if the secret was never read
      */
-    public record About(
+    public record SecretInfo(
             String name,
             int version,
             String changedAt,
@@ -47,22 +47,22 @@ public final class SecretStore {
         }
     }
 
-    public SecretStore(SecretRecords records, Sealer sealer, Clock clock) {
+    public SecretStore(SecretRecords records, AeadCipher cipher, Clock clock) {
         this.records = records;
-        this.sealer = sealer;
+        this.cipher = cipher;
         this.clock = clock;
     }
 
-    private static String about(String name, int version) {
+    private static String associatedData(String name, int version) {
         return "secret " + version + " " + name;
     }
 
-    public List<About> list() {
+    public List<SecretInfo> list() {
         return records.list().stream().map(SecretStore::describe).toList();
     }
 
-    private static About describe(Summary secret) {
-        return new About(
+    private static SecretInfo describe(Summary secret) {
+        return new SecretInfo(
                 secret.name(),
                 secret.version(),
                 Instant.ofEpochMilli(secret.changedMillis()).toString(),
@@ -84,7 +84,7 @@ public final class SecretStore {
             return Optional.empty();
         }
         Version row = found.get();
-        byte[] plain = sealer.open(row.sealed(), about(name, row.version()))
+        byte[] plaintext = cipher.decrypt(row.sealed(), associatedData(name, row.version()))
                 .orElseThrow(() -> new ProblemException(new Problem(
                         500,
                         "secret-unreadable",
@@ -92,24 +92,25 @@ public final class SecretStore {
                         name + " was encrypted with a different CLUSTER_SECRET",
                         "set CLUSTER_SECRET_PREVIOUS to the previous cluster secret, or store the secret again")));
         long now = clock.millis();
-        if (now - row.readMillis() > NOTE_READ_MILLIS) {
+        if (now - row.readMillis() > READ_RECORD_INTERVAL_MILLIS) {
             records.recordRead(row.name(), row.version(), reader, now);
         }
         return Optional.of(new Value(
                 name,
                 row.version(),
-                new String(plain, StandardCharsets.UTF_8),
+                new String(plaintext, StandardCharsets.UTF_8),
                 Instant.ofEpochMilli(row.changedMillis()).toString(),
                 row.changedBy()));
     }
 
     /** Stores a new version of a secret and returns its number. Versions start at 1. */
-    public int put(String name, String value, String by) {
-        byte[] plain = value.getBytes(StandardCharsets.UTF_8);
+    public int put(String name, String value, String changedBy) {
+        byte[] plaintext = value.getBytes(StandardCharsets.UTF_8);
         return records.add(
                 name,
                 KEPT_VERSIONS,
-                version -> new Content(sealer.seal(plain, about(name, version)), by, clock.millis()));
+                version -> new Content(
+                        cipher.encrypt(plaintext, associatedData(name, version)), changedBy, clock.millis()));
     }
 
     /** Deletes all versions of a secret. Returns false if the secret did not exist. */
@@ -121,15 +122,15 @@ public final class SecretStore {
      * Re-encrypts the versions that still use the previous cluster secret, so that it can be retired. The leader calls
      * this method periodically.
      */
-    public void renew() {
-        List<Version> old = records.allVersions().stream()
-                .filter(row -> !sealer.isCurrent(row.sealed(), about(row.name(), row.version())))
+    public void reencrypt() {
+        List<Version> outdated = records.allVersions().stream()
+                .filter(row -> !cipher.usesCurrentKey(row.sealed(), associatedData(row.name(), row.version())))
                 .toList();
-        for (Version row : old) {
-            String about = about(row.name(), row.version());
-            Optional<byte[]> plain = sealer.open(row.sealed(), about);
-            if (plain.isPresent()) {
-                records.reseal(row.name(), row.version(), sealer.seal(plain.get(), about));
+        for (Version row : outdated) {
+            String associatedData = associatedData(row.name(), row.version());
+            Optional<byte[]> plaintext = cipher.decrypt(row.sealed(), associatedData);
+            if (plaintext.isPresent()) {
+                records.replaceCiphertext(row.name(), row.version(), cipher.encrypt(plaintext.get(), associatedData));
             }
         }
     }

@@ -20,7 +20,7 @@ public record ChangedSettings(long epoch, long number, Map<String, String> value
      * Returns whether this version supersedes {@code other}. A higher epoch wins, because a later leader knows the
      * changes of earlier leaders.
      */
-    public boolean newerThan(ChangedSettings other) {
+    public boolean isNewerThan(ChangedSettings other) {
         return epoch != other.epoch ? epoch > other.epoch : number > other.number;
     }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A named group of related settings. */
-public record SettingGroup(String name, List<One> settings) {
+public record SettingGroup(String name, List<SettingView> settings) {
     /**
      * One setting of a node.
      *
@@ -22,7 +22,7 @@ public record SettingGroup(String name, List<One> settings) {
      * @param options all allowed values; null if they cannot be enumerated
      * @param nodes the differing values of other nodes, by node; null if no node differs
      */
-    public record One(
+    public record SettingView(
             String name,
             @Nullable String value,
             @JsonProperty("default") String defaultText,
@@ -36,9 +36,16 @@ public record SettingGroup(String name, List<One> settings) {
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Map<String, String> nodes) {
         /** Returns a copy that includes the differing values of other nodes. */
-        public One with(Map<String, String> others) {
-            return new One(
-                    name, value, defaultText, source, description, restart, options, others.isEmpty() ? null : others);
+        public SettingView withPeerValues(Map<String, String> peerValues) {
+            return new SettingView(
+                    name,
+                    value,
+                    defaultText,
+                    source,
+                    description,
+                    restart,
+                    options,
+                    peerValues.isEmpty() ? null : peerValues);
         }
     }
 }

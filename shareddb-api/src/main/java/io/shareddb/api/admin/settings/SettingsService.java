@@ -17,10 +17,10 @@ public interface SettingsService {
      * @throws io.shareddb.api.admin.ProblemException if a setting does not exist or cannot be changed, or a value is
      *     invalid
      */
-    ChangedSettings changedBy(Map<String, Optional<String>> values, long epoch);
+    ChangedSettings prepareChange(Map<String, Optional<String>> values, long epoch);
 
     /** Applies and stores {@code changed} if it is newer than this node's version. */
-    void take(ChangedSettings changed);
+    void applyIfNewer(ChangedSettings changed);
 
     ClientAccess access();
 
@@ -32,5 +32,5 @@ public interface SettingsService {
      *
      * @throws io.shareddb.api.admin.ProblemException if {@code address} is invalid
      */
-    Optional<String> rule(String address);
+    Optional<String> findRule(String address);
 }

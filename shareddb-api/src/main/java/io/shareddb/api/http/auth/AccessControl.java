@@ -4,14 +4,14 @@ import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.access.ApiToken;
 import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.BrowserSession;
 import io.shareddb.api.admin.access.BrowserSessions;
 import io.shareddb.api.admin.access.DatabaseAccounts;
 import io.shareddb.api.admin.access.LocalToken;
-import io.shareddb.api.admin.access.Logins;
-import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.access.LoginCache;
 import io.shareddb.api.admin.metadata.LogoutRecords;
 import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
@@ -46,14 +46,14 @@ public final class AccessControl implements Authenticator {
     public static final String SESSION_COOKIE = "shareddb-session";
     public static final String CSRF_COOKIE = "shareddb-csrf";
     private static final HttpString CSRF_TOKEN = new HttpString("X-CSRF-Token");
-    private static final AttachmentKey<Problem> REFUSAL = AttachmentKey.create(Problem.class);
+    private static final AttachmentKey<Problem> REJECTION = AttachmentKey.create(Problem.class);
 
-    private static final int MAX_PROGRAM = 40;
+    private static final int MAX_CLIENT_NAME_LENGTH = 40;
 
-    private final LocalToken local;
+    private final LocalToken localToken;
     private final ApiTokens tokens;
     private final BrowserSessions sessions;
-    private final Logins logins;
+    private final LoginCache logins;
 
     /**
      * Creates the access control of one node.
@@ -62,101 +62,109 @@ public final class AccessControl implements Authenticator {
      * @param logouts stores the browser sessions that have logged out
      */
     public AccessControl(
-            LocalToken local, ApiTokens tokens, Sealer sealer, LogoutRecords logouts, DatabaseAccounts accounts) {
-        this.local = local;
+            LocalToken localToken,
+            ApiTokens tokens,
+            AeadCipher sealer,
+            LogoutRecords logouts,
+            DatabaseAccounts accounts) {
+        this.localToken = localToken;
         this.tokens = tokens;
         this.sessions = new BrowserSessions(sealer, logouts, Clock.systemUTC());
-        this.logins = new Logins(accounts, System::nanoTime);
+        this.logins = new LoginCache(accounts, System::nanoTime);
     }
 
     public BrowserSessions sessions() {
         return sessions;
     }
 
-    public Logins logins() {
+    public LoginCache logins() {
         return logins;
     }
 
-    static InetAddress client(HttpServerExchange exchange) {
+    static InetAddress clientAddress(HttpServerExchange exchange) {
         return exchange.getSourceAddress().getAddress();
     }
 
     private static Caller caller(String name, Scope scope, HttpServerExchange exchange, Caller.Login login) {
-        return new Caller(name, scope, client(exchange).getHostAddress(), login);
+        return new Caller(name, scope, clientAddress(exchange).getHostAddress(), login);
     }
 
     @Override
     public Caller authenticate(HttpServerExchange exchange) {
         HeaderValues authorization = exchange.getRequestHeaders().get(Headers.AUTHORIZATION);
         if (authorization != null) {
-            return authorized(exchange, String.join(", ", authorization));
+            return authenticateHeader(exchange, String.join(", ", authorization));
         }
-        Caller nobody = new Caller("", Scope.NONE, client(exchange).getHostAddress(), null);
+        Caller anonymous = new Caller("", Scope.NONE, clientAddress(exchange).getHostAddress(), null);
         Optional<BrowserSession> session = session(exchange);
         if (session.isEmpty()) {
-            return nobody;
+            return anonymous;
         }
-        if (changes(exchange)
-                && !same(
+        if (isMutating(exchange)
+                && !constantTimeEquals(
                         session.get().csrfToken(),
                         String.valueOf(exchange.getRequestHeaders().getFirst(CSRF_TOKEN)))) {
             exchange.putAttachment(
-                    REFUSAL,
+                    REJECTION,
                     new Problem(
                             403,
                             "csrf-token",
                             "Invalid CSRF token",
                             "X-CSRF-Token: missing or wrong (expected: the value of the cookie " + CSRF_COOKIE + ")"));
-            return nobody;
+            return anonymous;
         }
         Caller.Login login = session.get().login();
         try {
-            Scope scope = logins.check(login, client(exchange), session.get().scope());
+            Scope scope = logins.authenticate(
+                    login, clientAddress(exchange), session.get().scope());
             return caller(login.user(), scope, exchange, login);
-        // The password may have changed. Treat the user as anonymous so that a new login is possible.
+            // The password may have changed. Treat the user as anonymous so that a new login is possible.
         } catch (ProblemException e) {
-            exchange.putAttachment(REFUSAL, e.problem());
-            return nobody;
+            exchange.putAttachment(REJECTION, e.problem());
+            return anonymous;
         }
     }
 
     /** Returns the browser session of the request's cookie, or empty if there is no valid session cookie. */
     public Optional<BrowserSession> session(HttpServerExchange exchange) {
         Cookie cookie = exchange.getRequestCookie(SESSION_COOKIE);
-        return cookie == null ? Optional.empty() : sessions.open(cookie.getValue());
+        return cookie == null ? Optional.empty() : sessions.fromCookie(cookie.getValue());
     }
 
-    private static boolean changes(HttpServerExchange exchange) {
+    private static boolean isMutating(HttpServerExchange exchange) {
         HttpString method = exchange.getRequestMethod();
         return !method.equals(Methods.GET) && !method.equals(Methods.HEAD);
     }
 
-    private static boolean same(String one, String other) {
-        return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+    private static boolean constantTimeEquals(String first, String second) {
+        return MessageDigest.isEqual(first.getBytes(StandardCharsets.UTF_8), second.getBytes(StandardCharsets.UTF_8));
     }
 
-    private Caller authorized(HttpServerExchange exchange, String authorization) {
-        int blank = authorization.indexOf(' ');
-        String scheme = authorization.substring(0, Math.max(0, blank)).toLowerCase(Locale.ROOT);
-        String value = authorization.substring(blank + 1).strip();
+    private Caller authenticateHeader(HttpServerExchange exchange, String authorization) {
+        int spaceIndex = authorization.indexOf(' ');
+        String scheme = authorization.substring(0, Math.max(0, spaceIndex)).toLowerCase(Locale.ROOT);
+        String value = authorization.substring(spaceIndex + 1).strip();
         return switch (scheme) {
-            case "bearer" -> bearer(exchange, value);
+            case "bearer" -> authenticateBearer(exchange, value);
             case "basic" -> {
-                Caller.Login login = basic(value);
-                yield caller(login.user(), logins.check(login, client(exchange), null), exchange, login);
+                Caller.Login login = parseBasicCredentials(value);
+                yield caller(login.user(), logins.authenticate(login, clientAddress(exchange), null), exchange, login);
             }
             default -> throw new ProblemException(Problem.unauthorized("Authorization: expected Basic or Bearer"));
         };
     }
 
-    private Caller bearer(HttpServerExchange exchange, String token) {
-        if (client(exchange).isLoopbackAddress() && local.matches(token)) {
-            return new Caller("local", Scope.ADMIN, client(exchange).getHostAddress(), null);
+    private Caller authenticateBearer(HttpServerExchange exchange, String token) {
+        if (clientAddress(exchange).isLoopbackAddress() && localToken.matches(token)) {
+            return new Caller("local", Scope.ADMIN, clientAddress(exchange).getHostAddress(), null);
         }
-        Optional<ApiToken> known = tokens.find(token);
-        if (known.isPresent()) {
+        Optional<ApiToken> found = tokens.find(token);
+        if (found.isPresent()) {
             return new Caller(
-                    known.get().name(), known.get().granted(), client(exchange).getHostAddress(), null);
+                    found.get().name(),
+                    found.get().grantedScope(),
+                    clientAddress(exchange).getHostAddress(),
+                    null);
         }
         throw new ProblemException(new Problem(
                 401,
@@ -165,7 +173,7 @@ public final class AccessControl implements Authenticator {
                 "the API token was revoked, has expired, or belongs to another cluster"));
     }
 
-    private static Caller.Login basic(String encoded) {
+    private static Caller.Login parseBasicCredentials(String encoded) {
         try {
             String text = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
             int colon = text.indexOf(':');
@@ -180,15 +188,16 @@ public final class AccessControl implements Authenticator {
     }
 
     @Override
-    public String program(HttpServerExchange exchange) {
+    public String clientName(HttpServerExchange exchange) {
         if (!exchange.getRequestHeaders().contains(Headers.AUTHORIZATION)
                 && exchange.getRequestCookie(SESSION_COOKIE) != null) {
             return "web UI";
         }
-        String program = String.valueOf(exchange.getRequestHeaders().getFirst(Headers.USER_AGENT));
-        return program.codePoints()
+        String userAgent = String.valueOf(exchange.getRequestHeaders().getFirst(Headers.USER_AGENT));
+        return userAgent
+                .codePoints()
                 .takeWhile(character -> character > ' ' && character < 0x7f)
-                .limit(MAX_PROGRAM)
+                .limit(MAX_CLIENT_NAME_LENGTH)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
     }
@@ -198,17 +207,17 @@ public final class AccessControl implements Authenticator {
      * show their own password dialog.
      */
     @Override
-    public Problem refusal(HttpServerExchange exchange, Endpoint endpoint) {
-        Problem known = exchange.getAttachment(REFUSAL);
-        if (known != null) {
-            return known;
+    public Problem challenge(HttpServerExchange exchange, Endpoint endpoint) {
+        Problem found = exchange.getAttachment(REJECTION);
+        if (found != null) {
+            return found;
         }
         exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, "Bearer realm=\"Shared DB\"");
         String remedy = "log in with a database account, or send an API token";
-        if (client(exchange).isLoopbackAddress()) {
-            exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, local.challenge());
-            remedy += "; on this machine, the node's user and root can use the token in " + local.file();
+        if (clientAddress(exchange).isLoopbackAddress()) {
+            exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, localToken.challenge());
+            remedy += "; on this machine, the node's user and root can use the token in " + localToken.file();
         }
-        return Authenticator.super.refusal(exchange, endpoint).withRemedy(remedy);
+        return Authenticator.super.challenge(exchange, endpoint).withRemedy(remedy);
     }
 }

@@ -5,7 +5,7 @@ import io.shareddb.api.admin.JsonBytes;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
-import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.metadata.IdempotencyRecords;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.endpoint.Endpoint;
@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class IdempotencyKeys {
     private static final Logger log = LoggerFactory.getLogger(IdempotencyKeys.class);
-    private static final Duration LIFE = Duration.ofDays(1);
+    private static final Duration RETENTION = Duration.ofDays(1);
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
-    private static final Problem UNKNOWN = new Problem(
+    private static final Problem OUTCOME_UNKNOWN = new Problem(
             409,
             "outcome-unknown",
             "The outcome of this request is unknown",
@@ -43,7 +43,7 @@ public final class IdempotencyKeys {
             "Retry later. If the error persists, check whether the change was applied before you" + " use a new key.");
 
     private final IdempotencyRecords records;
-    private final Sealer sealer;
+    private final AeadCipher sealer;
     private final Clock clock;
 
     /**
@@ -54,7 +54,7 @@ public final class IdempotencyKeys {
      */
     record Attempt(String fingerprint, @Nullable ForwardedResponse response) {}
 
-    public IdempotencyKeys(IdempotencyRecords records, Sealer sealer, Clock clock) {
+    public IdempotencyKeys(IdempotencyRecords records, AeadCipher sealer, Clock clock) {
         this.records = records;
         this.sealer = sealer;
         this.clock = clock;
@@ -71,20 +71,20 @@ public final class IdempotencyKeys {
             if (key.isEmpty() || request.dryRun() || !caller.scope().includes(Scope.WRITE)) {
                 return endpoint.handler().handle(request);
             }
-            Request buffered = request.withBody(request.bytes());
+            Request buffered = request.withBody(request.readBody());
             String id = hash(caller.name(), caller.scope(), caller.login() == null, key.get());
             String fingerprint = hash(endpoint.method(), endpoint.path(), buffered.fingerprint());
-            if (!claim(id, fingerprint)) {
+            if (!tryClaim(id, fingerprint)) {
                 return replay(id, fingerprint);
             }
             return execute(endpoint.handler(), buffered, id, fingerprint);
         };
     }
 
-    private boolean claim(String id, String fingerprint) {
+    private boolean tryClaim(String id, String fingerprint) {
         long now = clock.millis();
         records.deleteExpired(now);
-        return records.putIfAbsent(id, seal(id, new Attempt(fingerprint, null)), now + LIFE.toMillis());
+        return records.putIfAbsent(id, encrypt(id, new Attempt(fingerprint, null)), now + RETENTION.toMillis());
     }
 
     private Response execute(Endpoint.Handler handler, Request request, String id, String fingerprint)
@@ -98,15 +98,20 @@ public final class IdempotencyKeys {
                 throw e;
             }
             // Other errors are stored, because a failed procedure may have committed part of its work.
-            response =
-                    new Response.Whole(e.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(e.problem()), Map.of());
+            response = new Response.Buffered(
+                    e.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(e.problem()), Map.of());
         }
-        if (response instanceof Response.Whole whole && whole.body().length <= MAX_RESPONSE_BYTES) {
-            byte[] attempt = seal(
+        if (response instanceof Response.Buffered bufferedResponse
+                && bufferedResponse.body().length <= MAX_RESPONSE_BYTES) {
+            byte[] attempt = encrypt(
                     id,
                     new Attempt(
                             fingerprint,
-                            new ForwardedResponse(whole.status(), whole.mediaType(), whole.body(), whole.headers())));
+                            new ForwardedResponse(
+                                    bufferedResponse.status(),
+                                    bufferedResponse.mediaType(),
+                                    bufferedResponse.body(),
+                                    bufferedResponse.headers())));
             try {
                 records.update(id, attempt);
             } catch (ProblemException e) {
@@ -117,24 +122,25 @@ public final class IdempotencyKeys {
     }
 
     private Response replay(String id, String fingerprint) throws IOException {
-        byte[] sealed = records.find(id).orElse(new byte[0]);
-        byte[] json = sealer.open(sealed, about(id)).orElseThrow(() -> new ProblemException(UNKNOWN));
+        byte[] encrypted = records.find(id).orElse(new byte[0]);
+        byte[] json =
+                sealer.decrypt(encrypted, associatedData(id)).orElseThrow(() -> new ProblemException(OUTCOME_UNKNOWN));
         Attempt attempt = ClusterJson.mapper().readValue(json, Attempt.class);
         if (!attempt.fingerprint().equals(fingerprint)) {
             throw new ProblemException(Problem.keyReused());
         }
         ForwardedResponse response = attempt.response();
         if (response == null) {
-            throw new ProblemException(UNKNOWN);
+            throw new ProblemException(OUTCOME_UNKNOWN);
         }
-        return Response.of(response).with("Idempotent-Replayed", "true");
+        return Response.of(response).withHeader("Idempotent-Replayed", "true");
     }
 
-    private byte[] seal(String id, Attempt attempt) {
-        return sealer.seal(JsonBytes.of(attempt), about(id));
+    private byte[] encrypt(String id, Attempt attempt) {
+        return sealer.encrypt(JsonBytes.of(attempt), associatedData(id));
     }
 
-    private static String about(String id) {
+    private static String associatedData(String id) {
         return "request " + id;
     }
 

@@ -17,12 +17,12 @@ public interface Authenticator {
     Caller authenticate(HttpServerExchange exchange);
 
     /** Returns a short display name of the client program. */
-    default String program(HttpServerExchange exchange) {
+    default String clientName(HttpServerExchange exchange) {
         return "";
     }
 
     /** Returns the problem for an anonymous caller of an endpoint that requires a login. May set response headers. */
-    default Problem refusal(HttpServerExchange exchange, Endpoint endpoint) {
+    default Problem challenge(HttpServerExchange exchange, Endpoint endpoint) {
         return Problem.unauthorized(endpoint.method() + " " + endpoint.path() + " requires a login");
     }
 }

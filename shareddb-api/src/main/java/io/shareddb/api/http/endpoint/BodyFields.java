@@ -39,7 +39,7 @@ public final class BodyFields {
      * @throws ProblemException if the body is not a single JSON object or is too complex; the problem never quotes the
      *     body
      */
-    public static ObjectNode of(byte[] body) {
+    public static ObjectNode parse(byte[] body) {
         ObjectNode fields = JSON.createObjectNode();
         if (body.length == 0) {
             return fields;

@@ -9,10 +9,10 @@ import io.shareddb.api.admin.Scope;
  * @param method {@code GET}, {@code POST}, {@code PUT}, {@code PATCH} or {@code DELETE}
  * @param path the path template with parameters in braces, for example {@code /v1/nodes/{node}/drain}
  * @param scope the scope that the caller needs
- * @param place selects the node that handles the request
+ * @param routing selects the node that handles the request
  * @param handler runs on a thread that may block
  */
-public record Endpoint(String method, String path, Scope scope, Place place, Handler handler) {
+public record Endpoint(String method, String path, Scope scope, Routing routing, Handler handler) {
     /** Handles a request. Throws {@link ProblemException} for errors that the caller can act on. */
     @FunctionalInterface
     public interface Handler {
@@ -25,26 +25,26 @@ public record Endpoint(String method, String path, Scope scope, Place place, Han
 
     /** Creates an endpoint that is handled by the node that receives the request. */
     public static Endpoint of(String method, String path, Scope scope, Handler handler) {
-        return new Endpoint(method, path, scope, Place.HERE, handler);
+        return new Endpoint(method, path, scope, Routing.LOCAL, handler);
     }
 
     /** Returns a copy of this endpoint with the given routing. */
-    public Endpoint at(Place where) {
-        return new Endpoint(method, path, scope, where, handler);
+    public Endpoint routedTo(Routing newRouting) {
+        return new Endpoint(method, path, scope, newRouting, handler);
     }
 
     /** Returns whether the HTTP method may change state, which applies to all methods except {@code GET}. */
-    public boolean changes() {
+    public boolean isMutating() {
         return !method.equals("GET");
     }
 
     /** Returns whether only other nodes can call this endpoint. */
-    public boolean internal() {
-        return place == Place.INTERNAL;
+    public boolean isInternal() {
+        return routing == Routing.INTERNAL;
     }
 
     /** Returns a copy of this endpoint with the given handler. */
-    public Endpoint handledBy(Handler other) {
-        return new Endpoint(method, path, scope, place, other);
+    public Endpoint withHandler(Handler newHandler) {
+        return new Endpoint(method, path, scope, routing, newHandler);
     }
 }

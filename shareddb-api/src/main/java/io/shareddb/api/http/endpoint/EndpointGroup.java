@@ -11,7 +11,7 @@ public interface EndpointGroup {
      * {@code openapi/NAME.yaml}, relative to {@link OpenApiDocument}, and contains {@code paths} and
      * {@code components}.
      */
-    String document();
+    String openApiName();
 
     /**
      * Returns the endpoint in {@code groups} that has the given method and path template.

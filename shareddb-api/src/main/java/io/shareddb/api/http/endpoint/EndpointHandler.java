@@ -9,7 +9,7 @@ import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.AnonymousConnections;
-import io.shareddb.api.http.ClientWatch;
+import io.shareddb.api.http.DisconnectDetector;
 import io.shareddb.api.http.ErrorHandler;
 import io.shareddb.api.http.endpoint.EndpointTable.Match;
 import io.shareddb.cluster.member.ClusterJson;
@@ -41,135 +41,140 @@ import org.slf4j.LoggerFactory;
 public final class EndpointHandler implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(EndpointHandler.class);
 
-    private static final Duration BODY_TIME = Duration.ofSeconds(20);
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
 
     private final EndpointTable endpoints;
-    private final EndpointTable internal;
+    private final EndpointTable internalEndpoints;
     private final Authenticator authenticator;
     private final NodeRequests nodes;
     private final RequestListener listener;
-    private final HttpHandler otherwise;
-    private final RequestBodies bodies;
+    private final HttpHandler fallback;
+    private final RequestBodyReader bodyReader;
 
     /**
      * Creates a handler for {@code endpoints}.
      *
      * @param listener is notified of requests to these endpoints
-     * @param otherwise handles paths that match no endpoint
+     * @param fallback handles paths that match no endpoint
      */
     public EndpointHandler(
             List<Endpoint> endpoints,
             Authenticator authenticator,
             NodeRequests nodes,
             RequestListener listener,
-            HttpHandler otherwise) {
-        this(endpoints, authenticator, nodes, listener, otherwise, BODY_TIME);
+            HttpHandler fallback) {
+        this(endpoints, authenticator, nodes, listener, fallback, BODY_TIMEOUT);
     }
 
     /**
      * Creates a handler with a custom timeout.
      *
-     * @param bodyTime the time within which a request body must arrive
+     * @param bodyTimeout the time within which a request body must arrive
      */
     EndpointHandler(
             List<Endpoint> endpoints,
             Authenticator authenticator,
             NodeRequests nodes,
             RequestListener listener,
-            HttpHandler otherwise,
-            Duration bodyTime) {
-        this.bodies = new RequestBodies(bodyTime);
+            HttpHandler fallback,
+            Duration bodyTimeout) {
+        this.bodyReader = new RequestBodyReader(bodyTimeout);
         this.listener = listener;
         this.endpoints = new EndpointTable(endpoints);
-        this.internal =
-                new EndpointTable(endpoints.stream().filter(Endpoint::internal).toList());
+        this.internalEndpoints = new EndpointTable(
+                endpoints.stream().filter(Endpoint::isInternal).toList());
         this.authenticator = authenticator;
         this.nodes = nodes;
-        this.otherwise = otherwise;
+        this.fallback = fallback;
     }
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        if (internal.hasPath(path(exchange))) {
+        if (internalEndpoints.hasPath(rawPath(exchange))) {
             throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
         }
-        Optional<Match> found = endpoints.find(exchange.getRequestMethod().toString(), path(exchange));
-        if (found.isEmpty()) {
-            otherwise.handleRequest(exchange);
+        Optional<Match> match = endpoints.find(exchange.getRequestMethod().toString(), rawPath(exchange));
+        if (match.isEmpty()) {
+            fallback.handleRequest(exchange);
             return;
         }
-        if (Uploads.areTakenBy(found.get().endpoint())) {
-            Uploads.dispatch(exchange, new ErrorHandler(blocking -> answer(blocking, found.get(), new byte[0])));
+        if (Uploads.isUpload(match.get().endpoint())) {
+            Uploads.dispatch(exchange, new ErrorHandler(blocking -> handle(blocking, match.get(), new byte[0])));
             return;
         }
-        bodies.receive(
+        bodyReader.receive(
                 exchange,
-                (same, body) -> same.dispatch(
-                        new BlockingHandler(new ErrorHandler(blocking -> answer(blocking, found.get(), body)))));
+                (received, body) -> received.dispatch(
+                        new BlockingHandler(new ErrorHandler(blocking -> handle(blocking, match.get(), body)))));
     }
 
-    private void answer(HttpServerExchange exchange, Match found, byte[] body) throws Exception {
-        Caller caller = authenticate(exchange, found);
-        if (caller.scope() == Scope.NONE && found.endpoint().scope() != Scope.NONE) {
-            throw new ProblemException(authenticator.refusal(exchange, found.endpoint()));
+    private void handle(HttpServerExchange exchange, Match match, byte[] body) throws Exception {
+        Caller caller = authenticate(exchange, match);
+        if (caller.scope() == Scope.NONE && match.endpoint().scope() != Scope.NONE) {
+            throw new ProblemException(authenticator.challenge(exchange, match.endpoint()));
         }
         if (caller.scope() != Scope.NONE) {
             AnonymousConnections.exempt(exchange);
         }
         Response response;
         try {
-            check(found.endpoint(), caller);
+            checkScope(match.endpoint(), caller);
             checkParameters(exchange);
-            if (!Uploads.areTakenBy(found.endpoint())) {
+            if (!Uploads.isUpload(match.endpoint())) {
                 checkMediaType(exchange);
             }
-            response = respond(exchange, found, caller, body);
+            response = respond(exchange, match, caller, body);
         } catch (ProblemException e) {
             // This problem explains how to log in.
             if (e.problem().code().equals("unauthorized") && caller.scope() == Scope.NONE) {
-                throw new ProblemException(authenticator.refusal(exchange, found.endpoint()));
+                throw new ProblemException(authenticator.challenge(exchange, match.endpoint()));
             }
-            tell(exchange, found, caller, body, e.problem());
+            notifyListener(exchange, match, caller, body, e.problem());
             throw e;
         } catch (Exception e) {
-            tell(exchange, found, caller, body, Problem.internal("the request failed"));
+            notifyListener(exchange, match, caller, body, Problem.internal("the request failed"));
             throw e;
         }
         // Notify before sending, so that a client cannot evade the audit by disconnecting.
-        tell(exchange, found, caller, body, refusal(response));
+        notifyListener(exchange, match, caller, body, problemOf(response));
         if (caller.scope() == Scope.NONE) {
             // Otherwise an anonymous client could queue up responses and block this thread by not reading.
             exchange.setPersistent(false);
         } else if (response instanceof Response.Detached || response instanceof Response.Streamed) {
-            new AccessWatch(exchange, authenticator, found.endpoint().scope()).start();
+            new AccessRevocationWatcher(
+                            exchange, authenticator, match.endpoint().scope())
+                    .start();
         }
         send(exchange, response);
     }
 
-    private Caller authenticate(HttpServerExchange exchange, Match found) {
+    private Caller authenticate(HttpServerExchange exchange, Match match) {
         try {
             return authenticator.authenticate(exchange);
         } catch (ProblemException e) {
-            Caller stranger =
+            Caller anonymous =
                     new Caller("", Scope.NONE, exchange.getSourceAddress().getHostString(), null);
-            tell(exchange, found, stranger, new byte[0], e.problem());
+            notifyListener(exchange, match, anonymous, new byte[0], e.problem());
             throw e;
         }
     }
 
     /** Returns the problem that a handler or another node returned instead of throwing it, or null if there is none. */
-    private static @Nullable Problem refusal(Response response) throws IOException {
-        return response instanceof Response.Whole whole && whole.mediaType().startsWith(Problem.MEDIA_TYPE)
-                ? ClusterJson.mapper().readValue(whole.body(), Problem.class)
+    private static @Nullable Problem problemOf(Response response) throws IOException {
+        return response instanceof Response.Buffered buffered
+                        && buffered.mediaType().startsWith(Problem.MEDIA_TYPE)
+                ? ClusterJson.mapper().readValue(buffered.body(), Problem.class)
                 : null;
     }
 
-    private void tell(HttpServerExchange exchange, Match found, Caller caller, byte[] body, @Nullable Problem refusal) {
-        boolean dryRun = found.endpoint().changes() && flag(exchange, "dryRun");
+    private void notifyListener(
+            HttpServerExchange exchange, Match match, Caller caller, byte[] body, @Nullable Problem problem) {
+        boolean dryRun = match.endpoint().isMutating() && flag(exchange, "dryRun");
         if (!dryRun || caller.scope() == Scope.NONE) {
-            String request =
-                    exchange.getRequestMethod() + " " + path(exchange) + (flag(exchange, "force") ? "?force=true" : "");
-            listener.answered(caller, authenticator.program(exchange), found.endpoint(), request, body, refusal);
+            String request = exchange.getRequestMethod() + " " + rawPath(exchange)
+                    + (flag(exchange, "force") ? "?force=true" : "");
+            listener.onRequestHandled(
+                    caller, authenticator.clientName(exchange), match.endpoint(), request, body, problem);
         }
     }
 
@@ -177,24 +182,24 @@ public final class EndpointHandler implements HttpHandler {
         return query(exchange).getOrDefault(name, "").equals("true");
     }
 
-    private Response respond(HttpServerExchange exchange, Match found, Caller caller, byte[] body) throws Exception {
+    private Response respond(HttpServerExchange exchange, Match match, Caller caller, byte[] body) throws Exception {
         Map<String, String> query = query(exchange);
-        Optional<NodeId> elsewhere = elsewhere(found);
-        if (elsewhere.isPresent()) {
-            return forward(elsewhere.get(), exchange, query, caller, body);
+        Optional<NodeId> target = forwardingTarget(match);
+        if (target.isPresent()) {
+            return forward(target.get(), exchange, query, caller, body);
         }
         Request request = new Request(
                 caller,
-                found.parameters(),
+                match.parameters(),
                 query,
                 Optional.ofNullable(exchange.getRequestHeaders().getFirst(Headers.ACCEPT))
                         .orElse(""),
-                Uploads.areTakenBy(found.endpoint()) ? Uploads.open(exchange, query) : new ByteArrayInputStream(body),
-                task -> ClientWatch.start(exchange, task));
-        return found.endpoint().handler().handle(request);
+                Uploads.isUpload(match.endpoint()) ? Uploads.open(exchange, query) : new ByteArrayInputStream(body),
+                task -> DisconnectDetector.start(exchange, task));
+        return match.endpoint().handler().handle(request);
     }
 
-    private static void check(Endpoint endpoint, Caller caller) {
+    private static void checkScope(Endpoint endpoint, Caller caller) {
         if (caller.scope().includes(endpoint.scope())) {
             return;
         }
@@ -224,21 +229,22 @@ public final class EndpointHandler implements HttpHandler {
      * preflight, which this server does not grant.
      */
     private static void checkMediaType(HttpServerExchange exchange) {
-        String media = exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE);
+        String mediaType = exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE);
         boolean body = exchange.getRequestContentLength() > 0
                 || exchange.getRequestHeaders().contains(Headers.TRANSFER_ENCODING);
         if (body
                 && !exchange.getRequestMethod().toString().equals("GET")
-                && (media == null || media.startsWith("text/") || media.contains("form"))) {
-            throw new ProblemException(Problem.badRequest("Content-Type: " + media + " (expected: application/json)"));
+                && (mediaType == null || mediaType.startsWith("text/") || mediaType.contains("form"))) {
+            throw new ProblemException(
+                    Problem.badRequest("Content-Type: " + mediaType + " (expected: application/json)"));
         }
     }
 
     /** Returns the node to which the request must be forwarded, or empty if this node handles it. */
-    private Optional<NodeId> elsewhere(Match match) {
+    private Optional<NodeId> forwardingTarget(Match match) {
         NodeId node =
-                switch (match.endpoint().place()) {
-                    case HERE, INTERNAL -> nodes.own();
+                switch (match.endpoint().routing()) {
+                    case LOCAL, INTERNAL -> nodes.localId();
                     case LEADER ->
                         nodes.leader()
                                 .orElseThrow(() -> new ProblemException(new Problem(
@@ -246,13 +252,14 @@ public final class EndpointHandler implements HttpHandler {
                                         "no-leader",
                                         "The cluster has no leader",
                                         "only the leader can handle this request")));
-                    case NODE -> named(Request.decoded(match.parameters().getOrDefault("node", "")));
+                    case NODE ->
+                        resolveNode(Request.percentDecode(match.parameters().getOrDefault("node", "")));
                 };
-        return Optional.of(node).filter(other -> !other.equals(nodes.own()));
+        return Optional.of(node).filter(other -> !other.equals(nodes.localId()));
     }
 
-    private NodeId named(String name) {
-        return nodes.named(name)
+    private NodeId resolveNode(String name) {
+        return nodes.findMember(name)
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404, "no-such-node", "Node " + name + " does not exist", "no member has this id or name")));
     }
@@ -261,7 +268,7 @@ public final class EndpointHandler implements HttpHandler {
             NodeId node, HttpServerExchange exchange, Map<String, String> query, Caller caller, byte[] body) {
         return Response.of(Futures.await(nodes.send(
                 node,
-                new ForwardedRequest(exchange.getRequestMethod().toString(), path(exchange), query, caller, body))));
+                new ForwardedRequest(exchange.getRequestMethod().toString(), rawPath(exchange), query, caller, body))));
     }
 
     /**
@@ -270,15 +277,15 @@ public final class EndpointHandler implements HttpHandler {
      *
      * @throws ProblemException if the request is rejected or the endpoint's handler throws it
      */
-    public ForwardedResponse answer(ForwardedRequest request) throws Exception {
+    public ForwardedResponse handle(ForwardedRequest request) throws Exception {
         Match match = endpoints
                 .find(request.method(), request.path())
                 .orElseThrow(() -> new ProblemException(Problem.notFound(request.path())));
-        if (match.endpoint().place() == Place.LEADER
-                && nodes.leader().filter(nodes.own()::equals).isEmpty()) {
+        if (match.endpoint().routing() == Routing.LEADER
+                && nodes.leader().filter(nodes.localId()::equals).isEmpty()) {
             throw new ProblemException(Problem.unavailable("the leader has changed; retry the request"));
         }
-        check(match.endpoint(), request.caller());
+        checkScope(match.endpoint(), request.caller());
         Response response = match.endpoint()
                 .handler()
                 .handle(new Request(
@@ -286,8 +293,8 @@ public final class EndpointHandler implements HttpHandler {
                         match.parameters(),
                         request.query(),
                         new ByteArrayInputStream(request.body())));
-        if (response instanceof Response.Whole whole) {
-            return new ForwardedResponse(whole.status(), whole.mediaType(), whole.body(), whole.headers());
+        if (response instanceof Response.Buffered buffered) {
+            return new ForwardedResponse(buffered.status(), buffered.mediaType(), buffered.body(), buffered.headers());
         }
         throw new IllegalStateException(request.path() + " cannot be forwarded");
     }
@@ -312,7 +319,7 @@ public final class EndpointHandler implements HttpHandler {
     }
 
     /** Returns the raw request path. An encoded slash stays encoded so that it does not split a path parameter. */
-    private static String path(HttpServerExchange exchange) {
+    private static String rawPath(HttpServerExchange exchange) {
         String uri = exchange.getRequestURI();
         return exchange.isHostIncludedInRequestURI() ? URI.create(uri).getRawPath() : uri;
     }
@@ -322,21 +329,22 @@ public final class EndpointHandler implements HttpHandler {
         if (response instanceof Response.Detached detached) {
             exchange.dispatch(detached.handler());
         } else if (response instanceof Response.Streamed streamed) {
-            head(
+            setStatusAndHeaders(
                     exchange,
                     streamed.headers().containsKey(Headers.CONTENT_RANGE_STRING) ? 206 : 200,
                     streamed.mediaType(),
                     streamed.headers());
             stream(exchange, streamed.body());
-        } else if (response instanceof Response.Whole whole) {
-            head(exchange, whole.status(), whole.mediaType(), whole.headers());
-            exchange.setResponseContentLength(whole.body().length);
-            exchange.getOutputStream().write(whole.body());
+        } else if (response instanceof Response.Buffered buffered) {
+            setStatusAndHeaders(exchange, buffered.status(), buffered.mediaType(), buffered.headers());
+            exchange.setResponseContentLength(buffered.body().length);
+            exchange.getOutputStream().write(buffered.body());
             exchange.getOutputStream().close();
         }
     }
 
-    private static void head(HttpServerExchange exchange, int status, String mediaType, Map<String, String> headers) {
+    private static void setStatusAndHeaders(
+            HttpServerExchange exchange, int status, String mediaType, Map<String, String> headers) {
         exchange.setStatusCode(status);
         if (!mediaType.isEmpty()) {
             exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, mediaType);

@@ -27,9 +27,9 @@ public final class EndpointTable {
     public EndpointTable(List<Endpoint> endpoints) {
         Map<String, Map<String, Endpoint>> byPath = new HashMap<>();
         for (Endpoint endpoint : endpoints) {
-            Endpoint other = byPath.computeIfAbsent(endpoint.path(), path -> new HashMap<>())
+            Endpoint duplicate = byPath.computeIfAbsent(endpoint.path(), path -> new HashMap<>())
                     .put(endpoint.method(), endpoint);
-            if (other != null) {
+            if (duplicate != null) {
                 throw new IllegalArgumentException(endpoint.method() + " " + endpoint.path() + " is registered twice");
             }
         }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  */
 public final class OpenApiDocument {
     private static final ObjectMapper YAML = new YAMLMapper();
-    private static final Set<String> FOR_ALL_METHODS = Set.of("parameters", "summary", "description");
+    private static final Set<String> PATH_LEVEL_FIELDS = Set.of("parameters", "summary", "description");
     private static final List<String> COMPONENTS = List.of("schemas", "responses", "parameters");
 
     private OpenApiDocument() {}
@@ -33,21 +33,21 @@ public final class OpenApiDocument {
      *     does not match its endpoints
      */
     public static ObjectNode of(List<EndpointGroup> groups) {
-        ObjectNode all = read("api");
+        ObjectNode merged = read("api");
         for (EndpointGroup group : groups) {
-            ObjectNode part = read(group.document());
-            check(group, part.path("paths"));
-            merge(all.withObjectProperty("paths"), part.path("paths"), group.document());
+            ObjectNode part = read(group.openApiName());
+            checkMatchesEndpoints(group, part.path("paths"));
+            merge(merged.withObjectProperty("paths"), part.path("paths"), group.openApiName());
             for (String kind : COMPONENTS) {
                 merge(
-                        all.withObjectProperty("components").withObjectProperty(kind),
+                        merged.withObjectProperty("components").withObjectProperty(kind),
                         part.path("components").path(kind),
-                        group.document());
+                        group.openApiName());
             }
         }
-        all.path("paths").forEach(path -> path.forEachEntry(OpenApiDocument::addProblems));
-        widenIntegers(all);
-        return all;
+        merged.path("paths").forEach(path -> path.forEachEntry(OpenApiDocument::addErrorResponse));
+        widenIntegers(merged);
+        return merged;
     }
 
     /**
@@ -63,8 +63,8 @@ public final class OpenApiDocument {
     }
 
     /** Adds the default error response to an operation, because any request can fail. */
-    private static void addProblems(String field, JsonNode operation) {
-        if (!FOR_ALL_METHODS.contains(field)) {
+    private static void addErrorResponse(String field, JsonNode operation) {
+        if (!PATH_LEVEL_FIELDS.contains(field)) {
             operation
                     .withObjectProperty("responses")
                     .putObject("default")
@@ -72,22 +72,22 @@ public final class OpenApiDocument {
         }
     }
 
-    private static void check(EndpointGroup group, JsonNode paths) {
+    private static void checkMatchesEndpoints(EndpointGroup group, JsonNode paths) {
         Set<String> described = new TreeSet<>();
         paths.forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> {
-            if (!FOR_ALL_METHODS.contains(method)) {
+            if (!PATH_LEVEL_FIELDS.contains(method)) {
                 described.add(method.toUpperCase(Locale.ROOT) + " " + path + " "
                         + operation.path("x-scope").asText());
             }
         }));
-        Set<String> there = group.endpoints().stream()
-                .filter(endpoint -> !endpoint.internal())
+        Set<String> actual = group.endpoints().stream()
+                .filter(endpoint -> !endpoint.isInternal())
                 .map(endpoint -> endpoint.method() + " " + endpoint.path() + " "
                         + endpoint.scope().label())
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (!described.equals(there)) {
+        if (!described.equals(actual)) {
             throw new IllegalArgumentException(
-                    group.document() + ".yaml describes " + described + " (expected: " + there + ")");
+                    group.openApiName() + ".yaml describes " + described + " (expected: " + actual + ")");
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class OperationContract {
     private final Set<String> parameters = new TreeSet<>();
     private final Map<String, Set<String>> fieldTypes = new TreeMap<>(); // An empty set allows any type.
-    private final boolean otherFields;
+    private final boolean allowsAdditionalFields;
     private final boolean startsOperation;
 
     /** Reads the contract of {@code endpoint} from {@code openApi}. */
@@ -32,7 +32,7 @@ public final class OperationContract {
                 .forEach(parameter -> parameters.add(parameter.path("name").asText()));
         JsonNode body = resolve(openApi, operation.at("/requestBody/content/application~1json/schema"));
         body.path("properties").forEachEntry((name, schema) -> fieldTypes.put(name, types(resolve(openApi, schema))));
-        otherFields = body.path("additionalProperties").isObject();
+        allowsAdditionalFields = body.path("additionalProperties").isObject();
         startsOperation = operation.path("responses").has("202");
     }
 
@@ -65,8 +65,8 @@ public final class OperationContract {
         }
         return request -> {
             request.query().keySet().forEach(this::checkParameter);
-            byte[] body = request.bytes();
-            BodyFields.of(body).forEachEntry(this::checkField);
+            byte[] body = request.readBody();
+            BodyFields.parse(body).forEachEntry(this::checkField);
             return next.handle(request.withBody(body));
         };
     }
@@ -77,26 +77,26 @@ public final class OperationContract {
      */
     private void checkParameter(String name) {
         if (!parameters.contains(name) && !name.equals(Request.IDEMPOTENCY_KEY)) {
-            throw refusal("this request has no parameter " + name, parameters);
+            throw invalidInput("this request has no parameter " + name, parameters);
         }
     }
 
     private void checkField(String name, JsonNode value) {
         Set<String> types = fieldTypes.get(name);
         if (types == null) {
-            if (!otherFields) {
-                throw refusal("the body of this request has no field " + name, fieldTypes.keySet());
+            if (!allowsAdditionalFields) {
+                throw invalidInput("the body of this request has no field " + name, fieldTypes.keySet());
             }
             return;
         }
         String type = value.getNodeType().name().toLowerCase(Locale.ROOT);
-        boolean fits = types.contains(type) || (value.isIntegralNumber() && types.contains("integer"));
-        if (!fits && !types.isEmpty() && !value.isNull()) {
-            throw refusal(name + " has the type " + type, types);
+        boolean typeMatches = types.contains(type) || (value.isIntegralNumber() && types.contains("integer"));
+        if (!typeMatches && !types.isEmpty() && !value.isNull()) {
+            throw invalidInput(name + " has the type " + type, types);
         }
     }
 
-    private static ProblemException refusal(String found, Set<String> expected) {
+    private static ProblemException invalidInput(String found, Set<String> expected) {
         return new ProblemException(Problem.badRequest(
                         found + " (expected: " + (expected.isEmpty() ? "none" : String.join(", ", expected)) + ")")
                 .withRemedy("Nothing was changed. /v1/openapi.json describes each request."));

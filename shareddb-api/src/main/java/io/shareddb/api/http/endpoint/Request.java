@@ -6,7 +6,7 @@ import io.shareddb.api.admin.JsonBytes;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.http.Operations;
+import io.shareddb.api.http.JsonRequests;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.protocol.auth.Digests;
 import java.io.ByteArrayInputStream;
@@ -41,14 +41,14 @@ public record Request(
     @FunctionalInterface
     public interface Client {
         /** A client whose disconnect is never reported. */
-        Client PATIENT = task -> () -> {};
+        Client UNMONITORED = task -> () -> {};
 
         /**
          * Registers {@code task} to run if the client disconnects. The task runs on a thread that may block.
          *
          * @return an action that cancels the registration; it must run before any response data is sent
          */
-        Runnable onHangUp(Runnable task);
+        Runnable onDisconnect(Runnable task);
     }
 
     /** The name of the header that carries the idempotency key. */
@@ -68,17 +68,17 @@ public record Request(
     /** Creates a request from a client whose disconnect is never reported. */
     public Request(
             Caller caller, Map<String, String> path, Map<String, String> query, String accept, InputStream body) {
-        this(caller, path, query, accept, body, Client.PATIENT);
+        this(caller, path, query, accept, body, Client.UNMONITORED);
     }
 
     /** Creates a request from a client that accepts any media type. */
     public Request(Caller caller, Map<String, String> path, Map<String, String> query, InputStream body) {
-        this(caller, path, query, "", body, Client.PATIENT);
+        this(caller, path, query, "", body, Client.UNMONITORED);
     }
 
     /** Returns the decoded value of a parameter in the endpoint's path template. */
     public String path(String name) {
-        return decoded(encodedPath(name));
+        return percentDecode(encodedPath(name));
     }
 
     /**
@@ -86,7 +86,7 @@ public record Request(
      *
      * @throws ProblemException if the encoding is malformed
      */
-    public static String decoded(String value) {
+    public static String percentDecode(String value) {
         try {
             return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
@@ -109,25 +109,25 @@ public record Request(
     }
 
     /**
-     * Returns an integer query parameter, or {@code otherwise} if it is absent. Both bounds are inclusive.
+     * Returns an integer query parameter, or {@code defaultValue} if it is absent. Both bounds are inclusive.
      *
      * @throws ProblemException if the value is not an integer or is out of range
      */
-    public int query(String name, int otherwise, int least, int most) {
+    public int query(String name, int defaultValue, int min, int max) {
         Optional<String> text = query(name);
         if (text.isEmpty()) {
-            return otherwise;
+            return defaultValue;
         }
         try {
             int value = Integer.parseInt(text.get());
-            if (value >= least && value <= most) {
+            if (value >= min && value <= max) {
                 return value;
             }
         } catch (NumberFormatException e) {
             // Reported by the exception below.
         }
         throw new ProblemException(
-                Problem.badRequest(name + ": " + text.get() + " (expected: " + least + " to " + most + ")"));
+                Problem.badRequest(name + ": " + text.get() + " (expected: " + min + " to " + max + ")"));
     }
 
     /**
@@ -166,13 +166,13 @@ public record Request(
      * @throws ProblemException if the body cannot be parsed
      */
     public <T> T body(Class<T> type) {
-        return Operations.read(bytes(), type);
+        return JsonRequests.read(readBody(), type);
     }
 
     /** Parses the body as JSON. Returns an empty object if there is no body. */
     public JsonNode json() {
-        byte[] bytes = bytes();
-        return bytes.length == 0 ? ClusterJson.mapper().createObjectNode() : Operations.read(bytes, JsonNode.class);
+        byte[] bytes = readBody();
+        return bytes.length == 0 ? ClusterJson.mapper().createObjectNode() : JsonRequests.read(bytes, JsonNode.class);
     }
 
     /** Returns a copy of this request with {@code bytes} as its unread body. */
@@ -201,7 +201,7 @@ public record Request(
     }
 
     /** Reads the entire body. The body can be read only once. */
-    public byte[] bytes() {
+    public byte[] readBody() {
         try {
             return body.readAllBytes();
         } catch (IOException e) {

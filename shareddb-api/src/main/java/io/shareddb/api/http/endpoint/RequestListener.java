@@ -16,8 +16,8 @@ public interface RequestListener {
      * @param client the display name of the client program
      * @param request the method and path
      * @param body the request body; empty if there is none
-     * @param refusal the reason why the request failed, or null if it succeeded
+     * @param problem the reason why the request failed, or null if it succeeded
      */
-    void answered(
-            Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem refusal);
+    void onRequestHandled(
+            Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem problem);
 }

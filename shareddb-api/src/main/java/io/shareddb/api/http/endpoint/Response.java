@@ -12,16 +12,16 @@ import java.util.Map;
 public sealed interface Response {
     /** A response whose complete body is in memory. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared or retained.
-    record Whole(int status, String mediaType, byte[] body, Map<String, String> headers) implements Response {
-        public Whole {
+    record Buffered(int status, String mediaType, byte[] body, Map<String, String> headers) implements Response {
+        public Buffered {
             headers = Map.copyOf(headers);
         }
 
         /** Returns a copy of this response with the given header set. */
-        public Whole with(String name, String value) {
+        public Buffered withHeader(String name, String value) {
             Map<String, String> all = new java.util.HashMap<>(headers);
             all.put(name, value);
-            return new Whole(status, mediaType, body, all);
+            return new Buffered(status, mediaType, body, all);
         }
     }
 
@@ -47,17 +47,17 @@ public sealed interface Response {
     }
 
     /** Returns a 200 response with {@code value} as JSON. */
-    static Whole json(Object value) {
+    static Buffered json(Object value) {
         return json(200, value);
     }
 
-    static Whole json(int status, Object value) {
-        return new Whole(status, "application/json", JsonBytes.of(value), Map.of());
+    static Buffered json(int status, Object value) {
+        return new Buffered(status, "application/json", JsonBytes.of(value), Map.of());
     }
 
     /** Returns the response that another node sent. */
-    static Whole of(ForwardedResponse forwarded) {
-        return new Whole(forwarded.status(), forwarded.mediaType(), forwarded.body(), forwarded.headers());
+    static Buffered of(ForwardedResponse forwarded) {
+        return new Buffered(forwarded.status(), forwarded.mediaType(), forwarded.body(), forwarded.headers());
     }
 
     /**
@@ -65,12 +65,12 @@ public sealed interface Response {
      *
      * @param effect a sentence that describes what the request would do
      */
-    static Whole preview(String effect) {
+    static Buffered preview(String effect) {
         return json(new Preview.Builder().ok(effect).build());
     }
 
     /** Returns a 204 response. */
-    static Whole nothing() {
-        return new Whole(204, "", new byte[0], Map.of());
+    static Buffered noContent() {
+        return new Buffered(204, "", new byte[0], Map.of());
     }
 }

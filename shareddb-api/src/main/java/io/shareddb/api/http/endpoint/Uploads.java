@@ -18,11 +18,11 @@ import java.util.Objects;
 
 /** Handles request bodies of unlimited length, which are read only after the caller is authenticated. Stateless. */
 final class Uploads {
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
     private Uploads() {}
 
-    static boolean areTakenBy(Endpoint endpoint) {
+    static boolean isUpload(Endpoint endpoint) {
         return endpoint.handler() instanceof Endpoint.UploadHandler;
     }
 
@@ -33,7 +33,7 @@ final class Uploads {
     static void dispatch(HttpServerExchange exchange, HttpHandler next) {
         exchange.setPersistent(false);
         exchange.dispatch(BlockingReadTimeoutHandler.builder()
-                .readTimeout(SILENCE)
+                .readTimeout(READ_TIMEOUT)
                 .nextHandler(new BlockingHandler(next))
                 .build());
     }

@@ -36,10 +36,10 @@ public final class AuditTrail implements RequestListener {
             Pattern.compile("(?:[\\s(]++|/\\*.*?\\*/|(?:--|#)[^\\n]*+){0,20}+([A-Za-z]{1,20})", Pattern.DOTALL);
     private static final String QUERY = "POST /v1/query";
 
-    private static final int MAX_TEXT = 300;
+    private static final int MAX_TEXT_LENGTH = 300;
 
     /** The only body fields that are recorded. None of them ever holds a secret. */
-    private static final List<String> TOLD = List.of(
+    private static final List<String> RECORDED_FIELDS = List.of(
             "user",
             "to",
             "node",
@@ -58,21 +58,21 @@ public final class AuditTrail implements RequestListener {
             "filename");
 
     /** Repeated attempts, such as password guesses from one address, produce one entry per interval. */
-    private static final Duration ONCE_IN = Duration.ofMinutes(1);
+    private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
     /** Reads of a secret use a longer interval, because applications may read it frequently. */
-    private static final Duration READ_ONCE_IN = Duration.ofDays(1);
+    private static final Duration SECRET_READ_INTERVAL = Duration.ofDays(1);
 
-    private static final int MAX_REMEMBERED = 1000;
+    private static final int MAX_TRACKED_KEYS = 1000;
 
     private final AuditWriter writer;
     private final Map<String, String> actions = new HashMap<>();
-    private final Map<String, Instant> remembered = new LinkedHashMap<>() {
+    private final Map<String, Instant> lastRecorded = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Instant> eldest) {
-            return size() > MAX_REMEMBERED;
+            return size() > MAX_TRACKED_KEYS;
         }
     }; // Guarded by itself.
 
@@ -87,50 +87,52 @@ public final class AuditTrail implements RequestListener {
                 .properties()
                 .forEach(method -> actions.put(
                         method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
-                        words(method.getValue().path("operationId").asText()))));
+                        humanize(method.getValue().path("operationId").asText()))));
     }
 
     /** Converts an operation id to words, for example {@code drainNode} to {@code Drain node}. */
-    private static String words(String operation) {
+    private static String humanize(String operation) {
         String words = operation.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);
         return words.isEmpty() ? words : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
     }
 
     @Override
-    public void answered(
-            Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem refusal) {
+    public void onRequestHandled(
+            Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem problem) {
         String operation = endpoint.method() + " " + endpoint.path();
-        JsonNode fields = fields(body);
+        JsonNode fields = parseFields(body);
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        if (!isRecorded(caller, operation, request, fields, refusal, now)) {
+        if (!shouldRecord(caller, operation, request, fields, problem, now)) {
             return;
         }
         String user = caller.name().isEmpty() ? fields.path("user").asText() : caller.name();
-        String result = refusal == null ? "done" : refusal.status() < 500 ? "refused" : "failed";
+        String result = problem == null ? "done" : problem.status() < 500 ? "refused" : "failed";
         writer.add(new AuditEntry(
                 0,
                 now.toString(),
-                shortened(user),
+                sanitize(user),
                 caller.address(),
                 client,
                 writer.node(),
-                shortened(action(operation, fields, refusal == null)),
+                sanitize(describeAction(operation, fields, problem == null)),
                 result,
-                Optional.ofNullable(refusal).map(AuditTrail::reason).orElse(null),
-                shortened(request)));
+                Optional.ofNullable(problem).map(AuditTrail::reason).orElse(null),
+                sanitize(request)));
     }
 
-    private boolean isRecorded(
-            Caller caller, String operation, String request, JsonNode fields, @Nullable Problem refusal, Instant now) {
-        String who = caller.name() + " " + caller.address() + " ";
-        if (refusal != null && caller.scope() == Scope.NONE) {
-            return isFirst(who, ONCE_IN, now);
+    private boolean shouldRecord(
+            Caller caller, String operation, String request, JsonNode fields, @Nullable Problem problem, Instant now) {
+        String callerKey = caller.name() + " " + caller.address() + " ";
+        if (problem != null && caller.scope() == Scope.NONE) {
+            return isFirstInInterval(callerKey, REPEAT_INTERVAL, now);
         }
-        if (refusal != null && refusal.code().equals("scope")) {
-            return !operation.startsWith("GET ") && isFirst(who + operation, ONCE_IN, now);
+        if (problem != null && problem.code().equals("scope")) {
+            return !operation.startsWith("GET ") && isFirstInInterval(callerKey + operation, REPEAT_INTERVAL, now);
         }
         if (READ_SECRET.contains(operation)) {
-            return refusal == null ? isFirst(who + request, READ_ONCE_IN, now) : isFirst(who + operation, ONCE_IN, now);
+            return problem == null
+                    ? isFirstInInterval(callerKey + request, SECRET_READ_INTERVAL, now)
+                    : isFirstInInterval(callerKey + operation, REPEAT_INTERVAL, now);
         }
         if (LOGOUT.contains(operation)) {
             return caller.scope() != Scope.NONE;
@@ -140,14 +142,14 @@ public final class AuditTrail implements RequestListener {
                 : !operation.startsWith("GET ") && !operation.equals(VERIFY);
     }
 
-    private boolean isFirst(String what, Duration in, Instant now) {
-        synchronized (remembered) {
-            Instant last = remembered.get(what);
-            if (last != null && last.plus(in).isAfter(now)) {
+    private boolean isFirstInInterval(String key, Duration interval, Instant now) {
+        synchronized (lastRecorded) {
+            Instant last = lastRecorded.get(key);
+            if (last != null && last.plus(interval).isAfter(now)) {
                 return false;
             }
-            remembered.remove(what); // Reinsert the key so that it is evicted last.
-            remembered.put(what, now);
+            lastRecorded.remove(key); // Reinsert the key so that it is evicted last.
+            lastRecorded.put(key, now);
             return true;
         }
     }
@@ -156,32 +158,33 @@ public final class AuditTrail implements RequestListener {
      * Returns the reason to record. For invalid input and database errors this is only the code, because their details
      * quote values.
      */
-    private static String reason(Problem refusal) {
-        return refusal.status() == 400 || refusal.code().startsWith("ERROR ")
-                ? refusal.code()
-                : shortened(refusal.detail());
+    private static String reason(Problem problem) {
+        return problem.status() == 400 || problem.code().startsWith("ERROR ")
+                ? problem.code()
+                : sanitize(problem.detail());
     }
 
-    private static JsonNode fields(byte[] body) {
+    private static JsonNode parseFields(byte[] body) {
         try {
-            return BodyFields.of(body);
+            return BodyFields.parse(body);
         } catch (ProblemException e) { // The request was rejected because of its body.
             return ClusterJson.mapper().createObjectNode();
         }
     }
 
-    private String action(String operation, JsonNode fields, boolean done) {
+    private String describeAction(String operation, JsonNode fields, boolean succeeded) {
         StringBuilder action = new StringBuilder(actions.getOrDefault(operation, operation));
         if (operation.equals(QUERY)) { // Record only the first keyword, because statements contain passwords and data.
             Matcher first = FIRST_WORD.matcher(fields.path("sql").asText());
             return first.lookingAt() ? action + ": " + first.group(1).toUpperCase(Locale.ROOT) : action.toString();
         }
-        boolean settings = done && operation.equals(SETTINGS); // No setting that can be changed at run time is secret.
-        Iterable<String> names = settings ? fields::fieldNames : TOLD;
+        boolean settingsChanged =
+                succeeded && operation.equals(SETTINGS); // No setting that can be changed at run time is secret.
+        Iterable<String> names = settingsChanged ? fields::fieldNames : RECORDED_FIELDS;
         for (String name : names) {
             JsonNode value = fields.path(name);
-            if (value.isValueNode() && (settings || !value.isNull())) {
-                action.append(' ').append(name).append('=').append(shortened(value.asText()));
+            if (value.isValueNode() && (settingsChanged || !value.isNull())) {
+                action.append(' ').append(name).append('=').append(sanitize(value.asText()));
             }
         }
         return action.toString();
@@ -191,10 +194,10 @@ public final class AuditTrail implements RequestListener {
      * Truncates the middle of a long text, so that padding cannot hide either end. Also replaces control characters,
      * which could forge log lines.
      */
-    private static String shortened(String text) {
-        String kept = text.length() > MAX_TEXT
-                ? text.substring(0, MAX_TEXT / 2) + "…" + text.substring(text.length() - MAX_TEXT / 2)
+    private static String sanitize(String text) {
+        String truncated = text.length() > MAX_TEXT_LENGTH
+                ? text.substring(0, MAX_TEXT_LENGTH / 2) + "…" + text.substring(text.length() - MAX_TEXT_LENGTH / 2)
                 : text;
-        return kept.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
+        return truncated.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
     }
 }

@@ -14,21 +14,21 @@ import javax.net.ssl.SSLContext;
  * The access policy of the management API.
  *
  * @param authenticator identifies callers
- * @param others selects the remote clients that may access more than probes and metrics
+ * @param allowedRemoteClients selects the remote clients that may access more than probes and metrics
  * @param tls the TLS context that remote clients must use; empty for plain HTTP only
  * @param audit records changes and their authors; empty to disable auditing
- * @param keys stores responses for retried requests; empty to store none
+ * @param idempotencyKeys stores responses for retried requests; empty to store none
  * @param openMetrics whether {@code /metrics} is available to all clients without a login
  */
 public record ManagementAccess(
         Authenticator authenticator,
-        Predicate<InetAddress> others,
+        Predicate<InetAddress> allowedRemoteClients,
         Optional<SSLContext> tls,
         Optional<AuditWriter> audit,
-        Optional<IdempotencyKeys> keys,
+        Optional<IdempotencyKeys> idempotencyKeys,
         boolean openMetrics) {
     /** Returns a policy for tests that grants full access to all local clients. */
-    public static ManagementAccess ofThisMachine() {
+    public static ManagementAccess trustingLocalClients() {
         Authenticator local = exchange ->
                 new Caller("local", Scope.ADMIN, exchange.getSourceAddress().getHostString(), null);
         return new ManagementAccess(

@@ -58,7 +58,7 @@ public final class ManagementServer implements AutoCloseable {
     /** The read-only health checks. They are open to remote clients because load balancers run on other machines. */
     private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/primary");
 
-    private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String METRICS_MEDIA_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final ManagementService service;
     private final TimingsSource timings;
@@ -80,7 +80,7 @@ public final class ManagementServer implements AutoCloseable {
      * @param bind the address to listen on; port 0 selects a free port
      * @param access the access policy
      * @param metrics supplies the metrics in the Prometheus text format; may block briefly
-     * @param pages the class loader that provides the files of the web UI
+     * @param uiClassLoader the class loader that provides the files of the web UI
      * @param nodes forwards requests that another node must handle
      * @param groups the endpoints to serve
      * @throws io.shareddb.api.http.HttpBindException if the address cannot be bound
@@ -91,74 +91,81 @@ public final class ManagementServer implements AutoCloseable {
             ManagementService service,
             TimingsSource timings,
             Supplier<String> metrics,
-            ClassLoader pages,
+            ClassLoader uiClassLoader,
             NodeRequests nodes,
             List<EndpointGroup> groups) {
         this.service = service;
         this.timings = timings;
         ObjectNode openApi = OpenApiDocument.of(groups);
         byte[] document = JsonBytes.of(openApi);
-        List<Endpoint> all = Stream.concat(
+        List<Endpoint> allEndpoints = Stream.concat(
                         Stream.of(
                                 Endpoint.of(
                                         "GET",
                                         "/v1/openapi.json",
                                         Scope.NONE,
-                                        request -> new Response.Whole(200, "application/json", document, Map.of())),
+                                        request -> new Response.Buffered(200, "application/json", document, Map.of())),
                                 Endpoint.of("GET", "/v1/timings", Scope.READ, request -> Response.json(stages())),
                                 Endpoint.of(
                                         "GET",
                                         "/metrics",
                                         access.openMetrics() ? Scope.NONE : Scope.READ,
-                                        request -> new Response.Whole(
+                                        request -> new Response.Buffered(
                                                 200,
-                                                METRICS,
+                                                METRICS_MEDIA_TYPE,
                                                 metrics.get().getBytes(StandardCharsets.UTF_8),
                                                 Map.of()))),
                         groups.stream().flatMap(group -> group.endpoints().stream()))
-                .map(endpoint -> guarded(endpoint, openApi, access))
+                .map(endpoint -> withGuards(endpoint, openApi, access))
                 .toList();
-        HttpHandler others = new Routes()
-                .get("/livez", exchange -> probe(exchange, service.status().state() != NodeState.STOPPED))
+        HttpHandler fallback = new Routes()
+                .get(
+                        "/livez",
+                        exchange -> sendProbeResult(exchange, service.status().state() != NodeState.STOPPED))
                 .get(
                         "/readyz",
-                        exchange -> probe(
+                        exchange -> sendProbeResult(
                                 exchange,
-                                ready(service.member(), service.status())
-                                        && !lockedOut()
-                                        && !initializing()
+                                isReady(service.member(), service.status())
+                                        && !isLockedOut()
+                                        && !isInitializing()
                                         && !awaitsPromotion()))
                 .get(
                         "/primary",
-                        exchange -> probe(exchange, service.status().writable() && !lockedOut() && !initializing()))
-                .otherwise(new Pages(pages))
+                        exchange -> sendProbeResult(
+                                exchange, service.status().writable() && !isLockedOut() && !isInitializing()))
+                .fallback(new StaticFileHandler(uiClassLoader))
                 .handler();
         this.endpoints = new EndpointHandler(
-                all,
+                allEndpoints,
                 access.authenticator(),
                 nodes,
                 access.audit()
                         .<RequestListener>map(writer -> new AuditTrail(writer, openApi))
                         .orElse((caller, client, endpoint, request, body, refusal) -> {}),
-                others);
+                fallback);
         CrossSiteCheck crossSite = new CrossSiteCheck(() -> service.member().host());
-        Set<String> open = new HashSet<>(PROBES);
+        Set<String> publicPaths = new HashSet<>(PROBES);
         if (access.openMetrics()) {
-            open.add("/metrics");
+            publicPaths.add("/metrics");
         }
-        HttpHandler checked =
-                new SourceCheck(endpoints, open, access.others(), access.tls().isPresent(), crossSite);
+        HttpHandler checked = new SourceCheck(
+                endpoints,
+                publicPaths,
+                access.allowedRemoteClients(),
+                access.tls().isPresent(),
+                crossSite);
         this.server = access.tls()
                 .map(tls -> HttpServer.start(bind, tls, checked))
                 .orElseGet(() -> HttpServer.start(bind, checked));
     }
 
-    private static Endpoint guarded(Endpoint endpoint, ObjectNode openApi, ManagementAccess access) {
-        if (!endpoint.changes() || endpoint.internal()) {
+    private static Endpoint withGuards(Endpoint endpoint, ObjectNode openApi, ManagementAccess access) {
+        if (!endpoint.isMutating() || endpoint.isInternal()) {
             return endpoint;
         }
         OperationContract contract = new OperationContract(openApi, endpoint);
-        return endpoint.handledBy(contract.guard(access.keys()
+        return endpoint.withHandler(contract.guard(access.idempotencyKeys()
                 .filter(keys -> contract.storesResponse())
                 .map(keys -> keys.guard(endpoint))
                 .orElse(endpoint.handler())));
@@ -174,8 +181,8 @@ public final class ManagementServer implements AutoCloseable {
      *
      * @throws ProblemException if the endpoint rejects the request
      */
-    public ForwardedResponse answer(ForwardedRequest request) throws Exception {
-        return endpoints.answer(request);
+    public ForwardedResponse handleForwarded(ForwardedRequest request) throws Exception {
+        return endpoints.handle(request);
     }
 
     private Map<String, StageView> stages() {
@@ -190,26 +197,26 @@ public final class ManagementServer implements AutoCloseable {
      * Returns whether the node can serve reads. A witness forwards all statements, including reads, so it needs a
      * leader.
      */
-    private static boolean ready(Member member, NodeStatus status) {
-        boolean reads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.readable();
+    private static boolean isReady(Member member, NodeStatus status) {
+        boolean servesReads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.readable();
         DiskStatus disk = status.disk();
-        return reads
+        return servesReads
                 && (disk == null || disk.level() != DiskLevel.FAILED)
                 && (status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING);
     }
 
-    private boolean initializing() {
+    private boolean isInitializing() {
         return service.status().reason().contains(NodeStatus.INITIALIZING);
     }
 
-    private boolean lockedOut() {
+    private boolean isLockedOut() {
         return service.status().reason().contains(NodeStatus.LOCKED_OUT);
     }
 
-    private void probe(HttpServerExchange exchange, boolean ok) {
+    private void sendProbeResult(HttpServerExchange exchange, boolean ok) {
         NodeStatus status = service.status();
         int code = ok ? 200 : 503;
-        if (ProblemPage.isWanted(exchange)) {
+        if (ProblemPage.prefersHtml(exchange)) {
             String reason = status.reason().isEmpty() ? "" : " (" + status.reason() + ")";
             String title = "The probe " + exchange.getRequestPath() + (ok ? " succeeded" : " failed");
             ProblemPage.send(exchange, code, title, "The state of this node is " + status.state() + reason + ".");
@@ -228,8 +235,10 @@ public final class ManagementServer implements AutoCloseable {
      * before this node counts toward the quorum.
      */
     private boolean awaitsPromotion() {
-        Member own = service.member();
-        return own.kind().votes()
-                && service.log().filter(members -> !members.votes(own.id())).isPresent();
+        Member self = service.member();
+        return self.kind().votes()
+                && service.logMembers()
+                        .filter(members -> !members.isVoter(self.id()))
+                        .isPresent();
     }
 }

@@ -16,29 +16,33 @@ import java.util.function.Predicate;
  * Filters requests by their source. Local clients are always admitted. Remote clients must be allowed and may be
  * required to use TLS. Cross-site browser requests are rejected. Thread-safe.
  *
- * @param open the paths that any client may access, even without TLS
- * @param others selects the allowed remote clients
+ * @param publicPaths the paths that any client may access, even without TLS
+ * @param allowedRemoteClients selects the allowed remote clients
  * @param requireTls whether remote clients must use TLS
  */
 record SourceCheck(
-        HttpHandler next, Set<String> open, Predicate<InetAddress> others, boolean requireTls, CrossSiteCheck crossSite)
+        HttpHandler next,
+        Set<String> publicPaths,
+        Predicate<InetAddress> allowedRemoteClients,
+        boolean requireTls,
+        CrossSiteCheck crossSite)
         implements HttpHandler {
     SourceCheck {
-        open = Set.copyOf(open);
+        publicPaths = Set.copyOf(publicPaths);
     }
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        if (!open.contains(exchange.getRequestPath())) {
+        if (!publicPaths.contains(exchange.getRequestPath())) {
             InetAddress source = exchange.getSourceAddress().getAddress();
             if (source.isLoopbackAddress()) {
                 crossSite.check(exchange);
-            } else if (!others.test(source)) {
+            } else if (!allowedRemoteClients.test(source)) {
                 throw new ProblemException(Problem.forbidden(
                                 "The address " + source.getHostAddress() + " is not allowed to connect to this node.")
                         .withRemedy("Add the address to the setting ALLOWED_CLIENTS."));
             } else if (requireTls && !exchange.getRequestScheme().equals("https")) {
-                upgrade(exchange);
+                redirectToHttps(exchange);
                 return;
             } else {
                 crossSite.checkOrigin(exchange);
@@ -51,8 +55,8 @@ record SourceCheck(
      * Redirects a browser to HTTPS and rejects other clients. A program that followed the redirect would send its
      * password in clear text before every request.
      */
-    private static void upgrade(HttpServerExchange exchange) {
-        if (!ProblemPage.isWanted(exchange)) {
+    private static void redirectToHttps(HttpServerExchange exchange) {
+        if (!ProblemPage.prefersHtml(exchange)) {
             throw new ProblemException(Problem.forbidden("Clients on other machines must use HTTPS on this port.")
                     .withRemedy("Use https://, or set ADMIN_TLS=off if a proxy adds TLS or the network is trusted."));
         }

@@ -14,9 +14,9 @@ import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,21 +27,21 @@ import java.util.function.Function;
 
 /** The endpoints that list and kill client sessions on all nodes. Thread-safe. */
 public final class SessionEndpoints implements EndpointGroup {
-    private static final Duration LIMIT = Duration.ofSeconds(6);
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private final SessionSource source;
     private final NodeRequests nodes;
-    private final Function<NodeId, String> names;
+    private final Function<NodeId, String> nodeNames;
 
     /**
      * Creates the endpoints.
      *
-     * @param names returns the display name of a node
+     * @param nodeNames returns the display name of a node
      */
-    public SessionEndpoints(SessionSource source, NodeRequests nodes, Function<NodeId, String> names) {
+    public SessionEndpoints(SessionSource source, NodeRequests nodes, Function<NodeId, String> nodeNames) {
         this.source = source;
         this.nodes = nodes;
-        this.names = names;
+        this.nodeNames = nodeNames;
     }
 
     /**
@@ -51,46 +51,50 @@ public final class SessionEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/sessions", Scope.READ, request -> Response.json(all(request.caller()))),
-                Endpoint.of("DELETE", "/v1/sessions/{id}", Scope.READ, request -> end(request, "")),
-                Endpoint.of("DELETE", "/v1/sessions/{id}/query", Scope.READ, request -> end(request, "/query")),
+                Endpoint.of("GET", "/v1/sessions", Scope.READ, request -> Response.json(listAll(request.caller()))),
+                Endpoint.of("DELETE", "/v1/sessions/{id}", Scope.READ, request -> kill(request, "")),
+                Endpoint.of("DELETE", "/v1/sessions/{id}/query", Scope.READ, request -> kill(request, "/query")),
                 Endpoint.of(
                                 "GET",
                                 "/v1/nodes/{node}/sessions",
                                 Scope.READ,
                                 request -> Response.json(new SessionList.Part(source.sessions(request.caller()))))
-                        .at(Place.INTERNAL),
-                Endpoint.of("DELETE", "/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> endHere(request, false))
-                        .at(Place.INTERNAL),
+                        .routedTo(Routing.INTERNAL),
+                Endpoint.of(
+                                "DELETE",
+                                "/v1/nodes/{node}/sessions/{id}",
+                                Scope.READ,
+                                request -> killLocally(request, false))
+                        .routedTo(Routing.INTERNAL),
                 Endpoint.of(
                                 "DELETE",
                                 "/v1/nodes/{node}/sessions/{id}/query",
                                 Scope.READ,
-                                request -> endHere(request, true))
-                        .at(Place.INTERNAL));
+                                request -> killLocally(request, true))
+                        .routedTo(Routing.INTERNAL));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "sessions";
     }
 
-    private SessionList all(Caller caller) throws IOException {
-        Parts<NodeSession> parts = Parts.of(
+    private SessionList listAll(Caller caller) throws IOException {
+        GatheredItems<NodeSession> gathered = GatheredItems.gather(
                 nodes,
-                names,
+                nodeNames,
                 caller,
                 "/sessions",
                 Map.of(),
                 () -> source.sessions(caller),
                 SessionList.Part.class,
                 SessionList.Part::items);
-        return SessionList.merge(parts.items(), parts.missing());
+        return SessionList.merge(gathered.items(), gathered.missing());
     }
 
     private Response preview(Caller caller, long id, boolean queryOnly) throws IOException {
-        SessionView session = all(caller).items().stream()
-                .filter(one -> one.id().equals(Long.toString(id)))
+        SessionView session = listAll(caller).items().stream()
+                .filter(candidate -> candidate.id().equals(Long.toString(id)))
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(noSuchSession(id)));
         Preview.Builder checks = new Preview.Builder()
@@ -107,36 +111,36 @@ public final class SessionEndpoints implements EndpointGroup {
         return Response.json(checks.build());
     }
 
-    private Response end(Request request, String what) throws IOException {
-        long id = id(request);
+    private Response kill(Request request, String pathSuffix) throws IOException {
+        long id = sessionId(request);
         if (request.dryRun()) {
-            return preview(request.caller(), id, !what.isEmpty());
+            return preview(request.caller(), id, !pathSuffix.isEmpty());
         }
-        if (source.end(request.caller(), id, !what.isEmpty())) {
-            return Response.nothing();
+        if (source.kill(request.caller(), id, !pathSuffix.isEmpty())) {
+            return Response.noContent();
         }
-        Peers others = Peers.askAll(
+        Peers peers = Peers.broadcast(
                         nodes,
                         node -> new ForwardedRequest(
                                 "DELETE",
-                                "/v1/nodes/" + node.value() + "/sessions/" + id + what,
+                                "/v1/nodes/" + node.value() + "/sessions/" + id + pathSuffix,
                                 Map.of(),
                                 request.caller(),
                                 new byte[0]))
-                .within(LIMIT);
-        Map<NodeId, Optional<ForwardedResponse>> answers = others.awaitAll();
-        return answers.values().stream()
+                .within(TIMEOUT);
+        Map<NodeId, Optional<ForwardedResponse>> responses = peers.awaitAll();
+        return responses.values().stream()
                 .flatMap(Optional::stream)
-                .filter(answer -> answer.status() != 404)
+                .filter(response -> response.status() != 404)
                 .findFirst()
                 .<Response>map(Response::of)
-                .orElseThrow(() -> new ProblemException(unknown(id, answers)));
+                .orElseThrow(() -> new ProblemException(notFoundProblem(id, responses)));
     }
 
-    private Problem unknown(long id, Map<NodeId, Optional<ForwardedResponse>> answers) {
-        List<String> missing = answers.entrySet().stream()
-                .filter(answer -> answer.getValue().isEmpty())
-                .map(answer -> names.apply(answer.getKey()))
+    private Problem notFoundProblem(long id, Map<NodeId, Optional<ForwardedResponse>> responses) {
+        List<String> missing = responses.entrySet().stream()
+                .filter(response -> response.getValue().isEmpty())
+                .map(answer -> nodeNames.apply(answer.getKey()))
                 .toList();
         return missing.isEmpty()
                 ? noSuchSession(id)
@@ -144,10 +148,10 @@ public final class SessionEndpoints implements EndpointGroup {
                         + String.join(", ", missing));
     }
 
-    private Response endHere(Request request, boolean queryOnly) {
-        long id = id(request);
-        if (source.end(request.caller(), id, queryOnly)) {
-            return Response.nothing();
+    private Response killLocally(Request request, boolean queryOnly) {
+        long id = sessionId(request);
+        if (source.kill(request.caller(), id, queryOnly)) {
+            return Response.noContent();
         }
         throw new ProblemException(noSuchSession(id));
     }
@@ -157,7 +161,7 @@ public final class SessionEndpoints implements EndpointGroup {
                 404, "no-such-session", "Session " + id + " does not exist", "the client may have disconnected");
     }
 
-    private static long id(Request request) {
+    private static long sessionId(Request request) {
         try {
             return Long.parseUnsignedLong(request.path("id"));
         } catch (NumberFormatException e) {

@@ -34,33 +34,33 @@ public record SessionList(List<SessionView> items, int total, List<String> missi
      * engine by a statement that arrived through another follower.
      */
     static SessionList merge(List<NodeSession> all, List<String> missing) {
-        Map<String, SessionView> peers = new HashMap<>();
+        Map<String, SessionView> peerSessions = new HashMap<>();
         // Maps the id of an executing session to the id of its client session.
-        Map<String, String> clients = new HashMap<>();
-        for (NodeSession known : all) {
-            String id = known.session().id();
-            if (known.peer()) {
-                peers.put(id, known.session());
+        Map<String, String> clientIds = new HashMap<>();
+        for (NodeSession nodeSession : all) {
+            String id = nodeSession.session().id();
+            if (nodeSession.peer()) {
+                peerSessions.put(id, nodeSession.session());
             } else {
-                clients.put(id, id);
-                if (known.worksAs() != null) {
-                    clients.put(known.worksAs(), id);
+                clientIds.put(id, id);
+                if (nodeSession.worksAs() != null) {
+                    clientIds.put(nodeSession.worksAs(), id);
                 }
             }
         }
         List<SessionView> items = new ArrayList<>();
         for (NodeSession known : all) {
             if (!known.peer()) {
-                SessionView executing = known.worksAs() == null ? null : peers.get(known.worksAs());
-                SessionView there = executing == null ? known.session() : executing;
-                items.add(known.session().at(there, client(clients, there.blockedBy())));
+                SessionView executing = known.worksAs() == null ? null : peerSessions.get(known.worksAs());
+                SessionView effective = executing == null ? known.session() : executing;
+                items.add(known.session().mergeRemote(effective, clientSessionId(clientIds, effective.blockedBy())));
             }
         }
         items.sort(Comparator.comparingLong(session -> Long.parseLong(session.id())));
         return new SessionList(items, items.size(), missing);
     }
 
-    private static @Nullable String client(Map<String, String> clients, @Nullable String id) {
-        return id == null ? null : clients.get(id);
+    private static @Nullable String clientSessionId(Map<String, String> clientIds, @Nullable String id) {
+        return id == null ? null : clientIds.get(id);
     }
 }

@@ -19,7 +19,7 @@ public record SlowStatementList(List<SlowStatementView> items, List<String> miss
     private static final int MAX_ITEMS = 200;
 
     /** The tolerance for matching two reports of one statement, because the clocks of nodes differ. */
-    private static final long SAME_MILLIS = 5_000;
+    private static final long MAX_CLOCK_SKEW_MILLIS = 5_000;
 
     public SlowStatementList {
         items = List.copyOf(items);
@@ -38,46 +38,47 @@ public record SlowStatementList(List<SlowStatementView> items, List<String> miss
      * executed it may know why it was slow.
      */
     static SlowStatementList merge(List<NodeSlowStatement> all, List<String> missing) {
-        Map<String, List<NodeSlowStatement>> peers = new HashMap<>();
-        all.stream().filter(NodeSlowStatement::peer).forEach(known -> peers.computeIfAbsent(
-                        known.session(), session -> new ArrayList<>())
-                .add(known));
+        Map<String, List<NodeSlowStatement>> peerReports = new HashMap<>();
+        all.stream().filter(NodeSlowStatement::peer).forEach(report -> peerReports
+                .computeIfAbsent(report.session(), session -> new ArrayList<>())
+                .add(report));
         List<SlowStatementView> items = all.stream()
                 .filter(known -> !known.peer())
                 .sorted(Comparator.comparingDouble(
                         (NodeSlowStatement known) -> -known.statement().millis()))
                 .limit(MAX_ITEMS)
                 .sorted(Comparator.comparingLong((NodeSlowStatement known) -> -known.endedMillis()))
-                .map(known -> explain(known, executed(known, peers)))
+                .map(known -> explain(known, findExecution(known, peerReports)))
                 .toList();
         return new SlowStatementList(items, missing);
     }
 
     /** Returns the report of the same statement from the node that executed it, or null if there is none. */
-    private static @Nullable NodeSlowStatement executed(
-            NodeSlowStatement known, Map<String, List<NodeSlowStatement>> peers) {
-        return known.worksAs() == null
+    private static @Nullable NodeSlowStatement findExecution(
+            NodeSlowStatement report, Map<String, List<NodeSlowStatement>> peerReports) {
+        return report.worksAs() == null
                 ? null
-                : peers.getOrDefault(known.worksAs(), List.of()).stream()
-                        .filter(other -> distance(known, other) < SAME_MILLIS)
-                        .min(Comparator.comparingLong(other -> distance(known, other)))
+                : peerReports.getOrDefault(report.worksAs(), List.of()).stream()
+                        .filter(other -> distanceMillis(report, other) < MAX_CLOCK_SKEW_MILLIS)
+                        .min(Comparator.comparingLong(other -> distanceMillis(report, other)))
                         .orElse(null);
     }
 
-    private static long distance(NodeSlowStatement one, NodeSlowStatement other) {
-        return Math.abs(one.endedMillis() - other.endedMillis());
+    private static long distanceMillis(NodeSlowStatement first, NodeSlowStatement other) {
+        return Math.abs(first.endedMillis() - other.endedMillis());
     }
 
-    private static SlowStatementView explain(NodeSlowStatement known, @Nullable NodeSlowStatement executed) {
+    private static SlowStatementView explain(NodeSlowStatement report, @Nullable NodeSlowStatement executed) {
         if (executed == null) {
-            return known.statement();
+            return report.statement();
         }
-        boolean better = known.statement().reason() == null || executed.explainedMillis() > known.explainedMillis();
-        return known.statement()
-                .explained(
-                        better && executed.statement().reason() != null
+        boolean preferExecutedReason =
+                report.statement().reason() == null || executed.explainedMillis() > report.explainedMillis();
+        return report.statement()
+                .withReason(
+                        preferExecutedReason && executed.statement().reason() != null
                                 ? executed.statement().reason()
-                                : known.statement().reason(),
+                                : report.statement().reason(),
                         executed.statement().rowsRead());
     }
 }

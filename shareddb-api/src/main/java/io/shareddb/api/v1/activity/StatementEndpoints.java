@@ -9,9 +9,9 @@ import io.shareddb.api.admin.activity.StatementSource;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,90 +29,91 @@ public final class StatementEndpoints implements EndpointGroup {
 
     private final StatementSource source;
     private final NodeRequests nodes;
-    private final Function<NodeId, String> names;
+    private final Function<NodeId, String> nodeNames;
 
     /**
      * Creates the endpoints.
      *
-     * @param names returns the display name of a node
+     * @param nodeNames returns the display name of a node
      */
-    public StatementEndpoints(StatementSource source, NodeRequests nodes, Function<NodeId, String> names) {
+    public StatementEndpoints(StatementSource source, NodeRequests nodes, Function<NodeId, String> nodeNames) {
         this.source = source;
         this.nodes = nodes;
-        this.names = names;
+        this.nodeNames = nodeNames;
     }
 
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.of("GET", "/v1/statements", Scope.READ, request -> Response.json(statements(request))),
-                Endpoint.of("GET", "/v1/statements/slow", Scope.READ, request -> Response.json(slow(request))),
+                Endpoint.of(
+                        "GET", "/v1/statements/slow", Scope.READ, request -> Response.json(slowStatements(request))),
                 Endpoint.of(
                                 "GET",
                                 "/v1/nodes/{node}/statements",
                                 Scope.READ,
-                                request -> Response.json(
-                                        new StatementList.Part(source.statements(request.caller(), range(request)))))
-                        .at(Place.INTERNAL),
+                                request -> Response.json(new StatementList.Part(
+                                        source.statements(request.caller(), parseRange(request)))))
+                        .routedTo(Routing.INTERNAL),
                 Endpoint.of(
                                 "GET",
                                 "/v1/nodes/{node}/statements/slow",
                                 Scope.READ,
-                                request -> Response.json(
-                                        new SlowStatementList.Part(source.slow(request.caller(), range(request)))))
-                        .at(Place.INTERNAL));
+                                request -> Response.json(new SlowStatementList.Part(
+                                        source.slowStatements(request.caller(), parseRange(request)))))
+                        .routedTo(Routing.INTERNAL));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "statements";
     }
 
     private StatementList statements(Request request) throws IOException {
-        Duration range = range(request);
-        Parts<DigestTotals> parts = Parts.of(
+        Duration range = parseRange(request);
+        GatheredItems<DigestTotals> gathered = GatheredItems.gather(
                 nodes,
-                names,
+                nodeNames,
                 request.caller(),
                 "/statements",
-                query(request),
+                rangeQuery(request),
                 () -> source.statements(request.caller(), range),
                 StatementList.Part.class,
                 StatementList.Part::items);
-        return StatementList.merge(parts.items(), parts.missing());
+        return StatementList.merge(gathered.items(), gathered.missing());
     }
 
-    private SlowStatementList slow(Request request) throws IOException {
-        Duration range = range(request);
-        Parts<NodeSlowStatement> parts = Parts.of(
+    private SlowStatementList slowStatements(Request request) throws IOException {
+        Duration range = parseRange(request);
+        GatheredItems<NodeSlowStatement> gathered = GatheredItems.gather(
                 nodes,
-                names,
+                nodeNames,
                 request.caller(),
                 "/statements/slow",
-                query(request),
-                () -> source.slow(request.caller(), range),
+                rangeQuery(request),
+                () -> source.slowStatements(request.caller(), range),
                 SlowStatementList.Part.class,
                 SlowStatementList.Part::items);
-        return SlowStatementList.merge(parts.items(), parts.missing());
+        return SlowStatementList.merge(gathered.items(), gathered.missing());
     }
 
-    private static Map<String, String> query(Request request) {
+    private static Map<String, String> rangeQuery(Request request) {
         return Map.of("range", request.query("range").orElse(DEFAULT_RANGE));
     }
 
-    private static Duration range(Request request) {
+    private static Duration parseRange(Request request) {
         String text = request.query("range").orElse(DEFAULT_RANGE);
         Matcher range = RANGE.matcher(text);
         if (range.matches()) {
             long count = Long.parseLong(range.group(1));
-            Duration found =
+            Duration duration =
                     switch (range.group(2)) {
                         case "m" -> Duration.ofMinutes(count);
                         case "h" -> Duration.ofHours(count);
                         default -> Duration.ofDays(count);
                     };
-            if (!found.isZero() && found.compareTo(MAX_RANGE) <= 0) {
-                return found;
+            if (!duration.isZero() && duration.compareTo(MAX_RANGE) <= 0) {
+                return duration;
             }
         }
         throw new ProblemException(Problem.badRequest("range: " + text + " (expected: 1m to 7d, such as 30m or 24h)"));

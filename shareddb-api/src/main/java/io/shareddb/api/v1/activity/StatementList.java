@@ -40,22 +40,22 @@ public record StatementList(List<StatementView> items, List<String> missing) {
         all.forEach(totals ->
                 byText.computeIfAbsent(totals.text(), text -> new ArrayList<>()).add(totals));
         List<StatementView> items = byText.values().stream()
-                .map(StatementList::view)
+                .map(StatementList::aggregate)
                 .sorted(Comparator.comparingDouble(StatementView::totalSeconds).reversed())
                 .limit(MAX_ITEMS)
                 .toList();
         return new StatementList(items, missing);
     }
 
-    private static StatementView view(List<DigestTotals> parts) {
+    private static StatementView aggregate(List<DigestTotals> parts) {
         TreeMap<Double, Long> latencies = new TreeMap<>();
-        double[] trend = new double[DigestTotals.TREND];
+        double[] trend = new double[DigestTotals.TREND_BUCKETS];
         double seconds = 0;
         long errors = 0;
-        long leader = 0;
+        long leaderExecutions = 0;
         long fullScans = 0;
-        long sent = 0;
-        long changed = 0;
+        long rowsSent = 0;
+        long rowsChanged = 0;
         for (DigestTotals part : parts) {
             part.latencies().forEach(latency -> latencies.merge(latency.millis(), latency.count(), Long::sum));
             for (int i = 0; i < Math.min(trend.length, part.trend().size()); i++) {
@@ -63,42 +63,42 @@ public record StatementList(List<StatementView> items, List<String> missing) {
             }
             seconds += part.seconds();
             errors += part.errors();
-            leader += part.leader();
+            leaderExecutions += part.leader();
             fullScans += part.fullScans();
-            sent += part.rowsSent();
-            changed += part.rowsChanged();
+            rowsSent += part.rowsSent();
+            rowsChanged += part.rowsChanged();
         }
         long count = latencies.values().stream().mapToLong(Long::longValue).sum();
-        double runs = Math.max(1, count);
-        boolean scans = fullScans * 2 > count && seconds * 1000 / runs > SLOW_SCAN_MILLIS;
+        double executions = Math.max(1, count);
+        boolean mostlyFullScans = fullScans * 2 > count && seconds * 1000 / executions > SLOW_SCAN_MILLIS;
         return new StatementView(
                 digest(parts.get(0).text()),
                 parts.get(0).text(),
-                database(parts),
+                commonDatabase(parts),
                 count,
                 errors,
                 seconds,
                 percentile(latencies, count, 0.5),
                 percentile(latencies, count, 0.95),
                 percentile(latencies, count, 0.99),
-                sent / runs,
-                changed / runs,
-                leader / runs,
-                fullScans / runs,
-                scans ? "The engine uses no index for this statement and scans entire tables." : null,
+                rowsSent / executions,
+                rowsChanged / executions,
+                leaderExecutions / executions,
+                fullScans / executions,
+                mostlyFullScans ? "The engine uses no index for this statement and scans entire tables." : null,
                 Arrays.stream(trend).boxed().toList());
     }
 
-    private static @Nullable String database(List<DigestTotals> parts) {
+    private static @Nullable String commonDatabase(List<DigestTotals> parts) {
         String first = parts.get(0).database();
         return parts.stream().allMatch(part -> Objects.equals(part.database(), first)) ? first : null;
     }
 
-    private static double percentile(TreeMap<Double, Long> latencies, long count, double share) {
-        long left = Math.max(1, (long) Math.ceil(count * share));
+    private static double percentile(TreeMap<Double, Long> latencies, long count, double quantile) {
+        long remaining = Math.max(1, (long) Math.ceil(count * quantile));
         for (Map.Entry<Double, Long> latency : latencies.entrySet()) {
-            left -= latency.getValue();
-            if (left <= 0) {
+            remaining -= latency.getValue();
+            if (remaining <= 0) {
                 return latency.getKey();
             }
         }

@@ -7,11 +7,11 @@ import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.backup.BackupHost;
+import io.shareddb.api.admin.backup.BackupJob;
 import io.shareddb.api.admin.backup.BackupSchedule;
 import io.shareddb.api.admin.backup.BackupStarter;
 import io.shareddb.api.admin.backup.Backups;
-import io.shareddb.api.admin.backup.Job;
-import io.shareddb.api.admin.backup.Timeline;
+import io.shareddb.api.admin.backup.RestorePointResolver;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.PeerStore;
@@ -21,9 +21,9 @@ import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
@@ -44,14 +44,14 @@ import org.jspecify.annotations.Nullable;
  * hashes.
  */
 final class BackupEndpoints implements EndpointGroup {
-    private static final String ALL = "/v1/backups";
-    private static final String ONE = ALL + "/{id}";
-    private static final String FILE = "application/octet-stream";
-    private static final Pattern NAME = Pattern.compile("[^\\p{C}]{0,100}");
+    private static final String BACKUPS_PATH = "/v1/backups";
+    private static final String BACKUP_PATH = BACKUPS_PATH + "/{id}";
+    private static final String FILE_MEDIA_TYPE = "application/octet-stream";
+    private static final Pattern VALID_NAME = Pattern.compile("[^\\p{C}]{0,100}");
 
     private final BackupHost host;
     private final BackupCatalog catalog;
-    private final Timeline timeline;
+    private final RestorePointResolver timeline;
     private final Backups backups;
     private final BackupStarter starter;
     private final OperationEndpoints operations;
@@ -66,11 +66,11 @@ final class BackupEndpoints implements EndpointGroup {
             List<ObjectNode> items,
             Schedule schedule,
             Storage storage,
-            Timeline.@Nullable Coverage coverage,
+            RestorePointResolver.@Nullable Coverage coverage,
             List<String> warnings) {}
 
     BackupEndpoints(
-            Timeline timeline,
+            RestorePointResolver timeline,
             Backups backups,
             BackupStarter starter,
             OperationEndpoints operations,
@@ -85,30 +85,30 @@ final class BackupEndpoints implements EndpointGroup {
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "backups";
     }
 
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", ALL, Scope.READ, this::list),
-                Endpoint.of("POST", ALL, Scope.OPERATE, this::create),
-                Endpoint.of("PUT", ALL + "/schedule", Scope.ADMIN, this::schedule)
-                        .at(Place.LEADER),
-                Endpoint.of("POST", ALL + "/upload", Scope.ADMIN, (Endpoint.UploadHandler) this::upload),
-                Endpoint.of("GET", ONE, Scope.ADMIN, reachingStores(this::manifest)),
-                Endpoint.of("DELETE", ONE, Scope.ADMIN, reachingStores(this::delete)),
-                Endpoint.of("GET", ONE + "/file", Scope.ADMIN, reachingStores(this::download)),
-                Endpoint.of("POST", ONE + "/verify", Scope.OPERATE, this::verify));
+                Endpoint.of("GET", BACKUPS_PATH, Scope.READ, this::list),
+                Endpoint.of("POST", BACKUPS_PATH, Scope.OPERATE, this::create),
+                Endpoint.of("PUT", BACKUPS_PATH + "/schedule", Scope.ADMIN, this::updateSchedule)
+                        .routedTo(Routing.LEADER),
+                Endpoint.of("POST", BACKUPS_PATH + "/upload", Scope.ADMIN, (Endpoint.UploadHandler) this::upload),
+                Endpoint.of("GET", BACKUP_PATH, Scope.ADMIN, translateStoreErrors(this::manifest)),
+                Endpoint.of("DELETE", BACKUP_PATH, Scope.ADMIN, translateStoreErrors(this::delete)),
+                Endpoint.of("GET", BACKUP_PATH + "/file", Scope.ADMIN, translateStoreErrors(this::download)),
+                Endpoint.of("POST", BACKUP_PATH + "/verify", Scope.OPERATE, this::verify));
     }
 
-    private static Endpoint.Handler reachingStores(Endpoint.Handler handler) {
+    private static Endpoint.Handler translateStoreErrors(Endpoint.Handler handler) {
         return request -> {
             try {
                 return handler.handle(request);
             } catch (NoSuchFileException e) {
-                throw new ProblemException(Problem.notFound(ALL + "/" + request.path("id")));
+                throw new ProblemException(Problem.notFound(BACKUPS_PATH + "/" + request.path("id")));
             } catch (IOException e) {
                 throw new ProblemException(Problem.unavailable(String.valueOf(e.getMessage())));
             }
@@ -116,7 +116,7 @@ final class BackupEndpoints implements EndpointGroup {
     }
 
     private Response list(Request request) throws IOException, InterruptedException {
-        if (request.flag(PeerStore.HERE)) {
+        if (request.flag(PeerStore.LOCAL_ONLY_PARAMETER)) {
             return Response.json(catalog.directory().list());
         }
         BackupCatalog.Listing listing = catalog.list();
@@ -146,28 +146,28 @@ final class BackupEndpoints implements EndpointGroup {
             throw new ProblemException(
                     Problem.forbidden("a scheduled backup deletes older backups, so it requires the scope admin"));
         }
-        Backups.Order order = new Backups.Order(
-                name(body.path("name").asText(""), kind.name()),
+        Backups.BackupRequest backupRequest = new Backups.BackupRequest(
+                validatedName(body.path("name").asText(""), kind.name()),
                 kind,
                 request.caller().name());
-        NodeView node = starter.donor(body.path("node").asText(""));
+        NodeView node = starter.selectDonor(body.path("node").asText(""));
         if (request.dryRun()) {
             return Response.preview(node.name() + " will create and store the backup. Writes continue.");
         }
         NodeId id = new NodeId(node.memberId());
         Request canonical = request.withBody(JsonBytes.of(
                 // Forwarding changes the body, so the fingerprint uses a canonical form.
-                List.of(order.name(), kind, body.path("verify").asBoolean())));
+                List.of(backupRequest.name(), kind, body.path("verify").asBoolean())));
         return operations
-                .repeated(canonical, "backup", null)
-                .orElseGet(() -> id.equals(catalog.nodes().own())
+                .findRetried(canonical, "backup", null)
+                .orElseGet(() -> id.equals(catalog.nodes().localId())
                         ? operations.start(
                                 canonical,
                                 "backup",
-                                "Backup " + order.name(),
+                                "Backup " + backupRequest.name(),
                                 null,
-                                starter.task(order, body.path("verify").asBoolean()))
-                        : forward(id, ALL, request, JsonBytes.of(body.put("node", id.value()))));
+                                starter.task(backupRequest, body.path("verify").asBoolean()))
+                        : forward(id, BACKUPS_PATH, request, JsonBytes.of(body.put("node", id.value()))));
     }
 
     private Response forward(NodeId node, String path, Request request, byte[] body) {
@@ -175,52 +175,54 @@ final class BackupEndpoints implements EndpointGroup {
                 .send(node, new ForwardedRequest("POST", path, request.query(), request.caller(), body))));
     }
 
-    private Response schedule(Request request) throws Exception {
+    private Response updateSchedule(Request request) throws Exception {
         Map<String, JsonNode> settings = new HashMap<>();
         request.json().forEachEntry((field, value) -> settings.put("BACKUP_" + field.toUpperCase(Locale.ROOT), value));
         return changeSettings.handler().handle(request.withBody(JsonBytes.of(settings)));
     }
 
     private Response upload(Request request) throws IOException, InterruptedException {
-        Backups.Order order = new Backups.Order(
-                name(request.query("name").orElse(""), "dump"),
+        Backups.BackupRequest backupRequest = new Backups.BackupRequest(
+                validatedName(request.query("name").orElse(""), "dump"),
                 Backup.Kind.uploaded,
                 request.caller().name());
-        String database = name(request.query("database").orElse(""), host.defaultDatabase());
+        String database = validatedName(request.query("database").orElse(""), host.defaultDatabase());
         var unused = host.scratchProgram(); // Fails early, before the client sends the file.
         if (request.dryRun()) {
             // Drain the body, or the client may miss the response.
             request.body().transferTo(OutputStream.nullOutputStream());
             return Response.preview("The file will be stored and verified, but not restored.");
         }
-        StoredBackup received =
-                Job.run(host, Optional.empty(), job -> backups.receive(order, database, request.body(), job));
+        StoredBackup received = BackupJob.run(
+                host, Optional.empty(), job -> backups.receive(backupRequest, database, request.body(), job));
         try {
             Request canonical = request.withBody(JsonBytes.of(received.backup().bytes()));
-            Optional<Response> repeated = operations.repeated(canonical, "upload", null);
+            Optional<Response> repeated = operations.findRetried(canonical, "upload", null);
             if (repeated.isPresent()) {
                 received.delete();
                 return repeated.get();
             }
             return operations.start(
-                    canonical, "upload", "Verify " + order.name(), null, Job.task(host, job -> backups.accept(
-                                    received, job)
-                            .view()));
-        } catch (ProblemException refused) {
+                    canonical,
+                    "upload",
+                    "Verify " + backupRequest.name(),
+                    null,
+                    BackupJob.task(host, job -> backups.accept(received, job).view()));
+        } catch (ProblemException e) {
             received.delete(); // No operation would verify the file, and retention would never delete it.
-            throw refused;
+            throw e;
         }
     }
 
-    private static String name(String given, String otherwise) {
-        if (!NAME.matcher(given).matches()) {
+    private static String validatedName(String given, String defaultName) {
+        if (!VALID_NAME.matcher(given).matches()) {
             throw new ProblemException(Problem.badRequest("the name must have at most 100 printable characters"));
         }
-        return given.isBlank() ? otherwise : given;
+        return given.isBlank() ? defaultName : given;
     }
 
     private Response manifest(Request request) throws IOException {
-        if (request.flag(PeerStore.HERE)) {
+        if (request.flag(PeerStore.LOCAL_ONLY_PARAMETER)) {
             return Response.json(catalog.directory().manifest(request.path("id")));
         }
         StoredBackup stored = catalog.find(request.path("id"));
@@ -229,7 +231,7 @@ final class BackupEndpoints implements EndpointGroup {
 
     private Response delete(Request request) throws IOException {
         String id = request.path("id");
-        List<StoredBackup> found = request.flag(PeerStore.HERE)
+        List<StoredBackup> found = request.flag(PeerStore.LOCAL_ONLY_PARAMETER)
                 ? catalog.directory().list().stream()
                         .filter(backup -> backup.id().equals(id))
                         .map(backup -> new StoredBackup(backup, List.of(catalog.directory())))
@@ -241,35 +243,38 @@ final class BackupEndpoints implements EndpointGroup {
         for (StoredBackup stored : found) {
             stored.delete();
         }
-        return Response.nothing();
+        return Response.noContent();
     }
 
     private Response download(Request request) throws IOException {
-        if (request.flag(PeerStore.HERE)) {
+        if (request.flag(PeerStore.LOCAL_ONLY_PARAMETER)) {
             Backup backup = catalog.directory().manifest(request.path("id"));
             long offset =
                     ByteRange.of(request, backup.bytes()).map(ByteRange::from).orElse(0L);
-            return new Response.Whole(200, FILE, catalog.directory().read(backup, offset), Map.of());
+            return new Response.Buffered(
+                    200, FILE_MEDIA_TYPE, catalog.directory().read(backup, offset), Map.of());
         }
         StoredBackup stored = catalog.find(request.path("id"));
         Backup backup = stored.backup();
-        Optional<ByteRange> asked = ByteRange.of(request, backup.bytes());
-        ByteRange range = asked.orElse(new ByteRange(0, backup.bytes()));
+        Optional<ByteRange> requestedRange = ByteRange.of(request, backup.bytes());
+        ByteRange range = requestedRange.orElse(new ByteRange(0, backup.bytes()));
         Map<String, String> headers = new HashMap<>();
         headers.put("Content-Disposition", "attachment; filename=\"" + backup.file() + "\"");
         headers.put("Content-Length", String.valueOf(range.to() - range.from()));
         headers.put("Accept-Ranges", "bytes");
         headers.put("ETag", "\"" + backup.id() + "\"");
-        asked.ifPresent(part ->
+        requestedRange.ifPresent(part ->
                 headers.put("Content-Range", "bytes " + part.from() + "-" + (part.to() - 1) + "/" + backup.bytes()));
-        return new Response.Streamed(FILE, headers, out -> stored.open(range.from(), range.to(), offset -> {})
-                .transferTo(out));
+        return new Response.Streamed(
+                FILE_MEDIA_TYPE, headers, out -> stored.open(range.from(), range.to(), offset -> {})
+                        .transferTo(out));
     }
 
     private Response verify(Request request) {
         StoredBackup stored = catalog.find(request.path("id"));
-        if (stored.stores().get(0) instanceof PeerStore holder) {
-            return forward(holder.node(), ALL + "/" + stored.backup().id() + "/verify", request, new byte[0]);
+        if (stored.stores().get(0) instanceof PeerStore peerStore) {
+            return forward(
+                    peerStore.node(), BACKUPS_PATH + "/" + stored.backup().id() + "/verify", request, new byte[0]);
         }
         var unused = host.scratchProgram();
         if (request.dryRun()) {
@@ -277,7 +282,7 @@ final class BackupEndpoints implements EndpointGroup {
                     "The backup will be loaded into a scratch engine. The cluster's data does not change.");
         }
         return operations.start(
-                request, "verify", "Verify " + stored.backup().name(), null, Job.task(host, job -> backups.verify(
+                request, "verify", "Verify " + stored.backup().name(), null, BackupJob.task(host, job -> backups.verify(
                                 stored, job)
                         .view()));
     }

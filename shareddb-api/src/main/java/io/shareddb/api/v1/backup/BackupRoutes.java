@@ -19,7 +19,7 @@ public final class BackupRoutes {
             BackupFeature feature, OperationEndpoints operations, Endpoint changeSettings) {
         return List.of(
                 new BackupEndpoints(
-                        feature.timeline(), feature.backups(), feature.starter(), operations, changeSettings),
-                new RestoreEndpoints(feature.timeline(), feature.restores(), feature.branches(), operations));
+                        feature.resolver(), feature.backups(), feature.starter(), operations, changeSettings),
+                new RestoreEndpoints(feature.resolver(), feature.restores(), feature.branches(), operations));
     }
 }

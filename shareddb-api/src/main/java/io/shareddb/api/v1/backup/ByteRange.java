@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
  * @see <a href="https://www.rfc-editor.org/rfc/rfc9110#section-14">RFC 9110, section 14</a>
  */
 record ByteRange(long from, long to) {
-    private static final Pattern FORM = Pattern.compile("bytes=(?:(\\d{1,18})-(\\d{1,18})?|-(\\d{1,18}))");
+    private static final Pattern SYNTAX = Pattern.compile("bytes=(?:(\\d{1,18})-(\\d{1,18})?|-(\\d{1,18}))");
 
     static Optional<ByteRange> of(Request request, long size) {
-        Matcher range = FORM.matcher(request.query(Request.RANGE).orElse(""));
+        Matcher range = SYNTAX.matcher(request.query(Request.RANGE).orElse(""));
         if (!range.matches()) {
             return Optional.empty();
         }

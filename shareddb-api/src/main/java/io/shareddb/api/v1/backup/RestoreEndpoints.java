@@ -4,16 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.backup.BackupJob;
 import io.shareddb.api.admin.backup.Branches;
-import io.shareddb.api.admin.backup.Job;
 import io.shareddb.api.admin.backup.RestorePoint;
+import io.shareddb.api.admin.backup.RestorePointResolver;
 import io.shareddb.api.admin.backup.Restores;
-import io.shareddb.api.admin.backup.Timeline;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
 import java.io.InputStream;
 import java.time.Duration;
@@ -27,16 +27,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** The endpoints for restores and branches. Thread-safe. */
-record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches, OperationEndpoints operations)
+record RestoreEndpoints(
+        RestorePointResolver timeline, Restores restores, Branches branches, OperationEndpoints operations)
         implements EndpointGroup {
     /** The time to wait for a preview. It is shorter than the timeout of a forwarded request. */
-    private static final int PREVIEW_SECONDS = 10;
+    private static final int PREVIEW_TIMEOUT_SECONDS = 10;
 
-    private static final long USUAL_BRANCH_SECONDS = 3600;
+    private static final long DEFAULT_BRANCH_SECONDS = 3600;
     private static final long MAX_BRANCH_SECONDS = Duration.ofDays(30).toSeconds();
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "restores";
     }
 
@@ -44,11 +45,11 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.of("POST", "/v1/restore", Scope.ADMIN, this::restoreToPoint)
-                        .at(Place.LEADER),
+                        .routedTo(Routing.LEADER),
                 Endpoint.of("POST", "/v1/backups/{id}/restore", Scope.ADMIN, this::restoreBackup)
-                        .at(Place.LEADER),
+                        .routedTo(Routing.LEADER),
                 Endpoint.of("GET", "/v1/previews/{id}", Scope.ADMIN, this::findPreview)
-                        .at(Place.LEADER),
+                        .routedTo(Routing.LEADER),
                 Endpoint.of(
                         "GET", "/v1/branches", Scope.ADMIN, request -> Response.json(Map.of("items", branches.list()))),
                 Endpoint.of("POST", "/v1/branches", Scope.ADMIN, this::createBranch),
@@ -69,7 +70,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
     private Response restoreBackup(Request request) throws InterruptedException {
         return restore(
                 request,
-                timeline.of(timeline.catalog().find(request.path("id"))),
+                timeline.ofBackup(timeline.catalog().find(request.path("id"))),
                 request.json().path("only"));
     }
 
@@ -80,13 +81,13 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
             return preview(request, point, only);
         }
         return operations
-                .repeated(request, "restore", null)
+                .findRetried(request, "restore", null)
                 .orElseGet(() -> operations.start(
                         request,
                         "restore",
                         "Restore " + point.label(),
                         null,
-                        Job.task(
+                        BackupJob.task(
                                 timeline.host(),
                                 job -> restores.apply(
                                         point, only, request.caller().name(), job))));
@@ -97,21 +98,23 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
      * The operation's result omits row values, because every caller can read operations.
      */
     private Response preview(Request request, RestorePoint point, List<String> only) throws InterruptedException {
-        CompletableFuture<Response> answer = new CompletableFuture<>();
-        Request keyless = new Request(request.caller(), Map.of(), Map.of(), InputStream.nullInputStream());
-        Response started = operations.start(keyless, "preview", "Preview " + point.label(), null, progress -> {
-            try {
-                Restores.Previewed preview =
-                        Job.run(timeline.host(), Optional.of(progress), job -> restores.preview(point, only, job));
-                answer.complete(Response.json(preview));
-                return preview.withoutExamples();
-            } catch (ProblemException e) {
-                answer.completeExceptionally(e);
-                throw e;
-            }
-        });
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        Request withoutIdempotencyKey =
+                new Request(request.caller(), Map.of(), Map.of(), InputStream.nullInputStream());
+        Response started =
+                operations.start(withoutIdempotencyKey, "preview", "Preview " + point.label(), null, progress -> {
+                    try {
+                        Restores.PreviewResponse preview = BackupJob.run(
+                                timeline.host(), Optional.of(progress), job -> restores.preview(point, only, job));
+                        response.complete(Response.json(preview));
+                        return preview.withoutExamples();
+                    } catch (ProblemException e) {
+                        response.completeExceptionally(e);
+                        throw e;
+                    }
+                });
         try {
-            return answer.get(PREVIEW_SECONDS, TimeUnit.SECONDS);
+            return response.get(PREVIEW_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             return started;
         } catch (ExecutionException e) {
@@ -127,24 +130,25 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
 
     private Response createBranch(Request request) throws InterruptedException {
         JsonNode body = request.json();
-        long seconds = body.path("seconds").asLong(USUAL_BRANCH_SECONDS);
+        long seconds = body.path("seconds").asLong(DEFAULT_BRANCH_SECONDS);
         if (seconds < 1 || seconds > MAX_BRANCH_SECONDS) {
             throw new ProblemException(
                     Problem.badRequest("seconds: " + seconds + " (expected: 1 to " + MAX_BRANCH_SECONDS + ")"));
         }
-        RestorePoint point = body.hasNonNull("at") ? timeline.at(body.path("at").asText()) : timeline.now();
+        RestorePoint point =
+                body.hasNonNull("at") ? timeline.resolve(body.path("at").asText()) : timeline.latest();
         var unused = timeline.host().scratchProgram();
         if (request.dryRun()) {
             return Response.preview("A scratch engine will be loaded with the state of " + point.label() + ".");
         }
         return operations
-                .repeated(request, "branch", null)
+                .findRetried(request, "branch", null)
                 .orElseGet(() -> operations.start(
                         request,
                         "branch",
                         "Branch at " + point.label(),
                         null,
-                        Job.task(
+                        BackupJob.task(
                                 timeline.host(),
                                 job -> Map.of("id", branches.create(point, Duration.ofSeconds(seconds), job)))));
     }
@@ -162,6 +166,6 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
             return Response.preview("The branch and its data will be deleted.");
         }
         branches.delete(id);
-        return Response.nothing();
+        return Response.noContent();
     }
 }

@@ -4,18 +4,18 @@ import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.check.CheckCoordinator;
+import io.shareddb.api.admin.check.CheckParticipant;
 import io.shareddb.api.admin.check.CheckReport;
-import io.shareddb.api.admin.check.Participant;
-import io.shareddb.api.admin.check.Round;
 import io.shareddb.api.admin.check.SelfCheck;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ import java.util.Map;
 /** The endpoints for the self-check. Thread-safe. */
 public final class CheckEndpoints implements EndpointGroup {
     private static final String PATH = "/v1/check";
-    private static final Duration ANSWERS = Duration.ofSeconds(4);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(4);
 
     private final SelfCheck check;
     private final OperationEndpoints operations;
@@ -42,13 +42,14 @@ public final class CheckEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("POST", PATH, Scope.OPERATE, this::start).at(Place.LEADER),
-                Endpoint.of("GET", PATH, Scope.ADMIN, this::report),
-                Endpoint.of("POST", PATH + "/steps", Scope.ADMIN, this::step).at(Place.INTERNAL));
+                Endpoint.of("POST", PATH, Scope.OPERATE, this::start).routedTo(Routing.LEADER),
+                Endpoint.of("GET", PATH, Scope.ADMIN, this::latestReport),
+                Endpoint.of("POST", PATH + "/steps", Scope.ADMIN, this::executeStep)
+                        .routedTo(Routing.INTERNAL));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "check";
     }
 
@@ -58,21 +59,22 @@ public final class CheckEndpoints implements EndpointGroup {
         if (request.dryRun()) {
             return Response.json(preview);
         }
-        return operations.repeated(request, SelfCheck.KIND, null).orElseGet(() -> {
-            preview.require();
+        return operations.findRetried(request, SelfCheck.KIND, null).orElseGet(() -> {
+            preview.requireAllowed();
             String title = repair ? "Self-check with repair" : "Self-check";
             return operations.start(request, SelfCheck.KIND, title, null, progress -> check.run(repair, progress));
         });
     }
 
     /** Returns the newest report of all reachable nodes. */
-    private Response report(Request request) throws IOException {
+    private Response latestReport(Request request) throws IOException {
         List<CheckReport> reports = new ArrayList<>();
         check.lastReport().ifPresent(reports::add);
-        if (!request.caller().equals(Round.COORDINATOR)) {
-            reports.addAll(Peers.askAll(nodes, node -> ForwardedRequest.get(PATH, Map.of(), Round.COORDINATOR))
-                    .within(ANSWERS)
-                    .collect(CheckReport.class, unreachable -> {}));
+        if (!request.caller().equals(CheckCoordinator.COORDINATOR)) {
+            reports.addAll(
+                    Peers.broadcast(nodes, node -> ForwardedRequest.get(PATH, Map.of(), CheckCoordinator.COORDINATOR))
+                            .within(PEER_TIMEOUT)
+                            .collect(CheckReport.class, unreachable -> {}));
         }
         return Response.json(reports.stream()
                 .max(Comparator.comparing(report -> Instant.parse(report.endedAt())))
@@ -83,11 +85,11 @@ public final class CheckEndpoints implements EndpointGroup {
                         "no reachable node has completed a self-check"))));
     }
 
-    private Response step(Request request) throws InterruptedException {
+    private Response executeStep(Request request) throws InterruptedException {
 
         return check.participant()
-                .answer(request.body(Participant.Call.class))
-                .map(json -> new Response.Whole(200, "application/json", json, Map.of()))
-                .orElseGet(Response::nothing);
+                .handle(request.body(CheckParticipant.Call.class))
+                .map(json -> new Response.Buffered(200, "application/json", json, Map.of()))
+                .orElseGet(Response::noContent);
     }
 }

@@ -13,9 +13,9 @@ import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Task;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.cluster.peer.PeerReport;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +27,14 @@ public final class ClusterEndpoints implements EndpointGroup {
     private final ClusterMonitor monitor;
     private final OperationEndpoints operations;
     private final ClusterChanges changes;
-    private final NodeComparison nodes;
+    private final NodeComparison nodeComparison;
 
     public ClusterEndpoints(
-            ManagementService service, ClusterMonitor monitor, OperationEndpoints operations, NodeComparison nodes) {
-        this.nodes = nodes;
+            ManagementService service,
+            ClusterMonitor monitor,
+            OperationEndpoints operations,
+            NodeComparison nodeComparison) {
+        this.nodeComparison = nodeComparison;
         this.monitor = monitor;
         this.operations = operations;
         this.changes = new ClusterChanges(service, monitor);
@@ -48,27 +51,31 @@ public final class ClusterEndpoints implements EndpointGroup {
                         Scope.READ,
                         request -> Response.json(Map.of("items", monitor.view().nodes()))),
                 Endpoint.of("POST", "/v1/nodes", Scope.ADMIN, this::add),
-                Endpoint.of("GET", "/v1/nodes/{node}", Scope.READ, nodes::node),
-                Endpoint.of("GET", "/v1/nodes/{node}/details", Scope.READ, request -> Response.json(nodes.own()))
-                        .at(Place.INTERNAL),
+                Endpoint.of("GET", "/v1/nodes/{node}", Scope.READ, nodeComparison::describeNode),
+                Endpoint.of(
+                                "GET",
+                                "/v1/nodes/{node}/details",
+                                Scope.READ,
+                                request -> Response.json(nodeComparison.localDetails()))
+                        .routedTo(Routing.INTERNAL),
                 Endpoint.of("DELETE", "/v1/nodes/{node}", Scope.ADMIN, this::remove),
                 Endpoint.of("POST", "/v1/nodes/{node}/drain", Scope.OPERATE, this::drain),
                 Endpoint.of("POST", "/v1/nodes/{node}/resume", Scope.OPERATE, this::resume),
                 Endpoint.of("POST", "/v1/nodes/{node}/reseed", Scope.OPERATE, this::reseed)
-                        .at(Place.NODE));
+                        .routedTo(Routing.NODE));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "cluster";
     }
 
     private NodeView node(Request request) {
-        return named(request.path("node"));
+        return requireNode(request.path("node"));
     }
 
-    private NodeView named(String node) {
-        return named(monitor, node);
+    private NodeView requireNode(String node) {
+        return requireNode(monitor, node);
     }
 
     /**
@@ -76,8 +83,8 @@ public final class ClusterEndpoints implements EndpointGroup {
      *
      * @throws ProblemException if there is no such node
      */
-    static NodeView named(ClusterMonitor monitor, String node) {
-        return monitor.node(node)
+    static NodeView requireNode(ClusterMonitor monitor, String node) {
+        return monitor.findNode(node)
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
                         "no-such-node",
@@ -91,48 +98,48 @@ public final class ClusterEndpoints implements EndpointGroup {
                                 + ")")));
     }
 
-    private Response change(
+    private Response previewOrStart(
             Request request, Preview preview, String kind, String title, @Nullable NodeView node, Task task) {
         if (request.dryRun()) {
             return Response.json(preview);
         }
-        String about = node == null ? null : node.id();
-        return operations.repeated(request, kind, about).orElseGet(() -> {
-            preview.require();
-            return operations.start(request, kind, title, about, task);
+        String nodeId = node == null ? null : node.id();
+        return operations.findRetried(request, kind, nodeId).orElseGet(() -> {
+            preview.requireAllowed();
+            return operations.start(request, kind, title, nodeId, task);
         });
     }
 
     private Response switchover(Request request) {
         JsonNode body = request.json();
-        Optional<NodeView> to = text(body, "to").map(this::named);
-        boolean force = flag(body, "force");
-        return change(
+        Optional<NodeView> target = textField(body, "to").map(this::requireNode);
+        boolean force = booleanField(body, "force");
+        return previewOrStart(
                 request,
-                Previews.switchover(monitor.view(), to.orElse(null)),
+                Previews.switchover(monitor.view(), target.orElse(null)),
                 "switchover",
-                to.map(node -> "Switch over to " + node.id()).orElse("Switch over"),
-                to.orElse(null),
-                progress -> changes.switchover(to.orElse(null), force, progress));
+                target.map(node -> "Switch over to " + node.id()).orElse("Switch over"),
+                target.orElse(null),
+                progress -> changes.switchover(target.orElse(null), force, progress));
     }
 
     private Response add(Request request) throws Exception {
-        String address = text(request.json(), "address")
+        String address = textField(request.json(), "address")
                 .orElseThrow(() -> new ProblemException(Problem.badRequest(
                         "address: missing (expected: the node's host, or host:port with its cluster port)")));
-        PeerReport found = changes.find(address);
-        return change(
+        PeerReport report = changes.probe(address);
+        return previewOrStart(
                 request,
-                Previews.add(monitor.view(), found),
+                Previews.add(monitor.view(), report),
                 "add",
-                "Add " + found.member().name(),
+                "Add " + report.member().name(),
                 null,
-                progress -> changes.add(address, found.member(), progress));
+                progress -> changes.add(address, report.member(), progress));
     }
 
     private Response drain(Request request) {
         NodeView node = node(request);
-        return change(
+        return previewOrStart(
                 request,
                 Previews.drain(monitor.view(), node),
                 "drain",
@@ -153,7 +160,7 @@ public final class ClusterEndpoints implements EndpointGroup {
     private Response reseed(Request request) {
         NodeView node = node(request);
         String reason = request.caller().name() + " requested the reseed";
-        return change(
+        return previewOrStart(
                 request,
                 Previews.reseed(monitor.view(), node),
                 "reseed",
@@ -164,15 +171,15 @@ public final class ClusterEndpoints implements EndpointGroup {
 
     private Response remove(Request request) {
         // An earlier attempt of this request may have removed the node.
-        if (monitor.node(request.path("node")).isEmpty() && !request.dryRun()) {
-            Optional<Response> repeated = operations.repeated(request, "remove", request.path("node"));
+        if (monitor.findNode(request.path("node")).isEmpty() && !request.dryRun()) {
+            Optional<Response> repeated = operations.findRetried(request, "remove", request.path("node"));
             if (repeated.isPresent()) {
                 return repeated.get();
             }
         }
         NodeView node = node(request);
         boolean force = request.flag("force");
-        return change(
+        return previewOrStart(
                 request,
                 Previews.remove(monitor.view(), node, force),
                 "remove",
@@ -181,7 +188,7 @@ public final class ClusterEndpoints implements EndpointGroup {
                 progress -> changes.remove(node, force, progress));
     }
 
-    static Optional<String> text(JsonNode body, String field) {
+    static Optional<String> textField(JsonNode body, String field) {
         JsonNode value = body.path(field);
         if (!value.isMissingNode() && !value.isNull() && !value.isTextual()) {
             throw new ProblemException(Problem.badRequest(field + ": " + value + " (expected: a string)"));
@@ -189,7 +196,7 @@ public final class ClusterEndpoints implements EndpointGroup {
         return Optional.ofNullable(value.textValue()).filter(text -> !text.isEmpty());
     }
 
-    static boolean flag(JsonNode body, String field) {
+    static boolean booleanField(JsonNode body, String field) {
         JsonNode value = body.path(field);
         if (!value.isMissingNode() && !value.isNull() && !value.isBoolean()) {
             throw new ProblemException(Problem.badRequest(field + ": " + value + " (expected: true or false)"));

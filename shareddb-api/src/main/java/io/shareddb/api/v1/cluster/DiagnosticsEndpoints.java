@@ -3,14 +3,14 @@ package io.shareddb.api.v1.cluster;
 import io.shareddb.api.admin.Scope;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import java.util.List;
 import java.util.Map;
 
 /** The endpoint that returns a node's diagnostic files for a bug report. Thread-safe. */
 public final class DiagnosticsEndpoints implements EndpointGroup {
-    private final NodeFiles node;
+    private final NodeFiles files;
 
     /** The source of the diagnostic files. Thread-safe. */
     @FunctionalInterface
@@ -19,8 +19,8 @@ public final class DiagnosticsEndpoints implements EndpointGroup {
         Map<String, String> read();
     }
 
-    public DiagnosticsEndpoints(NodeFiles node) {
-        this.node = node;
+    public DiagnosticsEndpoints(NodeFiles files) {
+        this.files = files;
     }
 
     @Override
@@ -29,12 +29,12 @@ public final class DiagnosticsEndpoints implements EndpointGroup {
                         "GET",
                         "/v1/nodes/{node}/diagnostics",
                         Scope.ADMIN, // Logs contain account names, addresses and table names.
-                        request -> Response.json(Map.of("files", node.read())))
-                .at(Place.NODE));
+                        request -> Response.json(Map.of("files", files.read())))
+                .routedTo(Routing.NODE));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "diagnostics";
     }
 }

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 final class EventStream implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(EventStream.class);
     private static final int MAX_CLIENTS = 500;
-    private static final int MAX_WAITING = 200;
-    private static final long SILENCE_NANOS = 30_000_000_000L;
+    private static final int MAX_PENDING_MESSAGES = 200;
+    private static final long WRITE_TIMEOUT_NANOS = 30_000_000_000L;
     private static final long RETRY_MILLIS = 1000;
 
     private final ClusterMonitor monitor;
@@ -54,8 +54,8 @@ final class EventStream implements HttpHandler {
 
     private static final class Client implements ServerSentEventConnection.EventCallback {
         private final ServerSentEventConnection connection;
-        private int waiting; // Guarded by this.
-        private long readNanos = System.nanoTime(); // Guarded by this.
+        private int pendingMessages; // Guarded by this.
+        private long lastProgressNanos = System.nanoTime(); // Guarded by this.
 
         Client(ServerSentEventConnection connection) {
             this.connection = connection;
@@ -64,20 +64,20 @@ final class EventStream implements HttpHandler {
         void send(StreamMessage message) {
             synchronized (this) {
                 long now = System.nanoTime();
-                if (waiting == 0) {
-                    readNanos = now;
-                } else if (waiting >= MAX_WAITING || now - readNanos > SILENCE_NANOS) {
-                    hangUp();
+                if (pendingMessages == 0) {
+                    lastProgressNanos = now;
+                } else if (pendingMessages >= MAX_PENDING_MESSAGES || now - lastProgressNanos > WRITE_TIMEOUT_NANOS) {
+                    disconnect();
                     return;
-                } else if (message.replaced() && waiting > 2) {
+                } else if (message.replaced() && pendingMessages > 2) {
                     return;
                 }
-                waiting++;
+                pendingMessages++;
             }
             connection.send(message.data(), message.name(), message.id(), this);
         }
 
-        private void hangUp() {
+        private void disconnect() {
             log.debug("disconnecting a client that does not read the event stream");
             try {
                 connection.close();
@@ -88,19 +88,19 @@ final class EventStream implements HttpHandler {
 
         @Override
         public synchronized void done(
-                ServerSentEventConnection sent, @Nullable String data, @Nullable String event, @Nullable String id) {
-            waiting--;
-            readNanos = System.nanoTime();
+                ServerSentEventConnection source, @Nullable String data, @Nullable String event, @Nullable String id) {
+            pendingMessages--;
+            lastProgressNanos = System.nanoTime();
         }
 
         @Override
         public void failed(
-                ServerSentEventConnection lost,
+                ServerSentEventConnection source,
                 @Nullable String data,
                 @Nullable String event,
                 @Nullable String id,
                 IOException e) {
-            hangUp();
+            disconnect();
         }
     }
 }

@@ -12,9 +12,9 @@ import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /** The endpoints for recent events and the metrics history. Thread-safe. */
 public final class MonitoringEndpoints implements EndpointGroup {
     private static final Logger log = LoggerFactory.getLogger(MonitoringEndpoints.class);
-    private static final int ANSWER_SECONDS = 4;
+    private static final int PEER_TIMEOUT_SECONDS = 4;
     private static final int DEFAULT_EVENTS = 100;
     private static final int MAX_EVENTS = 1000;
     private static final long DAY_SECONDS = 86_400;
@@ -51,10 +51,10 @@ public final class MonitoringEndpoints implements EndpointGroup {
     }
 
     /** An event that annotates a chart. */
-    record Marker(long at, String text) {}
+    record ChartMarker(long at, String text) {}
 
     /** The response to {@code GET /v1/metrics}. */
-    record Metrics(List<Long> times, Map<String, List<@Nullable Double>> series, List<Marker> markers) {}
+    record Metrics(List<Long> times, Map<String, List<@Nullable Double>> series, List<ChartMarker> markers) {}
 
     @Override
     public List<Endpoint> endpoints() {
@@ -67,11 +67,11 @@ public final class MonitoringEndpoints implements EndpointGroup {
                                 Scope.READ,
                                 request -> Response.json(
                                         monitor.report(request.query("after").orElse(""))))
-                        .at(Place.INTERNAL));
+                        .routedTo(Routing.INTERNAL));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "monitoring";
     }
 
@@ -85,67 +85,68 @@ public final class MonitoringEndpoints implements EndpointGroup {
     }
 
     private Metrics metrics(Request request) throws InterruptedException {
-        long seconds = seconds(request.query("range").orElse("1h"));
+        long seconds = parseRangeSeconds(request.query("range").orElse("1h"));
         long now = monitor.clock().instant().getEpochSecond();
-        boolean complete = monitor.history().since(seconds) <= now - seconds + 60;
-        Map<Long, Map<String, Double>> other =
-                complete || request.flag("here") ? Map.of() : elsewhere(request, now - seconds);
-        Series series = monitor.history().last(now, seconds, other);
-        List<Marker> markers = monitor.events(MAX_EVENTS, Optional.empty()).stream()
+        boolean complete = monitor.history().oldestSecond(seconds) <= now - seconds + 60;
+        Map<Long, Map<String, Double>> peerHistory =
+                complete || request.flag("here") ? Map.of() : fetchPeerHistory(request, now - seconds);
+        Series series = monitor.history().last(now, seconds, peerHistory);
+        List<ChartMarker> markers = monitor.events(MAX_EVENTS, Optional.empty()).stream()
                 .filter(event -> event.kind().equals("leader") || event.level().equals("error"))
-                .map(event -> new Marker(Instant.parse(event.at()).getEpochSecond(), event.text()))
+                .map(event -> new ChartMarker(Instant.parse(event.at()).getEpochSecond(), event.text()))
                 .filter(marker -> marker.at() > now - seconds)
                 .toList();
         return new Metrics(series.times(), series.series(), markers);
     }
 
-    private static long seconds(String range) {
+    private static long parseRangeSeconds(String range) {
         Matcher matcher = RANGE.matcher(range);
         if (matcher.matches()) {
-            long unit =
+            long unitSeconds =
                     switch (matcher.group(2)) {
                         case "s" -> 1;
                         case "m" -> 60;
                         case "h" -> 3600;
                         default -> DAY_SECONDS;
                     };
-            return Math.min(Long.parseLong(matcher.group(1)) * unit, DAY_SECONDS);
+            return Math.min(Long.parseLong(matcher.group(1)) * unitSeconds, DAY_SECONDS);
         }
         throw new ProblemException(
                 Problem.badRequest("range: " + range + " (expected: a duration such as 15m, 1h or 24h)"));
     }
 
     /** Returns the longest metrics history that any peer has, or an empty map if no peer responds. */
-    private Map<Long, Map<String, Double>> elsewhere(Request request, long from) throws InterruptedException {
+    private Map<Long, Map<String, Double>> fetchPeerHistory(Request request, long fromEpochSecond)
+            throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
         query.put("here", "true");
-        Peers peers = Peers.askAll(nodes, node -> ForwardedRequest.get("/v1/metrics", query, request.caller()));
-        Map<Long, Map<String, Double>> most = Map.of();
-        for (CompletableFuture<ForwardedResponse> answer : peers.responses().values()) {
+        Peers peers = Peers.broadcast(nodes, node -> ForwardedRequest.get("/v1/metrics", query, request.caller()));
+        Map<Long, Map<String, Double>> longest = Map.of();
+        for (CompletableFuture<ForwardedResponse> response : peers.responses().values()) {
             try {
-                Map<Long, Map<String, Double>> points =
-                        points(answer.get(ANSWER_SECONDS, TimeUnit.SECONDS).json(), from);
-                most = points.size() > most.size() ? points : most;
+                Map<Long, Map<String, Double>> points = parsePoints(
+                        response.get(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS).json(), fromEpochSecond);
+                longest = points.size() > longest.size() ? points : longest;
             } catch (ExecutionException | TimeoutException | IOException e) {
                 log.debug(
                         // The charts will only cover a shorter period.
                         "cannot get the metrics history from another node: {}", e.toString());
             }
         }
-        return most;
+        return longest;
     }
 
-    private static Map<Long, Map<String, Double>> points(JsonNode metrics, long from) {
+    private static Map<Long, Map<String, Double>> parsePoints(JsonNode metrics, long fromEpochSecond) {
         Map<Long, Map<String, Double>> points = new HashMap<>();
         JsonNode times = metrics.path("times");
         for (int i = 0; i < times.size(); i++) {
             Map<String, Double> point = new HashMap<>();
-            for (Map.Entry<String, JsonNode> one : metrics.path("series").properties()) {
-                if (one.getValue().path(i).isNumber()) {
-                    point.put(one.getKey(), one.getValue().path(i).asDouble());
+            for (Map.Entry<String, JsonNode> entry : metrics.path("series").properties()) {
+                if (entry.getValue().path(i).isNumber()) {
+                    point.put(entry.getKey(), entry.getValue().path(i).asDouble());
                 }
             }
-            if (times.path(i).asLong() > from) {
+            if (times.path(i).asLong() > fromEpochSecond) {
                 points.put(times.path(i).asLong(), point);
             }
         }

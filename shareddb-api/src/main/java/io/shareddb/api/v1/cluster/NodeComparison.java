@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeComparison {
     private final NodeDetails.Source own;
     private final ClusterMonitor monitor;
-    private final NodeQuestions nodes;
+    private final NodeBroadcaster nodes;
 
-    public NodeComparison(NodeDetails.Source own, ClusterMonitor monitor, NodeQuestions nodes) {
+    public NodeComparison(NodeDetails.Source own, ClusterMonitor monitor, NodeBroadcaster nodes) {
         this.own = own;
         this.monitor = monitor;
         this.nodes = nodes;
@@ -33,28 +33,30 @@ public final class NodeComparison {
     record Variable(String name, String value, @Nullable String others) {}
 
     /** Returns the details of this node. */
-    NodeDetails own() {
+    NodeDetails localDetails() {
         return own.details();
     }
 
     /** Returns the description of the node that the path of {@code request} names. */
-    Response node(Request request) throws InterruptedException {
-        NodeView node = ClusterEndpoints.named(monitor, request.path("node"));
-        NodeQuestions.Answers answers = nodes.ask(other -> "/v1/nodes/" + other + "/details", request);
+    Response describeNode(Request request) throws InterruptedException {
+        NodeView node = ClusterEndpoints.requireNode(monitor, request.path("node"));
+        NodeBroadcaster.Responses responses = nodes.broadcast(other -> "/v1/nodes/" + other + "/details", request);
         Map<String, NodeDetails> details = new TreeMap<>();
-        answers.bodies().forEach((name, body) -> details.put(name, NodeDetails.read(body)));
-        details.put(monitor.name(monitor.own().id()), own.details());
-        NodeDetails its = details.remove(node.id());
-        ObjectNode answer = ClusterJson.mapper().valueToTree(node);
-        answer.set("stages", ClusterJson.mapper().valueToTree(its == null ? List.of() : its.stages()));
-        answer.set("settings", ClusterJson.mapper().valueToTree(its == null ? List.of() : compared(its, details)));
-        answer.set("missing", ClusterJson.mapper().valueToTree(answers.missing()));
-        return Response.json(answer);
+        responses.bodies().forEach((name, body) -> details.put(name, NodeDetails.fromJson(body)));
+        details.put(monitor.name(monitor.localMember().id()), own.details());
+        NodeDetails target = details.remove(node.id());
+        ObjectNode result = ClusterJson.mapper().valueToTree(node);
+        result.set("stages", ClusterJson.mapper().valueToTree(target == null ? List.of() : target.stages()));
+        result.set(
+                "settings",
+                ClusterJson.mapper().valueToTree(target == null ? List.of() : compareVariables(target, details)));
+        result.set("missing", ClusterJson.mapper().valueToTree(responses.missing()));
+        return Response.json(result);
     }
 
-    private static List<Variable> compared(NodeDetails its, Map<String, NodeDetails> others) {
+    private static List<Variable> compareVariables(NodeDetails target, Map<String, NodeDetails> others) {
         List<Variable> variables = new ArrayList<>();
-        its.variables().forEach((name, value) -> {
+        target.variables().forEach((name, value) -> {
             List<String> different = new ArrayList<>();
             others.forEach((node, details) -> {
                 String other = details.variables().get(name);

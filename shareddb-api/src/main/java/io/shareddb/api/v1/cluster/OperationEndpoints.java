@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The endpoints for the long-running operations of all nodes. Thread-safe. */
 public final class OperationEndpoints implements EndpointGroup {
-    private static final int ANSWER_SECONDS = 4;
-    private static final String HERE = "here";
+    private static final int PEER_TIMEOUT_SECONDS = 4;
+    private static final String LOCAL_ONLY = "here";
 
-    private final OperationRegistry own;
+    private final OperationRegistry registry;
     private final ClusterMonitor monitor;
     private final NodeRequests nodes;
 
-    public OperationEndpoints(OperationRegistry own, ClusterMonitor monitor, NodeRequests nodes) {
-        this.own = own;
+    public OperationEndpoints(OperationRegistry registry, ClusterMonitor monitor, NodeRequests nodes) {
+        this.registry = registry;
         this.monitor = monitor;
         this.nodes = nodes;
     }
@@ -50,13 +50,20 @@ public final class OperationEndpoints implements EndpointGroup {
                         "/v1/operations",
                         Scope.READ,
                         request -> Response.json(Map.of("items", monitor.operations()))),
-                Endpoint.of("GET", "/v1/operations/{id}", Scope.READ, request -> at(request, "GET", own::find)),
                 Endpoint.of(
-                        "DELETE", "/v1/operations/{id}", Scope.OPERATE, request -> at(request, "DELETE", own::cancel)));
+                        "GET",
+                        "/v1/operations/{id}",
+                        Scope.READ,
+                        request -> applyOnOwner(request, "GET", registry::find)),
+                Endpoint.of(
+                        "DELETE",
+                        "/v1/operations/{id}",
+                        Scope.OPERATE,
+                        request -> applyOnOwner(request, "DELETE", registry::cancel)));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "operations";
     }
 
@@ -67,8 +74,8 @@ public final class OperationEndpoints implements EndpointGroup {
      * @return a 202 response with the operation
      */
     public Response start(Request request, String kind, String title, @Nullable String node, Task task) {
-        return started(own.start(
-                new OperationRegistry.Order(
+        return accepted(registry.start(
+                new OperationRegistry.OperationRequest(
                         kind,
                         title,
                         node,
@@ -86,54 +93,55 @@ public final class OperationEndpoints implements EndpointGroup {
      *
      * @throws ProblemException if the key was used for a different request
      */
-    public Optional<Response> repeated(Request request, String kind, @Nullable String node) {
-        Optional<Operation> before = request.idempotencyKey().flatMap(key -> monitor.operations().stream()
-                .filter(known -> key.equals(known.key())
-                        && known.by().equals(request.caller().name()))
+    public Optional<Response> findRetried(Request request, String kind, @Nullable String node) {
+        Optional<Operation> existing = request.idempotencyKey().flatMap(key -> monitor.operations().stream()
+                .filter(operation -> key.equals(operation.key())
+                        && operation.by().equals(request.caller().name()))
                 .findFirst());
-        if (before.isPresent()
-                && !(before.get().kind().equals(kind)
-                        && Objects.equals(before.get().node(), node)
-                        && request.fingerprint().equals(before.get().requestHash()))) {
+        if (existing.isPresent()
+                && !(existing.get().kind().equals(kind)
+                        && Objects.equals(existing.get().node(), node)
+                        && request.fingerprint().equals(existing.get().requestHash()))) {
             throw new ProblemException(Problem.keyReused());
         }
-        return before.map(OperationEndpoints::started);
+        return existing.map(OperationEndpoints::accepted);
     }
 
-    private static Response started(Operation operation) {
+    private static Response accepted(Operation operation) {
         return Response.json(202, Map.of("operation", operation));
     }
 
     /** An action on an operation of this node. The result is empty if this node does not have the operation. */
-    private interface Here {
+    private interface LocalAction {
         Optional<Operation> apply(String id);
     }
 
-    private Response at(Request request, String method, Here here) throws InterruptedException {
+    private Response applyOnOwner(Request request, String method, LocalAction localAction) throws InterruptedException {
         String id = request.path("id");
-        Optional<Operation> found = here.apply(id);
+        Optional<Operation> found = localAction.apply(id);
         if (found.isPresent()) {
             return Response.json(found.get());
         }
-        if (!request.flag(HERE)) {
+        if (!request.flag(LOCAL_ONLY)) {
             ForwardedRequest forwarded = new ForwardedRequest(
                     method,
                     "/v1/operations/" + URLEncoder.encode(id, StandardCharsets.UTF_8),
-                    Map.of(HERE, "true"),
+                    Map.of(LOCAL_ONLY, "true"),
                     request.caller(),
                     new byte[0]);
-            Peers peers = Peers.askAll(nodes, node -> forwarded);
-            for (CompletableFuture<ForwardedResponse> answer : peers.responses().values()) {
-                Optional<ForwardedResponse> said = await(answer);
-                if (said.isPresent() && said.get().status() != 404) {
-                    return Response.of(said.get());
+            Peers peers = Peers.broadcast(nodes, node -> forwarded);
+            for (CompletableFuture<ForwardedResponse> future : peers.responses().values()) {
+                Optional<ForwardedResponse> response = await(future);
+                if (response.isPresent() && response.get().status() != 404) {
+                    return Response.of(response.get());
                 }
             }
-            Optional<Operation> heard = monitor.operations().stream()
+            Optional<Operation> lastReported = monitor.operations().stream()
                     .filter(operation -> operation.id().equals(id))
                     .findFirst();
-            if (heard.isPresent() && method.equals("GET")) {
-                return Response.json(heard.get()); // The owning node is unreachable, so return the last reported state.
+            if (lastReported.isPresent() && method.equals("GET")) {
+                return Response.json(
+                        lastReported.get()); // The owning node is unreachable, so return the last reported state.
             }
         }
         throw new ProblemException(new Problem(
@@ -143,10 +151,10 @@ public final class OperationEndpoints implements EndpointGroup {
                 "no reachable node has a record of this operation"));
     }
 
-    private static Optional<ForwardedResponse> await(CompletableFuture<ForwardedResponse> answer)
+    private static Optional<ForwardedResponse> await(CompletableFuture<ForwardedResponse> future)
             throws InterruptedException {
         try {
-            return Optional.of(answer.get(ANSWER_SECONDS, TimeUnit.SECONDS));
+            return Optional.of(future.get(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (ExecutionException | TimeoutException e) {
             return Optional.empty();
         }

@@ -11,9 +11,9 @@ import io.shareddb.api.admin.settings.SettingGroup;
 import io.shareddb.api.admin.settings.SettingsService;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The endpoints for the settings of all nodes and the client access rules. Thread-safe. */
 public final class SettingsEndpoints implements EndpointGroup {
-    private static final long SPREADS_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long LOOK_MILLIS = 100;
+    private static final long PROPAGATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_INTERVAL_MILLIS = 100;
 
     private final SettingsService service;
     private final ClusterMonitor monitor;
-    private final NodeQuestions nodes;
+    private final NodeBroadcaster nodes;
 
-    public SettingsEndpoints(SettingsService service, ClusterMonitor monitor, NodeQuestions nodes) {
+    public SettingsEndpoints(SettingsService service, ClusterMonitor monitor, NodeBroadcaster nodes) {
         this.service = service;
         this.monitor = monitor;
         this.nodes = nodes;
@@ -64,23 +64,23 @@ public final class SettingsEndpoints implements EndpointGroup {
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.of("GET", "/v1/settings", Scope.READ, this::config),
-                Endpoint.of("PATCH", "/v1/settings", Scope.ADMIN, this::change).at(Place.LEADER),
+                Endpoint.of("PATCH", "/v1/settings", Scope.ADMIN, this::change).routedTo(Routing.LEADER),
                 Endpoint.of("GET", "/v1/access", Scope.READ, request -> Response.json(service.access())),
-                Endpoint.of("GET", "/v1/access/check", Scope.READ, this::check));
+                Endpoint.of("GET", "/v1/access/check", Scope.READ, this::checkAccess));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "settings";
     }
 
     private Response config(Request request) throws InterruptedException {
-        if (request.flag(NodeQuestions.HERE)) {
+        if (request.flag(NodeBroadcaster.LOCAL_ONLY)) {
             return Response.json(new Config(service.groups(), List.of()));
         }
-        NodeQuestions.Answers answers = nodes.ask("/v1/settings", request);
+        NodeBroadcaster.Responses responses = nodes.broadcast("/v1/settings", request);
         Map<String, Map<String, String>> values = new TreeMap<>(); // Keyed by setting, then by node.
-        answers.bodies().forEach((node, body) -> {
+        responses.bodies().forEach((node, body) -> {
             for (JsonNode group : body.path("groups")) {
                 for (JsonNode setting : group.path("settings")) {
                     if (setting.path("value").isTextual()) {
@@ -95,51 +95,52 @@ public final class SettingsEndpoints implements EndpointGroup {
             groups.add(new SettingGroup(
                     group.name(),
                     group.settings().stream()
-                            .map(own -> own.with(others(own, values.getOrDefault(own.name(), Map.of()))))
+                            .map(local -> local.withPeerValues(
+                                    differingValues(local, values.getOrDefault(local.name(), Map.of()))))
                             .toList()));
         }
-        return Response.json(new Config(groups, answers.missing()));
+        return Response.json(new Config(groups, responses.missing()));
     }
 
-    private static Map<String, String> others(SettingGroup.One own, Map<String, String> values) {
-        Map<String, String> others = new TreeMap<>(values);
-        others.values().removeIf(value -> value.equals(own.value()));
-        return others;
+    private static Map<String, String> differingValues(SettingGroup.SettingView local, Map<String, String> values) {
+        Map<String, String> differing = new TreeMap<>(values);
+        differing.values().removeIf(value -> value.equals(local.value()));
+        return differing;
     }
 
     private Response change(Request request) throws InterruptedException {
-        Map<String, Optional<String>> values = values(request.json());
+        Map<String, Optional<String>> values = parseValues(request.json());
         ChangedSettings next =
-                service.changedBy(values, Long.parseLong(monitor.view().epoch()));
-        List<String> texts = new ArrayList<>();
-        values.forEach((name, value) ->
-                texts.add(name + value.map(text -> " is " + text).orElse(" is reset to each node's startup value")));
+                service.prepareChange(values, Long.parseLong(monitor.view().epoch()));
+        List<String> descriptions = new ArrayList<>();
+        values.forEach((name, value) -> descriptions.add(
+                name + value.map(text -> " is " + text).orElse(" is reset to each node's startup value")));
         if (request.dryRun()) {
             Preview.Builder checks = new Preview.Builder();
-            texts.forEach(text -> checks.ok(text + " on all nodes, effective immediately."));
+            descriptions.forEach(text -> checks.ok(text + " on all nodes, effective immediately."));
             return Response.json(checks.build());
         }
-        service.take(next);
-        monitor.happened(
+        service.applyIfNewer(next);
+        monitor.recordEvent(
                 "settings",
                 "info",
                 null,
-                String.join(", ", texts),
+                String.join(", ", descriptions),
                 "Changed by " + request.caller().name() + ".");
-        return Response.json(new Changed(next.values(), awaitEverywhere(next)));
+        return Response.json(new Changed(next.values(), awaitPropagation(next)));
     }
 
     /** Waits for all nodes to receive the settings, and returns the nodes that did not receive them in time. */
-    private List<String> awaitEverywhere(ChangedSettings next) throws InterruptedException {
-        long began = System.nanoTime();
-        while (monitor.awaitsSettings(next) && System.nanoTime() - began < SPREADS_NANOS) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-            monitor.ask();
+    private List<String> awaitPropagation(ChangedSettings next) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (monitor.isPropagating(next) && System.nanoTime() - startNanos < PROPAGATION_TIMEOUT_NANOS) {
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+            monitor.requestReports();
         }
-        return monitor.without(next);
+        return monitor.peersWithout(next);
     }
 
-    private static Map<String, Optional<String>> values(JsonNode body) {
+    private static Map<String, Optional<String>> parseValues(JsonNode body) {
         if (!body.isObject() || body.isEmpty()) {
             throw new ProblemException(
                     Problem.badRequest("the request body contains no settings (expected: {\"NAME\": \"value\", …})"));
@@ -159,8 +160,8 @@ public final class SettingsEndpoints implements EndpointGroup {
         return values;
     }
 
-    private Response check(Request request) {
-        Optional<String> rule = service.rule(request.query("address").orElse(""));
+    private Response checkAccess(Request request) {
+        Optional<String> rule = service.findRule(request.query("address").orElse(""));
         return Response.json(new Check(rule.orElse(null), rule.isPresent() ? service.ports() : List.of()));
     }
 }

@@ -11,10 +11,10 @@ import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.query.CsvResultWriter;
 import io.shareddb.api.admin.query.DatabaseList;
 import io.shareddb.api.admin.query.JsonResultWriter;
+import io.shareddb.api.admin.query.QueryExecution;
 import io.shareddb.api.admin.query.QueryRequest;
-import io.shareddb.api.admin.query.QueryRun;
 import io.shareddb.api.admin.query.ResultWriter;
-import io.shareddb.api.admin.query.RowChanges;
+import io.shareddb.api.admin.query.RowEditor;
 import io.shareddb.api.admin.query.RowFilter;
 import io.shareddb.api.admin.query.RowKey;
 import io.shareddb.api.admin.query.RowOrder;
@@ -42,16 +42,16 @@ import java.util.function.Function;
  * The endpoints for databases, tables, rows and queries. They run on the node that receives the request. Thread-safe.
  */
 public final class DataEndpoints implements EndpointGroup {
-    private static final String TABLE = "/v1/databases/{database}/tables/{table}";
-    private static final String ROW = TABLE + "/rows/{row}";
+    private static final String TABLE_PATH = "/v1/databases/{database}/tables/{table}";
+    private static final String ROW_PATH = TABLE_PATH + "/rows/{row}";
 
-    private static final Set<String> SYSTEM =
+    private static final Set<String> SYSTEM_DATABASES =
             Set.of("mysql", "information_schema", "performance_schema", "sys", "shareddb");
     private static final Set<String> ROW_FIELDS = Set.of("values", "expected");
 
     private static final int DEFAULT_PAGE_ROWS = 100;
     private static final int MAX_PAGE_ROWS = 10_000;
-    private static final int USUAL_ROWS = 1000;
+    private static final int DEFAULT_QUERY_ROWS = 1000;
 
     /**
      * The size limit of a JSON document, which is buffered completely before it is sent. Larger results must be
@@ -61,16 +61,16 @@ public final class DataEndpoints implements EndpointGroup {
 
     private final SqlConnections connections;
 
-    private final Function<String, SqlConnections> past;
+    private final Function<String, SqlConnections> pointInTimeConnections;
 
     /**
      * Creates the endpoints.
      *
      * @param connections opens connections to the current data
-     * @param past returns connections to the data as of a sequence number
+     * @param pointInTimeConnections returns connections to the data as of a sequence number
      */
-    public DataEndpoints(SqlConnections connections, Function<String, SqlConnections> past) {
-        this.past = past;
+    public DataEndpoints(SqlConnections connections, Function<String, SqlConnections> pointInTimeConnections) {
+        this.pointInTimeConnections = pointInTimeConnections;
         this.connections = connections;
     }
 
@@ -84,25 +84,25 @@ public final class DataEndpoints implements EndpointGroup {
                         reading((session, request) -> Response.json(DatabaseList.read(session.connection())))),
                 Endpoint.of(
                         "GET",
-                        TABLE,
+                        TABLE_PATH,
                         Scope.READ,
                         reading((session, request) ->
                                 Response.json(table(session, request).withForeignKeys(session.connection())))),
-                Endpoint.of("GET", TABLE + "/rows", Scope.READ, reading(DataEndpoints::rows)),
+                Endpoint.of("GET", TABLE_PATH + "/rows", Scope.READ, reading(DataEndpoints::rows)),
                 Endpoint.of(
                         "POST",
-                        TABLE + "/rows",
+                        TABLE_PATH + "/rows",
                         Scope.WRITE,
                         writing((session, request) ->
-                                response(new RowChanges(session, table(session, request), request.dryRun())
-                                        .insert(object(request, "values"))))),
-                Endpoint.of("PATCH", ROW, Scope.WRITE, writing(DataEndpoints::update)),
-                Endpoint.of("DELETE", ROW, Scope.WRITE, writing(DataEndpoints::delete)),
+                                toResponse(new RowEditor(session, table(session, request), request.dryRun())
+                                        .insert(objectField(request, "values"))))),
+                Endpoint.of("PATCH", ROW_PATH, Scope.WRITE, writing(DataEndpoints::update)),
+                Endpoint.of("DELETE", ROW_PATH, Scope.WRITE, writing(DataEndpoints::delete)),
                 Endpoint.of("POST", "/v1/query", Scope.READ, this::query));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "data";
     }
 
@@ -111,26 +111,26 @@ public final class DataEndpoints implements EndpointGroup {
     }
 
     private Endpoint.Handler reading(Task task) {
-        return request -> with(connections, SqlConnections.Options.reading(), request, task);
+        return request -> withSession(connections, SqlConnections.Options.readOnly(), request, task);
     }
 
     private Endpoint.Handler writing(Task task) {
-        return request -> with(connections, SqlConnections.Options.writing(), request, task);
+        return request -> withSession(connections, SqlConnections.Options.readWrite(), request, task);
     }
 
-    private static Response with(SqlConnections connections, SqlConnections.Options options, Request request, Task task)
-            throws IOException {
+    private static Response withSession(
+            SqlConnections connections, SqlConnections.Options options, Request request, Task task) throws IOException {
         try (SqlSession session = open(connections, options, request)) {
             try {
                 return task.execute(session, request);
             } catch (SQLException e) {
-                throw problem(session, options, e);
+                throw toProblem(session, options, e);
             }
         }
     }
 
     private SqlConnections connectionsFor(QueryRequest query) {
-        return query.atSeq().isEmpty() ? connections : past.apply(query.atSeq());
+        return query.atSeq().isEmpty() ? connections : pointInTimeConnections.apply(query.atSeq());
     }
 
     private static SqlSession open(SqlConnections connections, SqlConnections.Options options, Request request) {
@@ -141,7 +141,7 @@ public final class DataEndpoints implements EndpointGroup {
         }
     }
 
-    private static ProblemException problem(SqlSession session, SqlConnections.Options options, SQLException error) {
+    private static ProblemException toProblem(SqlSession session, SqlConnections.Options options, SQLException error) {
         return session.isExpired()
                 ? new ProblemException(new Problem(
                         504,
@@ -158,25 +158,25 @@ public final class DataEndpoints implements EndpointGroup {
      * privileges would limit it. Such a token therefore cannot read system tables, which contain password hashes, or
      * execute arbitrary statements.
      */
-    private static void checkBounded(Request request, boolean allowed, String what) {
+    private static void checkTokenAccess(Request request, boolean allowed, String subject) {
         Caller caller = request.caller();
         if (caller.login() == null && !caller.scope().includes(Scope.ADMIN) && !allowed) {
             throw new ProblemException(
-                    Problem.forbidden(what + " requires a database account or an API token with the scope admin"));
+                    Problem.forbidden(subject + " requires a database account or an API token with the scope admin"));
         }
     }
 
     private static TableStructure table(SqlSession session, Request request) throws SQLException {
         String database = request.path("database").toLowerCase(Locale.ROOT);
-        checkBounded(request, !SYSTEM.contains(database), "the database " + database);
+        checkTokenAccess(request, !SYSTEM_DATABASES.contains(database), "the database " + database);
         return TableStructure.read(session.connection(), request.path("database"), request.path("table"));
     }
 
-    private static JsonNode object(Request request, String name) {
-        return object(Values.read(request.body()), name);
+    private static JsonNode objectField(Request request, String name) {
+        return objectField(Values.read(request.body()), name);
     }
 
-    private static JsonNode object(JsonNode body, String name) {
+    private static JsonNode objectField(JsonNode body, String name) {
         body.fieldNames().forEachRemaining(field -> {
             if (!ROW_FIELDS.contains(field)) {
                 throw new ProblemException(Problem.badRequest(field + " (expected: one of " + ROW_FIELDS + ")"));
@@ -194,27 +194,27 @@ public final class DataEndpoints implements EndpointGroup {
 
     private static Response rows(SqlSession session, Request request) throws SQLException, IOException {
         RowPage page = page(table(session, request), request);
-        return watched(request, session, () -> SpooledDocument.of(out -> page.write(session, out)));
+        return cancelOnDisconnect(request, session, () -> SpooledDocument.of(out -> page.write(session, out)));
     }
 
     private static Response update(SqlSession session, Request request) throws SQLException, IOException {
         JsonNode body = Values.read(request.body());
         TableStructure table = table(session, request);
-        return response(new RowChanges(session, table, request.dryRun())
+        return toResponse(new RowEditor(session, table, request.dryRun())
                 .update(
-                        RowKey.of(table, request.encodedPath("row"), Request::decoded),
-                        object(body, "values"),
-                        object(body, "expected")));
+                        RowKey.of(table, request.encodedPath("row"), Request::percentDecode),
+                        objectField(body, "values"),
+                        objectField(body, "expected")));
     }
 
     private static Response delete(SqlSession session, Request request) throws SQLException, IOException {
         TableStructure table = table(session, request);
-        return response(new RowChanges(session, table, request.dryRun())
-                .delete(RowKey.of(table, request.encodedPath("row"), Request::decoded)));
+        return toResponse(new RowEditor(session, table, request.dryRun())
+                .delete(RowKey.of(table, request.encodedPath("row"), Request::percentDecode)));
     }
 
     private Response query(Request request) throws IOException {
-        checkBounded(request, false, "a statement");
+        checkTokenAccess(request, false, "a statement");
         String accepted =
                 // Media types listed after JSON are ignored, because the first one wins.
                 request.accept().toLowerCase(Locale.ROOT).replaceFirst("application/json.*", "");
@@ -225,12 +225,12 @@ public final class DataEndpoints implements EndpointGroup {
             boolean formulas = request.flag("formulas");
             return stream(request, "text/csv; charset=utf-8", out -> new CsvResultWriter(out, formulas));
         }
-        QueryRequest query = QueryRequest.of(request.caller(), request.body(), USUAL_ROWS);
-        return with(connectionsFor(query), query.options(), request, (session, same) -> {
-            SpooledDocument.Content result = out -> new QueryRun(session, query)
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), DEFAULT_QUERY_ROWS);
+        return withSession(connectionsFor(query), query.options(), request, (session, ignored) -> {
+            SpooledDocument.Content result = out -> new QueryExecution(session, query)
                     .execute()
                     .writeTo(new JsonResultWriter(out, false, MAX_DOCUMENT_BYTES));
-            return watched(request, session, () -> SpooledDocument.of(result));
+            return cancelOnDisconnect(request, session, () -> SpooledDocument.of(result));
         });
     }
 
@@ -239,13 +239,13 @@ public final class DataEndpoints implements EndpointGroup {
     }
 
     /** Runs {@code execution} and cancels its statement if the client disconnects. */
-    private static <T> T watched(Request request, SqlSession session, Execution<T> execution)
+    private static <T> T cancelOnDisconnect(Request request, SqlSession session, Execution<T> execution)
             throws SQLException, IOException {
-        Runnable end = request.client().onHangUp(session::cancel);
+        Runnable unregister = request.client().onDisconnect(session::cancel);
         try {
             return execution.execute();
         } finally {
-            end.run();
+            unregister.run();
         }
     }
 
@@ -261,7 +261,8 @@ public final class DataEndpoints implements EndpointGroup {
         QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0);
         SqlSession session = open(connectionsFor(query), query.options(), request);
         try {
-            QueryRun.Executed executed = watched(request, session, () -> new QueryRun(session, query).execute());
+            QueryExecution.PendingResult executed =
+                    cancelOnDisconnect(request, session, () -> new QueryExecution(session, query).execute());
             return new Response.Streamed(mediaType, Map.of(), out -> {
                 try (session) {
                     executed.writeTo(format.writer(out));
@@ -270,7 +271,7 @@ public final class DataEndpoints implements EndpointGroup {
                 }
             });
         } catch (SQLException e) {
-            ProblemException problem = problem(session, query.options(), e);
+            ProblemException problem = toProblem(session, query.options(), e);
             session.close();
             throw problem;
         } catch (IOException | RuntimeException e) {
@@ -291,15 +292,15 @@ public final class DataEndpoints implements EndpointGroup {
                 request.query("maxValueBytes", 0, 0, Integer.MAX_VALUE));
     }
 
-    private static Response response(RowChanges.Result result) {
-        if (result instanceof RowChanges.DryRun dryRun) {
+    private static Response toResponse(RowEditor.Result result) {
+        if (result instanceof RowEditor.DryRun dryRun) {
             return Response.preview(dryRun.effect());
         }
-        if (result instanceof RowChanges.Conflict conflict) {
+        if (result instanceof RowEditor.Conflict conflict) {
             ObjectNode body = ClusterJson.mapper().valueToTree(conflict.problem());
             body.set("current", conflict.current());
-            return new Response.Whole(conflict.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(body), Map.of());
+            return new Response.Buffered(conflict.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(body), Map.of());
         }
-        return Response.json(result instanceof RowChanges.Inserted ? 201 : 200, result);
+        return Response.json(result instanceof RowEditor.Inserted ? 201 : 200, result);
     }
 }

@@ -69,13 +69,13 @@ final class SpooledDocument extends OutputStream {
     }
 
     private Response response() {
-        FileChannel beginning = file;
-        if (beginning == null) {
-            return new Response.Whole(200, MEDIA_TYPE, buffer.toByteArray(), Map.of());
+        FileChannel spillFile = file;
+        if (spillFile == null) {
+            return new Response.Buffered(200, MEDIA_TYPE, buffer.toByteArray(), Map.of());
         }
         return new Response.Streamed(MEDIA_TYPE, Map.of(), out -> {
-            try (beginning) {
-                Channels.newInputStream(beginning.position(0)).transferTo(out);
+            try (spillFile) {
+                Channels.newInputStream(spillFile.position(0)).transferTo(out);
                 buffer.writeTo(out);
             }
         });

@@ -26,19 +26,19 @@ import java.util.function.Supplier;
  * pace, so nothing is queued and a slow reader never delays a commit. Thread-safe.
  */
 public final class ChangeEndpoints implements EndpointGroup {
-    private static final String EVENTS = "text/event-stream";
-    private static final String LINES = "application/x-ndjson";
+    private static final String EVENT_STREAM = "text/event-stream";
+    private static final String NDJSON = "application/x-ndjson";
 
     /** Limits readers to a quarter of the server's threads. */
     private static final int MAX_READERS = 8;
 
-    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
-    private static final Duration CATCH_UP = Duration.ofSeconds(2);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
     private final Supplier<Optional<LogArchive>> archive;
-    private final BooleanSupplier cutOff;
+    private final BooleanSupplier isolated;
     private final ChangeDecoder decoder = new ChangeDecoder();
-    private final Semaphore readers = new Semaphore(MAX_READERS);
+    private final Semaphore readerPermits = new Semaphore(MAX_READERS);
 
     /** The transactions {@code from} to {@code to}, both inclusive. */
     private record Selection(LogArchive log, long from, long to, TableFilter tables) {}
@@ -47,11 +47,11 @@ public final class ChangeEndpoints implements EndpointGroup {
      * Creates the endpoint for this node's log.
      *
      * @param archive supplies the log; empty until the node has joined a cluster
-     * @param cutOff returns whether the node has had no leader for so long that readers should use another node
+     * @param isolated returns whether the node has had no leader for so long that readers should use another node
      */
-    public ChangeEndpoints(Supplier<Optional<LogArchive>> archive, BooleanSupplier cutOff) {
+    public ChangeEndpoints(Supplier<Optional<LogArchive>> archive, BooleanSupplier isolated) {
         this.archive = archive;
-        this.cutOff = cutOff;
+        this.isolated = isolated;
     }
 
     @Override
@@ -60,40 +60,42 @@ public final class ChangeEndpoints implements EndpointGroup {
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "changes";
     }
 
     private Response changes(Request request) throws InterruptedException {
-        boolean events = request.accept().contains(EVENTS);
-        Selection selection = select(request, request.query("follow").isPresent() ? request.flag("follow") : events);
-        return new Response.Streamed(events ? EVENTS : LINES, Map.of("X-Accel-Buffering", "no"), out -> {
-            if (!readers.tryAcquire()) {
-                throw new ProblemException(
-                        Problem.busy(MAX_READERS + " clients are already reading the change stream from this node"));
-            }
-            try {
-                stream(selection, new ChangeWriter(out, events));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
-            } finally {
-                readers.release();
-            }
-        });
+        boolean serverSentEvents = request.accept().contains(EVENT_STREAM);
+        Selection selection =
+                select(request, request.query("follow").isPresent() ? request.flag("follow") : serverSentEvents);
+        return new Response.Streamed(
+                serverSentEvents ? EVENT_STREAM : NDJSON, Map.of("X-Accel-Buffering", "no"), out -> {
+                    if (!readerPermits.tryAcquire()) {
+                        throw new ProblemException(Problem.busy(
+                                MAX_READERS + " clients are already reading the change stream from this node"));
+                    }
+                    try {
+                        stream(selection, new ChangeWriter(out, serverSentEvents));
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                        throw new IOException("interrupted", e);
+                    } finally {
+                        readerPermits.release();
+                    }
+                });
     }
 
     private Selection select(Request request, boolean follow) throws InterruptedException {
-        TableFilter tables = tables(request);
+        TableFilter tables = tableFilter(request);
         LogArchive log = archive.get()
-                .filter(any -> !cutOff.getAsBoolean())
+                .filter(any -> !isolated.getAsBoolean())
                 .orElseThrow(
                         () -> new ProblemException(Problem.unavailable("this node has no leader; try another node")));
-        long from = seq(request, Request.LAST_EVENT_ID, 0)
+        long from = seqParameter(request, Request.LAST_EVENT_ID, 0)
                 .map(last -> last + 1)
-                .or(() -> seq(request, "from", 1))
+                .or(() -> seqParameter(request, "from", 1))
                 .orElse(log.committed().seq() + 1);
-        long to = seq(request, "to", from - 1).orElse(Long.MAX_VALUE);
+        long to = seqParameter(request, "to", from - 1).orElse(Long.MAX_VALUE);
         if (from < log.firstSeq()) {
             throw new ProblemException(new Problem(
                     410,
@@ -102,7 +104,7 @@ public final class ChangeEndpoints implements EndpointGroup {
                     "the transaction history of this node starts at " + log.firstSeq(),
                     "Try another node, or start from a new copy of the data."));
         }
-        if (!ArchiveTail.await(log, from - 1, CATCH_UP)) {
+        if (!ArchiveTail.await(log, from - 1, CATCH_UP_TIMEOUT)) {
             throw new ProblemException(new Problem(
                     409,
                     "ahead-of-history",
@@ -115,7 +117,7 @@ public final class ChangeEndpoints implements EndpointGroup {
                 log, from, follow ? to : Math.min(to, log.committed().seq()), tables);
     }
 
-    private static TableFilter tables(Request request) {
+    private static TableFilter tableFilter(Request request) {
         try {
             return TableFilter.parse(request.query("tables").orElse(""));
         } catch (IllegalArgumentException e) {
@@ -123,11 +125,11 @@ public final class ChangeEndpoints implements EndpointGroup {
         }
     }
 
-    private static Optional<Long> seq(Request request, String name, long least) {
+    private static Optional<Long> seqParameter(Request request, String name, long min) {
         return request.query(name).map(text -> {
-            if (!text.matches("\\d{1,18}") || Long.parseLong(text) < least) {
-                throw new ProblemException(Problem.badRequest(
-                        name + ": " + text + " (expected: a sequence number from " + least + " on)"));
+            if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min) {
+                throw new ProblemException(
+                        Problem.badRequest(name + ": " + text + " (expected: a sequence number from " + min + " on)"));
             }
             return Long.parseLong(text);
         });
@@ -136,23 +138,23 @@ public final class ChangeEndpoints implements EndpointGroup {
     private void stream(Selection selection, ChangeWriter writer) throws IOException, InterruptedException {
         long seq = selection.from() - 1;
         try (ArchiveTail tail = new ArchiveTail(selection.log(), selection.from())) {
-            writer.progress("position", seq);
-            long reportedNanos = System.nanoTime();
+            writer.writeProgress("position", seq);
+            long lastHeartbeatNanos = System.nanoTime();
             while (seq < selection.to()) {
                 TransactionRecord next = tail.next(writer::flush);
                 if (next != null) {
                     writer.begin(next);
                     writer.commit(decoder.decode(next, selection.tables(), writer));
                     seq = next.seq();
-                } else if (cutOff.getAsBoolean()) {
+                } else if (isolated.getAsBoolean()) {
                     throw new IOException("this node has no leader");
                 }
-                if (System.nanoTime() - reportedNanos >= HEARTBEAT.toNanos()) {
-                    writer.progress("position", seq);
-                    reportedNanos = System.nanoTime();
+                if (System.nanoTime() - lastHeartbeatNanos >= HEARTBEAT_INTERVAL.toNanos()) {
+                    writer.writeProgress("position", seq);
+                    lastHeartbeatNanos = System.nanoTime();
                 }
             }
         }
-        writer.progress("end", seq);
+        writer.writeProgress("end", seq);
     }
 }

@@ -32,26 +32,26 @@ record ChangeView(
         List<String> columns,
         @Nullable List<@Nullable Object> before,
         @Nullable List<@Nullable Object> after) {
-    private static final long LARGEST_NUMBER = 1L << 53;
+    private static final long MAX_EXACT_INTEGER = 1L << 53;
 
     static ChangeView of(RowChange change) {
         List<@Nullable Object> before = change.change().before();
         List<@Nullable Object> after = change.change().after();
-        List<@Nullable Object> present = Objects.requireNonNull(after == null ? before : after);
+        List<@Nullable Object> row = Objects.requireNonNull(after == null ? before : after);
         return new ChangeView(
                 change.table().name(),
                 change.change().kind().name().toLowerCase(Locale.ROOT),
-                RowKeys.text(change.table(), present),
-                names(change.table().columns()),
-                values(before),
-                values(after));
+                RowKeys.format(change.table(), row),
+                columnNames(change.table().columns()),
+                toJsonValues(before),
+                toJsonValues(after));
     }
 
     /**
      * Returns the column names, with placeholders for missing ones. The binlog of an external engine may lack column
      * names.
      */
-    private static List<String> names(List<RowColumn> columns) {
+    private static List<String> columnNames(List<RowColumn> columns) {
         List<String> names = new ArrayList<>();
         for (RowColumn column : columns) {
             names.add(column.name().isEmpty() ? "column " + (names.size() + 1) : column.name());
@@ -59,19 +59,19 @@ record ChangeView(
         return names;
     }
 
-    private static @Nullable List<@Nullable Object> values(@Nullable List<@Nullable Object> row) {
+    private static @Nullable List<@Nullable Object> toJsonValues(@Nullable List<@Nullable Object> row) {
         if (row == null) {
             return null;
         }
         List<@Nullable Object> values = new ArrayList<>(row.size());
-        row.forEach(value -> values.add(json(value)));
+        row.forEach(value -> values.add(toJsonValue(value)));
         return values;
     }
 
     /** Converts a value to the JSON form that table rows use. Numbers that JavaScript would round become strings. */
-    private static @Nullable Object json(@Nullable Object value) {
+    private static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Long number) {
-            return Math.abs(number) <= LARGEST_NUMBER ? (Object) number : number.toString();
+            return Math.abs(number) <= MAX_EXACT_INTEGER ? (Object) number : number.toString();
         }
         if (value instanceof BigInteger number) {
             return number.toString();

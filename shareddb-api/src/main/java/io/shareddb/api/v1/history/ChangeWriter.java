@@ -24,29 +24,29 @@ import org.jspecify.annotations.Nullable;
 /** Writes the records of one change stream, as server-sent events or as newline-delimited JSON. Not thread-safe. */
 final class ChangeWriter implements ChangeDecoder.Listener {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final long LARGEST_NUMBER = 1L << 53;
+    private static final long MAX_EXACT_INTEGER = 1L << 53;
 
     /**
      * The maximum total number of columns in the schema cache. Above it, the cache is cleared and schemas are sent
      * again.
      */
-    private static final int MAX_COLUMNS = 5_000;
+    private static final int MAX_CACHED_COLUMNS = 5_000;
 
     private final JsonGenerator json;
-    private final boolean events;
+    private final boolean serverSentEvents;
     private final Map<List<String>, TableMapEvent> schemas = new HashMap<>();
-    private int columns;
+    private int cachedColumns;
     private long seq;
-    private @Nullable TransactionRecord unannounced;
+    private @Nullable TransactionRecord pendingBegin;
 
     /**
      * Creates a writer.
      *
-     * @param events true for server-sent events, false for newline-delimited JSON
+     * @param serverSentEvents true for server-sent events, false for newline-delimited JSON
      */
-    ChangeWriter(OutputStream out, boolean events) throws IOException {
+    ChangeWriter(OutputStream out, boolean serverSentEvents) throws IOException {
         this.json = JSON.createGenerator(out).setRootValueSeparator(null);
-        this.events = events;
+        this.serverSentEvents = serverSentEvents;
     }
 
     /**
@@ -55,28 +55,28 @@ final class ChangeWriter implements ChangeDecoder.Listener {
      */
     void begin(TransactionRecord transaction) {
         seq = transaction.seq();
-        unannounced = transaction;
+        pendingBegin = transaction;
     }
 
     void commit(boolean prepared) throws IOException {
-        if (unannounced == null) {
-            open("commit");
+        if (pendingBegin == null) {
+            startRecord("commit");
             if (prepared) {
                 json.writeBooleanField("prepared", true);
             }
-            close(true);
+            endRecord(true);
         }
-        unannounced = null;
+        pendingBegin = null;
     }
 
     /**
-     * Writes and flushes a record of {@code type} which reports that all transactions up to {@code reached} have been
+     * Writes and flushes a record of {@code type} which reports that all transactions up to {@code reachedSeq} have been
      * sent.
      */
-    void progress(String type, long reached) throws IOException {
-        seq = reached;
-        open(type);
-        close(true);
+    void writeProgress(String type, long reachedSeq) throws IOException {
+        seq = reachedSeq;
+        startRecord(type);
+        endRecord(true);
         flush();
     }
 
@@ -85,23 +85,23 @@ final class ChangeWriter implements ChangeDecoder.Listener {
     }
 
     @Override
-    public void row(TableMapEvent table, RowsEvent.Change change) throws IOException {
-        TableMapEvent known = schemas.put(List.of(table.database(), table.table()), table);
-        if (known == null
-                || !known.columns().equals(table.columns())
-                || !known.key().equals(table.key())) {
-            schema(table);
+    public void onRow(TableMapEvent table, RowsEvent.Change change) throws IOException {
+        TableMapEvent cached = schemas.put(List.of(table.database(), table.table()), table);
+        if (cached == null
+                || !cached.columns().equals(table.columns())
+                || !cached.key().equals(table.key())) {
+            writeSchema(table);
         }
-        open(change.kind().name().toLowerCase(Locale.ROOT));
-        name(table);
-        image("before", table, change.before());
-        image("after", table, change.after());
-        close(false);
+        startRecord(change.kind().name().toLowerCase(Locale.ROOT));
+        writeTableName(table);
+        writeRowImage("before", table, change.before());
+        writeRowImage("after", table, change.after());
+        endRecord(false);
     }
 
-    private void schema(TableMapEvent table) throws IOException {
-        open("schema");
-        name(table);
+    private void writeSchema(TableMapEvent table) throws IOException {
+        startRecord("schema");
+        writeTableName(table);
         json.writeArrayFieldStart("columns");
         for (int i = 0; i < table.columns().size(); i++) {
             json.writeStartObject();
@@ -115,11 +115,11 @@ final class ChangeWriter implements ChangeDecoder.Listener {
             json.writeString(columnName(table, column));
         }
         json.writeEndArray();
-        close(false);
-        columns += table.columns().size();
-        if (columns > MAX_COLUMNS) {
+        endRecord(false);
+        cachedColumns += table.columns().size();
+        if (cachedColumns > MAX_CACHED_COLUMNS) {
             schemas.clear();
-            columns = 0;
+            cachedColumns = 0;
         }
     }
 
@@ -128,7 +128,8 @@ final class ChangeWriter implements ChangeDecoder.Listener {
         return name.isEmpty() ? "column " + (column + 1) : name;
     }
 
-    private void image(String field, TableMapEvent table, @Nullable List<@Nullable Object> values) throws IOException {
+    private void writeRowImage(String field, TableMapEvent table, @Nullable List<@Nullable Object> values)
+            throws IOException {
         if (values == null) {
             return;
         }
@@ -136,14 +137,14 @@ final class ChangeWriter implements ChangeDecoder.Listener {
         for (int i = 0; i < values.size(); i++) {
             if (values.get(i) != RowValue.ABSENT) {
                 json.writeFieldName(columnName(table, i));
-                value(values.get(i));
+                writeValue(values.get(i));
             }
         }
         json.writeEndObject();
     }
 
     /** Writes a column value. As elsewhere in the API, numbers that JavaScript would round become strings. */
-    private void value(@Nullable Object value) throws IOException {
+    private void writeValue(@Nullable Object value) throws IOException {
         if (value instanceof Bytes bytes) {
             json.writeStartObject();
             json.writeBinaryField("base64", bytes.toByteArray());
@@ -151,7 +152,7 @@ final class ChangeWriter implements ChangeDecoder.Listener {
         } else if (value instanceof BigDecimal number) {
             json.writeString(number.toPlainString());
         } else if (value instanceof BigInteger
-                || (value instanceof Long whole && (whole > LARGEST_NUMBER || whole < -LARGEST_NUMBER))) {
+                || (value instanceof Long integer && (integer > MAX_EXACT_INTEGER || integer < -MAX_EXACT_INTEGER))) {
             json.writeString(String.valueOf(value));
         } else {
             json.writeObject(value);
@@ -159,39 +160,39 @@ final class ChangeWriter implements ChangeDecoder.Listener {
     }
 
     @Override
-    public void statement(LoggedSql statement) throws IOException {
-        open("statement");
+    public void onStatement(LoggedSql statement) throws IOException {
+        startRecord("statement");
         json.writeStringField("database", statement.database());
         json.writeStringField("sql", statement.withoutPasswords());
-        close(false);
+        endRecord(false);
     }
 
     @Override
-    public void omitted(@Nullable TableMapEvent table, String reason) throws IOException {
-        open("omitted");
+    public void onOmitted(@Nullable TableMapEvent table, String reason) throws IOException {
+        startRecord("omitted");
         if (table != null) {
-            name(table);
+            writeTableName(table);
         }
         json.writeStringField("reason", reason);
-        close(false);
+        endRecord(false);
     }
 
-    private void name(TableMapEvent table) throws IOException {
+    private void writeTableName(TableMapEvent table) throws IOException {
         json.writeStringField("database", table.database());
         json.writeStringField("table", table.table());
     }
 
-    private void open(String type) throws IOException {
-        TransactionRecord transaction = unannounced;
+    private void startRecord(String type) throws IOException {
+        TransactionRecord transaction = pendingBegin;
         if (transaction != null) {
-            unannounced = null;
-            open("begin");
+            pendingBegin = null;
+            startRecord("begin");
             json.writeStringField(
                     "at", Instant.ofEpochMilli(transaction.timestampMillis()).toString());
             json.writeStringField("gtid", transaction.gtid().text());
-            close(false);
+            endRecord(false);
         }
-        if (events) {
+        if (serverSentEvents) {
             json.writeRaw("data: ");
         }
         json.writeStartObject();
@@ -204,10 +205,10 @@ final class ChangeWriter implements ChangeDecoder.Listener {
      *
      * @param resumable whether a reader that has received this record can resume with the next transaction
      */
-    private void close(boolean resumable) throws IOException {
+    private void endRecord(boolean resumable) throws IOException {
         json.writeEndObject();
         json.writeRaw('\n');
-        if (events) {
+        if (serverSentEvents) {
             json.writeRaw(resumable ? "id: " + seq + "\n\n" : "\n");
         }
     }

@@ -5,7 +5,7 @@ import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.history.OnConflict;
-import io.shareddb.api.admin.history.Reversal;
+import io.shareddb.api.admin.history.TransactionUndo;
 import io.shareddb.api.admin.query.SqlConnections;
 import io.shareddb.api.admin.query.SqlProblems;
 import io.shareddb.api.admin.query.SqlSession;
@@ -46,21 +46,21 @@ import org.jspecify.annotations.Nullable;
  * tables. Thread-safe.
  */
 public final class HistoryEndpoints implements EndpointGroup {
-    static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+    static final Caller CLUSTER_CALLER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
 
-    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+    private static final Instant MAX_TIME = Instant.parse("9999-12-31T23:59:59Z");
     private static final int BUCKETS = 120;
-    private static final int WAIT_SECONDS = 15;
-    private static final int PAGE_BYTES = 2 << 20;
-    private static final int ROW_BYTES = 64 << 10;
-    private static final SqlConnections.Options UNDOING =
+    private static final int PERMIT_TIMEOUT_SECONDS = 15;
+    private static final int MAX_PAGE_BYTES = 2 << 20;
+    private static final int MAX_ROW_BYTES = 64 << 10;
+    private static final SqlConnections.Options UNDO_OPTIONS =
             new SqlConnections.Options("", true, "node", Duration.ofMinutes(2));
 
     private final Supplier<Optional<TransactionHistory>> history;
     private final SqlConnections connections;
     private final OriginEndpoints origins;
     private final Clock clock;
-    private final Semaphore readers = new Semaphore(2, true);
+    private final Semaphore readerPermits = new Semaphore(2, true);
 
     /**
      * Creates the endpoints for this node's history.
@@ -103,14 +103,15 @@ public final class HistoryEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/transactions", Scope.OPERATE, limited(this::list)),
-                Endpoint.of("GET", "/v1/transactions/histogram", Scope.OPERATE, limited(this::chart)),
-                Endpoint.of("GET", "/v1/transactions/{seq}", Scope.OPERATE, limited(this::one)),
-                Endpoint.of("POST", "/v1/transactions/{seq}/undo", Scope.OPERATE, limited(this::revert)));
+                Endpoint.of("GET", "/v1/transactions", Scope.OPERATE, withConcurrencyLimit(this::list)),
+                Endpoint.of("GET", "/v1/transactions/histogram", Scope.OPERATE, withConcurrencyLimit(this::chart)),
+                Endpoint.of(
+                        "GET", "/v1/transactions/{seq}", Scope.OPERATE, withConcurrencyLimit(this::showTransaction)),
+                Endpoint.of("POST", "/v1/transactions/{seq}/undo", Scope.OPERATE, withConcurrencyLimit(this::undo)));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "history";
     }
 
@@ -118,25 +119,25 @@ public final class HistoryEndpoints implements EndpointGroup {
      * Wraps {@code handler} so that only two requests read the history at a time. Decoded rows can take up much of a
      * small heap.
      */
-    private Endpoint.Handler limited(Endpoint.Handler handler) {
+    private Endpoint.Handler withConcurrencyLimit(Endpoint.Handler handler) {
         return request -> {
-            if (!readers.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
+            if (!readerPermits.tryAcquire(PERMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new ProblemException(
                         Problem.busy("too many requests are reading the transaction history; try again"));
             }
             try {
                 return handler.handle(request);
             } finally {
-                readers.release();
+                readerPermits.release();
             }
         };
     }
 
     private TransactionHistory history() {
-        return history.get().orElseThrow(HistoryEndpoints::noMember);
+        return history.get().orElseThrow(HistoryEndpoints::notJoined);
     }
 
-    static ProblemException noMember() {
+    static ProblemException notJoined() {
         return new ProblemException(
                 Problem.unavailable("this node has not joined a cluster yet, so it has no transaction history"));
     }
@@ -157,22 +158,22 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     private static boolean maySeeRows(Request request, String table) {
-        return request.caller().scope() == Scope.ADMIN || !Reversal.isOfSystem(table);
+        return request.caller().scope() == Scope.ADMIN || !TransactionUndo.isSystemTable(table);
     }
 
     private Response list(Request request) throws InterruptedException, IOException {
-        TransactionHistory known = history();
+        TransactionHistory localHistory = history();
         HistoryFilter filter = filter(request);
         Period period = period(request);
-        long before = request.query("before").map(HistoryEndpoints::seq).orElse(Long.MAX_VALUE);
+        long before = request.query("before").map(HistoryEndpoints::parseSeq).orElse(Long.MAX_VALUE);
         if (request.query("to").isPresent()) {
-            before = Math.min(before, known.firstSince(period.to().toEpochMilli()));
+            before = Math.min(before, localHistory.firstSeqSince(period.to().toEpochMilli()));
         }
         Set<String> missing = new TreeSet<>();
         TransactionHistory.Selection selection = request.query("account")
-                .map(account -> origins.madeBy(account.replaceFirst("@(%|[\\d.]+)$", ""), missing))
+                .map(account -> origins.selectByAccount(account.replaceFirst("@(%|[\\d.]+)$", ""), missing))
                 .orElse(seq -> seq);
-        HistoryPage page = known.newest(
+        HistoryPage page = localHistory.findNewest(
                 filter, selection, before, period.from().toEpochMilli(), request.query("limit", 50, 1, 1000));
         List<TransactionView> items = views(page.transactions(), filter, missing);
         long next = items.size() < page.transactions().size()
@@ -182,7 +183,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                 items,
                 next == 0 ? null : String.valueOf(next),
                 page.complete(),
-                String.valueOf(known.first()),
+                String.valueOf(localHistory.firstSeq()),
                 missing));
     }
 
@@ -193,23 +194,23 @@ public final class HistoryEndpoints implements EndpointGroup {
     private List<TransactionView> views(
             List<TransactionOverview> transactions, HistoryFilter filter, Set<String> missing)
             throws InterruptedException, IOException {
-        Map<Long, OriginView> made = origins.find(
+        Map<Long, OriginView> originsBySeq = origins.find(
                 transactions.stream().map(TransactionOverview::seq).collect(Collectors.toSet()), false, missing);
         List<TransactionView> views = new ArrayList<>();
         long bytes = 0;
         for (TransactionOverview transaction : transactions) {
-            List<ChangeView> shown = null;
+            List<ChangeView> changeViews = null;
             if (filter.key().isPresent()) {
-                List<RowChange> changes = RowSearch.changes(
+                List<RowChange> changes = RowSearch.findChanges(
                         find(history(), transaction.seq()),
                         filter.table().orElseThrow(),
                         filter.key().get(),
-                        ROW_BYTES);
+                        MAX_ROW_BYTES);
                 bytes += changes.stream().mapToLong(RowChange::heapBytes).sum();
-                shown = changes.stream().map(ChangeView::of).toList();
+                changeViews = changes.stream().map(ChangeView::of).toList();
             }
-            views.add(TransactionView.of(transaction, made.get(transaction.seq()), shown));
-            if (bytes > PAGE_BYTES) {
+            views.add(TransactionView.of(transaction, originsBySeq.get(transaction.seq()), changeViews));
+            if (bytes > MAX_PAGE_BYTES) {
                 break;
             }
         }
@@ -226,20 +227,20 @@ public final class HistoryEndpoints implements EndpointGroup {
                 history().chart(from, to, BUCKETS, request.query("table"))));
     }
 
-    private Response one(Request request) throws InterruptedException, IOException {
-        TransactionRecord transaction = find(history(), seq(request.path("seq")));
+    private Response showTransaction(Request request) throws InterruptedException, IOException {
+        TransactionRecord transaction = find(history(), parseSeq(request.path("seq")));
         int offset = request.query("offset", 0, 0, Integer.MAX_VALUE);
         int limit = request.query("limit", 200, 0, 10_000);
         try {
             TransactionOverview overview = TransactionDecoder.overview(transaction, 64 << 20);
-            boolean statements = request.caller().scope() == Scope.ADMIN
+            boolean includeStatements = request.caller().scope() == Scope.ADMIN
                     || (overview.complete()
                             && overview.tables().stream().allMatch(table -> maySeeRows(request, table.name())));
             return Response.json(TransactionView.of(
                     overview,
-                    origins.find(Set.of(overview.seq()), statements, new TreeSet<>())
+                    origins.find(Set.of(overview.seq()), includeStatements, new TreeSet<>())
                             .get(overview.seq()),
-                    TransactionDecoder.changes(transaction, offset, limit, PAGE_BYTES).stream()
+                    TransactionDecoder.changes(transaction, offset, limit, MAX_PAGE_BYTES).stream()
                             .filter(change -> maySeeRows(request, change.table().name()))
                             .map(ChangeView::of)
                             .toList()));
@@ -252,17 +253,17 @@ public final class HistoryEndpoints implements EndpointGroup {
         }
     }
 
-    private Response revert(Request request) throws InterruptedException {
-        TransactionRecord transaction = find(history(), seq(request.path("seq")));
-        String asked = request.json().path("onConflict").asText("refuse");
-        OnConflict onConflict = OnConflict.of(asked)
+    private Response undo(Request request) throws InterruptedException {
+        TransactionRecord transaction = find(history(), parseSeq(request.path("seq")));
+        String requested = request.json().path("onConflict").asText("refuse");
+        OnConflict onConflict = OnConflict.of(requested)
                 .orElseThrow(() -> new ProblemException(
-                        Problem.badRequest("onConflict: " + asked + " (expected: refuse, keep or overwrite)")));
-        try (SqlSession catalog = connections.open(CLUSTER, UNDOING);
-                SqlSession session = connections.openForReplay(request.caller(), UNDOING)) {
-            Reversal reversal = new Reversal(
+                        Problem.badRequest("onConflict: " + requested + " (expected: refuse, keep or overwrite)")));
+        try (SqlSession catalog = connections.open(CLUSTER_CALLER, UNDO_OPTIONS);
+                SqlSession session = connections.openForReplay(request.caller(), UNDO_OPTIONS)) {
+            TransactionUndo undo = new TransactionUndo(
                     session, catalog.connection(), transaction, history().formatOf(transaction), onConflict);
-            return Response.json(request.dryRun() ? reversal.preview() : reversal.execute());
+            return Response.json(request.dryRun() ? undo.preview() : undo.execute());
         } catch (SQLException e) {
             throw SqlProblems.of(e);
         }
@@ -274,10 +275,10 @@ public final class HistoryEndpoints implements EndpointGroup {
                         404,
                         "no-such-transaction",
                         "Transaction " + seq + " does not exist",
-                        "the history contains transactions " + history.first() + " to " + history.last())));
+                        "the history contains transactions " + history.firstSeq() + " to " + history.lastSeq())));
     }
 
-    static long seq(String text) {
+    static long parseSeq(String text) {
         try {
             long seq = Long.parseLong(text);
             if (seq > 0) {
@@ -305,9 +306,9 @@ public final class HistoryEndpoints implements EndpointGroup {
      * {@code to}.
      */
     private Period period(Request request) {
-        Instant to = request.query("to").map(HistoryEndpoints::time).orElseGet(clock::instant);
-        Instant from = request.query("from").map(HistoryEndpoints::time).orElseGet(() -> request.query("range")
-                .map(text -> to.minus(range(text)))
+        Instant to = request.query("to").map(HistoryEndpoints::parseTime).orElseGet(clock::instant);
+        Instant from = request.query("from").map(HistoryEndpoints::parseTime).orElseGet(() -> request.query("range")
+                .map(text -> to.minus(parseRange(text)))
                 .orElse(Instant.EPOCH));
         if (!from.isBefore(to)) {
             throw new ProblemException(Problem.badRequest("from: " + from + " (expected: before " + to + ")"));
@@ -315,10 +316,10 @@ public final class HistoryEndpoints implements EndpointGroup {
         return new Period(from, to);
     }
 
-    private static Instant time(String text) {
+    private static Instant parseTime(String text) {
         try {
             Instant time = Instant.parse(text);
-            if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)) {
+            if (time.isBefore(Instant.EPOCH) || time.isAfter(MAX_TIME)) {
                 throw new ProblemException(
                         Problem.badRequest("time: " + text + " (expected: a year from 1970 to 9999)"));
             }
@@ -328,7 +329,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         }
     }
 
-    private static Duration range(String text) {
+    private static Duration parseRange(String text) {
         String unit = text.isEmpty() ? "" : text.substring(text.length() - 1);
         try {
             long number = Long.parseLong(text.substring(0, Math.max(0, text.length() - 1)));

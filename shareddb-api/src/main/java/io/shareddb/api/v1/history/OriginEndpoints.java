@@ -6,9 +6,9 @@ import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.mysql.history.TransactionHistory;
 import io.shareddb.engine.mysql.origin.OriginJournal;
 import io.shareddb.log.NodeId;
@@ -33,13 +33,13 @@ import java.util.stream.Stream;
  * the commits that it accepted as the leader. Thread-safe.
  */
 public final class OriginEndpoints implements EndpointGroup {
-    private static final int MOST = 1000;
-    private static final Duration SEARCH = Duration.ofMillis(500);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final int MAX_RESULTS = 1000;
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
 
     private final Supplier<Optional<OriginJournal>> journal;
     private final NodeRequests nodes;
-    private final Function<NodeId, String> names;
+    private final Function<NodeId, String> nodeNames;
 
     /** Origins by sequence number. */
     record Origins(Map<Long, OriginView> origins) {}
@@ -50,70 +50,72 @@ public final class OriginEndpoints implements EndpointGroup {
      * @param journal supplies the origin journal, which is absent until the node is a member
      */
     public OriginEndpoints(
-            Supplier<Optional<OriginJournal>> journal, NodeRequests nodes, Function<NodeId, String> names) {
+            Supplier<Optional<OriginJournal>> journal, NodeRequests nodes, Function<NodeId, String> nodeNames) {
         this.journal = journal;
         this.nodes = nodes;
-        this.names = names;
+        this.nodeNames = nodeNames;
     }
 
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.of("GET", "/v1/nodes/{node}/origins", Scope.ADMIN, this::origins)
-                        .at(Place.INTERNAL),
+                        .routedTo(Routing.INTERNAL),
                 Endpoint.of("GET", "/v1/nodes/{node}/commits", Scope.ADMIN, this::commits)
-                        .at(Place.INTERNAL));
+                        .routedTo(Routing.INTERNAL));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "origins";
     }
 
     private OriginJournal journal() {
-        return journal.get().orElseThrow(HistoryEndpoints::noMember);
+        return journal.get().orElseThrow(HistoryEndpoints::notJoined);
     }
 
     private Response origins(Request request) throws IOException {
         Set<Long> seqs = request.query("seqs").stream()
-                .flatMap(list -> Stream.of(list.split(",", MOST)))
-                .map(HistoryEndpoints::seq)
+                .flatMap(list -> Stream.of(list.split(",", MAX_RESULTS)))
+                .map(HistoryEndpoints::parseSeq)
                 .collect(Collectors.toSet());
-        boolean statements =
+        boolean includeStatements =
                 seqs.size() == 1 && request.query("statements").orElse("").equals("true");
-        return Response.json(new Origins(findHere(seqs, statements)));
+        return Response.json(new Origins(findLocal(seqs, includeStatements)));
     }
 
     private Response commits(Request request) throws IOException {
-        long before = request.query("before").map(HistoryEndpoints::seq).orElse(Long.MAX_VALUE);
-        return Response.json(journal().madeBy(request.query("account").orElse(""), before, MOST, SEARCH));
+        long before = request.query("before").map(HistoryEndpoints::parseSeq).orElse(Long.MAX_VALUE);
+        return Response.json(
+                journal().findByAccount(request.query("account").orElse(""), before, MAX_RESULTS, SEARCH_TIMEOUT));
     }
 
-    private Map<Long, OriginView> findHere(Set<Long> seqs, boolean statements) throws IOException {
+    private Map<Long, OriginView> findLocal(Set<Long> seqs, boolean includeStatements) throws IOException {
         Map<Long, OriginView> found = new HashMap<>();
-        String node = names.apply(nodes.own());
-        journal().find(seqs, statements).forEach((seq, origin) -> found.put(seq, OriginView.of(origin, node)));
+        String node = nodeNames.apply(nodes.localId());
+        journal().find(seqs, includeStatements).forEach((seq, origin) -> found.put(seq, OriginView.of(origin, node)));
         return found;
     }
 
     /**
      * Returns the origins of {@code seqs} from all nodes, by sequence number.
      *
-     * @param statements whether to include the recorded statements; applies only to a single transaction
-     * @param missing receives the names of the nodes that did not respond
+     * @param includeStatements whether to include the recorded statements; applies only to a single transaction
+     * @param unreachableNodes receives the names of the nodes that did not respond
      */
-    Map<Long, OriginView> find(Set<Long> seqs, boolean statements, Set<String> missing) throws IOException {
-        Map<Long, OriginView> found = findHere(seqs, statements);
-        String rest = seqs.stream()
+    Map<Long, OriginView> find(Set<Long> seqs, boolean includeStatements, Set<String> unreachableNodes)
+            throws IOException {
+        Map<Long, OriginView> found = findLocal(seqs, includeStatements);
+        String remainingSeqs = seqs.stream()
                 .filter(seq -> !found.containsKey(seq))
                 .map(String::valueOf)
                 .collect(Collectors.joining(","));
-        if (!rest.isEmpty()) {
-            askOthers(
+        if (!remainingSeqs.isEmpty()) {
+            queryPeers(
                             "/origins",
-                            Map.of("seqs", rest, "statements", String.valueOf(statements)),
+                            Map.of("seqs", remainingSeqs, "statements", String.valueOf(includeStatements)),
                             Origins.class,
-                            missing)
+                            unreachableNodes)
                     .forEach(part -> found.putAll(part.origins()));
         }
         return found;
@@ -122,20 +124,20 @@ public final class OriginEndpoints implements EndpointGroup {
     /**
      * Returns a selection of the transactions of {@code account}, for use in one search.
      *
-     * @param missing receives the names of the nodes that do not respond
+     * @param unreachableNodes receives the names of the nodes that do not respond
      */
-    TransactionHistory.Selection madeBy(String account, Set<String> missing) {
-        return new AccountSelection(account, missing);
+    TransactionHistory.Selection selectByAccount(String account, Set<String> unreachableNodes) {
+        return new AccountSelection(account, unreachableNodes);
     }
 
-    private <T> List<T> askOthers(String what, Map<String, String> query, Class<T> type, Set<String> missing)
+    private <T> List<T> queryPeers(String path, Map<String, String> query, Class<T> type, Set<String> unreachableNodes)
             throws IOException {
-        Peers others = Peers.askAll(
+        Peers peers = Peers.broadcast(
                         nodes,
                         node -> ForwardedRequest.get(
-                                "/v1/nodes/" + node.value() + what, query, HistoryEndpoints.CLUSTER))
-                .within(ANSWER);
-        return others.collect(type, node -> missing.add(names.apply(node)));
+                                "/v1/nodes/" + node.value() + path, query, HistoryEndpoints.CLUSTER_CALLER))
+                .within(PEER_TIMEOUT);
+        return peers.collect(type, node -> unreachableNodes.add(nodeNames.apply(node)));
     }
 
     /**
@@ -143,38 +145,38 @@ public final class OriginEndpoints implements EndpointGroup {
      */
     private final class AccountSelection implements TransactionHistory.Selection {
         private final String account;
-        private final Set<String> missing;
+        private final Set<String> unreachableNodes;
         private final NavigableSet<Long> seqs = new TreeSet<>();
-        private long knownFrom = Long.MAX_VALUE;
+        private long oldestFetchedSeq = Long.MAX_VALUE;
 
-        AccountSelection(String account, Set<String> missing) {
+        AccountSelection(String account, Set<String> unreachableNodes) {
             this.account = account;
-            this.missing = missing;
+            this.unreachableNodes = unreachableNodes;
         }
 
         @Override
         public long atOrBefore(long seq) {
-            if (seq < knownFrom) {
+            if (seq < oldestFetchedSeq) {
                 fetch(seq + 1);
             }
-            return Math.max(Objects.requireNonNullElse(seqs.floor(seq), 0L), knownFrom - 1);
+            return Math.max(Objects.requireNonNullElse(seqs.floor(seq), 0L), oldestFetchedSeq - 1);
         }
 
         private void fetch(long before) {
             List<OriginJournal.Matches> parts;
             try {
-                parts = askOthers(
+                parts = queryPeers(
                         "/commits",
                         Map.of("account", account, "before", String.valueOf(before)),
                         OriginJournal.Matches.class,
-                        missing);
-                parts.add(journal().madeBy(account, before, MOST, SEARCH));
+                        unreachableNodes);
+                parts.add(journal().findByAccount(account, before, MAX_RESULTS, SEARCH_TIMEOUT));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             seqs.clear();
             parts.forEach(part -> seqs.addAll(part.seqs()));
-            knownFrom = parts.stream()
+            oldestFetchedSeq = parts.stream()
                     .mapToLong(OriginJournal.Matches::before)
                     .max()
                     .orElse(0);

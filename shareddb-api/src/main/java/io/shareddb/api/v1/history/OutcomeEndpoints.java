@@ -6,9 +6,9 @@ import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
-import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.mysql.outcome.CommitOutcome;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.engine.mysql.outcome.TransactionToken;
@@ -36,11 +36,11 @@ public final class OutcomeEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(Endpoint.of("GET", "/v1/outcomes/{token}", Scope.READ, this::outcome)
-                .at(Place.LEADER));
+                .routedTo(Routing.LEADER));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "outcomes";
     }
 
@@ -49,7 +49,7 @@ public final class OutcomeEndpoints implements EndpointGroup {
                 .orElseThrow(() -> new ProblemException(
                         Problem.badRequest("invalid commit token (expected: a value of @@shareddb_transaction)")));
         CommitOutcome outcome = Futures.await(
-                outcomes.get().orElseThrow(HistoryEndpoints::noMember).resolve(token));
+                outcomes.get().orElseThrow(HistoryEndpoints::notJoined).resolve(token));
         return Response.json(new OutcomeView(
                 outcome.state().label(), outcome.seq() == 0 ? null : String.valueOf(outcome.seq()), outcome.reason()));
     }

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the audit log and verifies its integrity. Thread-safe. */
 public final class AuditEndpoints implements EndpointGroup {
-    private static final int USUAL_ENTRIES = 200;
+    private static final int DEFAULT_ENTRIES = 200;
     private static final int MAX_ENTRIES = 1000;
 
     private final AuditLog audit;
-    private volatile @Nullable Verified last;
+    private volatile @Nullable Verification lastVerification;
 
-    private record Verified(AuditChain.Result result, Instant at) {}
+    private record Verification(AuditChain.Result result, Instant at) {}
 
     /**
      * The result of this node's last verification of the entire log.
@@ -56,52 +56,57 @@ public final class AuditEndpoints implements EndpointGroup {
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "audit";
     }
 
     private Response page(Request request) {
-        int limit = request.query("limit", USUAL_ENTRIES, 1, MAX_ENTRIES);
+        int limit = request.query("limit", DEFAULT_ENTRIES, 1, MAX_ENTRIES);
         int before = request.query("before", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
-        Verified verified = last;
-        if (verified == null) {
-            verified = look();
+        Verification verification = lastVerification;
+        if (verification == null) {
+            verification = verifyChain();
         }
         Chain chain = new Chain(
-                audit.size(), verified.result().problem() == null, verified.at().toString());
+                audit.size(),
+                verification.result().problem() == null,
+                verification.at().toString());
         return Response.json(new Page(
                 chain,
-                audit.page(before, limit).stream().map(AuditLog.Line::json).toList()));
+                audit.pageBefore(before, limit).stream()
+                        .map(AuditLog.Line::json)
+                        .toList()));
     }
 
-    private Verified look() {
-        Verified verified = new Verified(audit.verify(), Instant.now().truncatedTo(ChronoUnit.MILLIS));
-        last = verified;
-        return verified;
+    private Verification verifyChain() {
+        Verification verification =
+                new Verification(audit.verify(), Instant.now().truncatedTo(ChronoUnit.MILLIS));
+        lastVerification = verification;
+        return verification;
     }
 
     private Response verify() {
-        Verified now = look();
-        String problem = now.result().problem();
+        Verification verification = verifyChain();
+        String problem = verification.result().problem();
         if (problem != null) {
             throw new ProblemException(new Problem(
                     409,
                     "audit-altered",
                     "The audit log was tampered with",
-                    problem + "; the " + now.result().entries() + " preceding entries are intact",
+                    problem + "; the " + verification.result().entries() + " preceding entries are intact",
                     "compare the audit log with an export and with the nodes' log files, which also"
                             + " contain every entry"));
         }
         return Response.json(Map.of(
-                "entries", now.result().entries(),
+                "entries", verification.result().entries(),
                 "intact", true,
-                "hash", now.result().hash(),
-                "verifiedAt", now.at().toString()));
+                "hash", verification.result().hash(),
+                "verifiedAt", verification.at().toString()));
     }
 
     private void export(OutputStream out) throws IOException {
         long written = 0;
-        for (List<AuditLog.Line> lines = audit.next(0); !lines.isEmpty(); lines = audit.next(written)) {
+        for (List<AuditLog.Line> lines = audit.pageAfter(0); !lines.isEmpty(); lines = audit.pageAfter(written)) {
             for (AuditLog.Line line : lines) {
                 out.write((line.hash() + " " + line.entry() + "\n").getBytes(StandardCharsets.UTF_8));
                 written = Math.max(written + 1, line.json().path("number").asLong());

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class LoginEndpoints implements EndpointGroup {
     private static final Logger log = LoggerFactory.getLogger(LoginEndpoints.class);
     private static final String PATH = "/v1/login";
-    private static final String COOKIE = "cookie";
+    private static final String COOKIE_PARAMETER = "cookie";
 
     private final AccessControl access;
     private final NodeRequests nodes;
@@ -67,7 +67,7 @@ public final class LoginEndpoints implements EndpointGroup {
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "login";
     }
 
@@ -77,46 +77,46 @@ public final class LoginEndpoints implements EndpointGroup {
             throw new ProblemException(Problem.badRequest("the request body must contain user and password"));
         }
         InetAddress client = InetAddress.getByName(request.caller().address());
-        Scope scope = access.logins().checkNow(login, client);
-        BrowserSession session = access.sessions().begin(login, scope);
+        Scope scope = access.logins().authenticateUncached(login, client);
+        BrowserSession session = access.sessions().create(login, scope);
         return new Response.Detached(exchange -> {
-            int seconds = (int) BrowserSessions.LIFE.toSeconds();
-            setCookie(exchange, AccessControl.SESSION_COOKIE, access.sessions().cookie(session), true, seconds);
-            setCookie(exchange, AccessControl.CSRF_COOKIE, session.csrfToken(), false, seconds);
+            int maxAgeSeconds = (int) BrowserSessions.LIFETIME.toSeconds();
+            setCookie(exchange, AccessControl.SESSION_COOKIE, access.sessions().toCookie(session), true, maxAgeSeconds);
+            setCookie(exchange, AccessControl.CSRF_COOKIE, session.csrfToken(), false, maxAgeSeconds);
             JsonResponses.sendJson(exchange, 200, new Identity(login.user(), scope));
         });
     }
 
     private static void setCookie(
-            HttpServerExchange exchange, String name, String value, boolean forServer, int seconds) {
+            HttpServerExchange exchange, String name, String value, boolean httpOnly, int maxAgeSeconds) {
         exchange.setResponseCookie(new CookieImpl(name, value)
                 .setPath("/")
-                .setHttpOnly(forServer)
-                .setSecure(overHttps(exchange))
+                .setHttpOnly(httpOnly)
+                .setSecure(isHttps(exchange))
                 .setSameSiteMode("Strict")
-                .setMaxAge(seconds));
+                .setMaxAge(maxAgeSeconds));
     }
 
     /**
      * Returns whether the client uses HTTPS, directly or through a proxy that terminates TLS. A forged header only
      * restricts the sender's own cookie.
      */
-    private static boolean overHttps(HttpServerExchange exchange) {
+    private static boolean isHttps(HttpServerExchange exchange) {
         return exchange.isSecure()
                 || "https".equalsIgnoreCase(exchange.getRequestHeaders().getFirst(Headers.X_FORWARDED_PROTO));
     }
 
     /** Invalidates the session on this node and on all other reachable nodes. */
     private Response logout(Request request) {
-        Optional<String> told = request.query(COOKIE);
-        if (told.isPresent()) {
-            access.sessions().open(told.get()).ifPresent(access.sessions()::end);
-            return Response.nothing();
+        Optional<String> forwardedCookie = request.query(COOKIE_PARAMETER);
+        if (forwardedCookie.isPresent()) {
+            access.sessions().fromCookie(forwardedCookie.get()).ifPresent(access.sessions()::revoke);
+            return Response.noContent();
         }
         return new Response.Detached(exchange -> {
             access.session(exchange).ifPresent(session -> {
-                access.sessions().end(session);
-                nodes.others().forEach(node -> tell(node, session, request.caller()));
+                access.sessions().revoke(session);
+                nodes.peerIds().forEach(node -> notifyLogout(node, session, request.caller()));
             });
             setCookie(exchange, AccessControl.SESSION_COOKIE, "", true, 0);
             setCookie(exchange, AccessControl.CSRF_COOKIE, "", false, 0);
@@ -125,10 +125,10 @@ public final class LoginEndpoints implements EndpointGroup {
         });
     }
 
-    private void tell(NodeId node, BrowserSession session, Caller caller) {
-        Map<String, String> which = Map.of(COOKIE, access.sessions().cookie(session));
-        nodes.send(node, new ForwardedRequest("DELETE", PATH, which, caller, new byte[0]))
-                .whenComplete((answer, failure) -> {
+    private void notifyLogout(NodeId node, BrowserSession session, Caller caller) {
+        Map<String, String> query = Map.of(COOKIE_PARAMETER, access.sessions().toCookie(session));
+        nodes.send(node, new ForwardedRequest("DELETE", PATH, query, caller, new byte[0]))
+                .whenComplete((response, failure) -> {
                     if (failure != null) {
                         log.info("cannot notify {} of the logout of {}: {}", node, session, FailureText.of(failure));
                     }

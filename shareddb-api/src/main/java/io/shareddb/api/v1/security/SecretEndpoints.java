@@ -17,21 +17,21 @@ import java.util.regex.Pattern;
 
 /** Reads and manages application secrets. Thread-safe. */
 public final class SecretEndpoints implements EndpointGroup {
-    private static final String ONE = "/v1/secrets/{name}";
+    private static final String SECRET_PATH = "/v1/secrets/{name}";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,199}");
     private static final int MAX_CHARACTERS = 64 << 10;
 
     private final SecretStore secrets;
-    private final Predicate<String> trusted;
+    private final Predicate<String> trustedAddresses;
 
     /**
      * Creates the endpoints.
      *
-     * @param trusted matches the addresses of clients that may read secrets without a login
+     * @param trustedAddresses matches the addresses of clients that may read secrets without a login
      */
-    public SecretEndpoints(SecretStore secrets, Predicate<String> trusted) {
+    public SecretEndpoints(SecretStore secrets, Predicate<String> trustedAddresses) {
         this.secrets = secrets;
-        this.trusted = trusted;
+        this.trustedAddresses = trustedAddresses;
     }
 
     @Override
@@ -39,13 +39,13 @@ public final class SecretEndpoints implements EndpointGroup {
         return List.of(
                 Endpoint.of(
                         "GET", "/v1/secrets", Scope.ADMIN, request -> Response.json(Map.of("items", secrets.list()))),
-                Endpoint.of("GET", ONE, Scope.NONE, this::read),
-                Endpoint.of("PUT", ONE, Scope.ADMIN, this::write),
-                Endpoint.of("DELETE", ONE, Scope.ADMIN, this::delete));
+                Endpoint.of("GET", SECRET_PATH, Scope.NONE, this::read),
+                Endpoint.of("PUT", SECRET_PATH, Scope.ADMIN, this::write),
+                Endpoint.of("DELETE", SECRET_PATH, Scope.ADMIN, this::delete));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "secrets";
     }
 
@@ -60,8 +60,8 @@ public final class SecretEndpoints implements EndpointGroup {
 
     private Response read(Request request) {
         Caller caller = request.caller();
-        boolean byAddress = caller.scope() == Scope.NONE && trusted.test(caller.address());
-        if (!byAddress && !caller.scope().includes(Scope.SECRETS)) {
+        boolean trustedByAddress = caller.scope() == Scope.NONE && trustedAddresses.test(caller.address());
+        if (!trustedByAddress && !caller.scope().includes(Scope.SECRETS)) {
             throw new ProblemException(
                     caller.scope() == Scope.NONE
                             ? Problem.unauthorized(
@@ -72,12 +72,12 @@ public final class SecretEndpoints implements EndpointGroup {
         }
         String name = name(request);
         int version = request.query("version", 0, 1, Integer.MAX_VALUE);
-        return secrets.find(name, version, byAddress ? caller.address() : caller.name())
+        return secrets.find(name, version, trustedByAddress ? caller.address() : caller.name())
                 .map(Response::json)
-                .orElseThrow(() -> missing(name));
+                .orElseThrow(() -> notFound(name));
     }
 
-    private static ProblemException missing(String name) {
+    private static ProblemException notFound(String name) {
         return new ProblemException(new Problem(
                 404, "no-such-secret", "The secret does not exist", name + " or the requested version does not exist"));
     }
@@ -101,11 +101,11 @@ public final class SecretEndpoints implements EndpointGroup {
         String name = name(request);
         boolean found = request.dryRun() ? exists(name) : secrets.delete(name);
         if (!found) {
-            throw missing(name);
+            throw notFound(name);
         }
         return request.dryRun()
                 ? Response.preview("All versions of the secret " + name + " will be deleted.")
-                : Response.nothing();
+                : Response.noContent();
     }
 
     private boolean exists(String name) {

@@ -20,7 +20,7 @@ public final class TokenEndpoints implements EndpointGroup {
     private static final List<Scope> SCOPES =
             List.of(Scope.SECRETS, Scope.READ, Scope.WRITE, Scope.OPERATE, Scope.ADMIN);
     private static final int MAX_DAYS = 3650;
-    private static final int MAX_NAME = 100;
+    private static final int MAX_NAME_LENGTH = 100;
 
     private final ApiTokens tokens;
 
@@ -32,12 +32,12 @@ public final class TokenEndpoints implements EndpointGroup {
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.of("GET", "/v1/tokens", Scope.ADMIN, request -> Response.json(Map.of("items", tokens.list()))),
-                Endpoint.of("POST", "/v1/tokens", Scope.ADMIN, this::add),
+                Endpoint.of("POST", "/v1/tokens", Scope.ADMIN, this::create),
                 Endpoint.of("DELETE", "/v1/tokens/{token}", Scope.ADMIN, this::revoke));
     }
 
     @Override
-    public String document() {
+    public String openApiName() {
         return "tokens";
     }
 
@@ -47,39 +47,41 @@ public final class TokenEndpoints implements EndpointGroup {
             return Response.preview("The API token " + tokens.require(id).name() + " will be revoked.");
         }
         tokens.revoke(id);
-        return Response.nothing();
+        return Response.noContent();
     }
 
-    private Response add(Request request) {
+    private Response create(Request request) {
         JsonNode body = request.json();
         String name = body.path("name").asText().strip();
-        if (name.isEmpty() || name.length() > MAX_NAME || name.chars().anyMatch(Character::isISOControl)) {
+        if (name.isEmpty() || name.length() > MAX_NAME_LENGTH || name.chars().anyMatch(Character::isISOControl)) {
             throw new ProblemException(
-                    Problem.badRequest("name: " + name + " (expected: 1 to " + MAX_NAME + " characters)"));
+                    Problem.badRequest("name: " + name + " (expected: 1 to " + MAX_NAME_LENGTH + " characters)"));
         }
-        String wanted = body.path("scope").asText("read");
+        String requestedScope = body.path("scope").asText("read");
         Scope scope = SCOPES.stream()
-                .filter(known -> known.label().equals(wanted))
+                .filter(candidate -> candidate.label().equals(requestedScope))
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(Problem.badRequest(
-                        "scope: " + wanted + " (expected: secrets, read, write, operate or admin)")));
+                        "scope: " + requestedScope + " (expected: secrets, read, write, operate or admin)")));
         JsonNode days = body.path("days");
-        boolean forever = days.isMissingNode() || days.isNull();
-        if (!forever && (!days.canConvertToInt() || days.asInt() < 1 || days.asInt() > MAX_DAYS)) {
+        boolean neverExpires = days.isMissingNode() || days.isNull();
+        if (!neverExpires && (!days.canConvertToInt() || days.asInt() < 1 || days.asInt() > MAX_DAYS)) {
             throw new ProblemException(
                     Problem.badRequest("days: " + days.asText() + " (expected: 1 to " + MAX_DAYS + ", or null)"));
         }
         if (request.dryRun()) {
-            return Response.preview("The API token " + name + " will be created with the scope " + wanted + ".");
+            return Response.preview(
+                    "The API token " + name + " will be created with the scope " + requestedScope + ".");
         }
         ApiTokens.Created created = tokens.add(
                 name,
                 scope,
-                forever ? null : Duration.ofDays(days.asInt()),
+                neverExpires ? null : Duration.ofDays(days.asInt()),
                 request.caller().name());
-        ApiToken about = created.about();
+        ApiToken metadata = created.about();
         return Response.json(
-                201, new NewToken(about.id(), about.name(), about.scope(), about.expiresAt(), created.token()));
+                201,
+                new NewToken(metadata.id(), metadata.name(), metadata.scope(), metadata.expiresAt(), created.token()));
     }
 
     /** A newly created token. This is the only response that contains the token's value. */

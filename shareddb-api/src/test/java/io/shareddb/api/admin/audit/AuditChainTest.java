@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class AuditChainTest {
     private static List<String> export() {
         List<String> lines = new ArrayList<>();
-        String hash = AuditChain.START;
+        String hash = AuditChain.START_HASH;
         for (int number = 1; number <= 4; number++) {
             String entry = "{\"number\":" + number + ",\"user\":\"root\"}";
             hash = AuditChain.hash(hash, entry);
@@ -25,7 +25,7 @@ class AuditChainTest {
     }
 
     @Test
-    void wholeExportIsWhole() throws Exception {
+    void intactExportPassesVerification() throws Exception {
         AuditChain.Result result = verify(export());
         assertThat(result.problem()).isNull();
         assertThat(result.entries()).isEqualTo(4);
@@ -33,7 +33,7 @@ class AuditChainTest {
     }
 
     @Test
-    void eachKindOfForgeryIsNamed() throws Exception {
+    void reportsEachKindOfTampering() throws Exception {
         List<String> altered = export();
         altered.set(1, altered.get(1).replace("root", "mira"));
         assertThat(verify(altered).problem()).startsWith("entry 2 was altered");

@@ -12,20 +12,20 @@ class AuditSpoolTest {
     @TempDir
     Path directory;
 
-    private static AuditEntry by(String user) {
+    private static AuditEntry entryBy(String user) {
         return new AuditEntry(0, "2026-01-01T00:00:00Z", user, "::1", "curl", "node1", "Drain", "done", null, "POST /");
     }
 
     @Test
-    void entriesSurviveTheProcessUntilTheyAreRemoved() throws Exception {
+    void entriesSurviveRestartsUntilRemoved() throws Exception {
         Path file = directory.resolve("spool");
         AuditSpool first = new AuditSpool(file);
-        first.add(by("ada"));
-        first.add(by("bram"));
+        first.add(entryBy("ada"));
+        first.add(entryBy("bram"));
         first.remove(1);
         Files.writeString(file, "\n{\"torn", StandardOpenOption.APPEND);
-        new AuditSpool(file).add(by("two\nlines"));
+        new AuditSpool(file).add(entryBy("two\nlines"));
 
-        assertThat(new AuditSpool(file).peek(10)).containsExactly(by("bram"), by("two\nlines"));
+        assertThat(new AuditSpool(file).peek(10)).containsExactly(entryBy("bram"), entryBy("two\nlines"));
     }
 }

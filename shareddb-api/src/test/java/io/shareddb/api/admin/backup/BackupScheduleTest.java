@@ -25,7 +25,7 @@ class BackupScheduleTest {
     }
 
     @Test
-    void countAgeAndSizeEachLimitWhatIsKept() {
+    void countAgeAndSizeEachLimitRetention() {
         assertThat(schedule(3, 10, 300).expired(all, NOW)).isEmpty();
         assertThat(schedule(2, 10, 300).expired(all, NOW)).containsExactly(oldest);
         assertThat(schedule(3, 8, 300).expired(all, NOW)).containsExactly(oldest);
@@ -33,7 +33,7 @@ class BackupScheduleTest {
     }
 
     @Test
-    void theNewestGoodBackupOutlivesEveryLimit() {
+    void newestGoodBackupIsAlwaysKept() {
         assertThat(schedule(1, 1, 1).expired(all, NOW)).containsExactly(middle, oldest);
     }
 

@@ -35,10 +35,11 @@ class EventDetectorTest {
         return new NodeStatus(state, "", 5, B, state == NodeState.LEADING, true, 12, 12, 0, 42, null, null, null);
     }
 
-    private record Seen(boolean formerAnswers, NodeStatus former, NodeStatus status) implements ClusterState {
-        Seen(boolean formerAnswers) {
+    private record FakeClusterState(boolean formerReachable, NodeStatus former, NodeStatus status)
+            implements ClusterState {
+        FakeClusterState(boolean formerReachable) {
             this(
-                    formerAnswers,
+                    formerReachable,
                     EventDetectorTest.status(NodeState.FOLLOWING),
                     EventDetectorTest.status(NodeState.LEADING));
         }
@@ -63,42 +64,43 @@ class EventDetectorTest {
         }
 
         @Override
-        public Optional<Members> log() {
-            return Optional.of(Members.voting(List.of(A, B, C)));
+        public Optional<Members> logMembers() {
+            return Optional.of(Members.ofVoters(List.of(A, B, C)));
         }
 
         @Override
         public List<PeerStatus> peers() {
-            NodeStatus follows = EventDetectorTest.status(NodeState.FOLLOWING);
+            NodeStatus following = EventDetectorTest.status(NodeState.FOLLOWING);
             return List.of(
-                    new PeerStatus(member(A, 1), formerAnswers, former, Duration.ofSeconds(9), "connection refused"),
-                    new PeerStatus(member(C, 3), true, follows, Duration.ZERO, ""));
+                    new PeerStatus(member(A, 1), formerReachable, former, Duration.ofSeconds(9), "connection refused"),
+                    new PeerStatus(member(C, 3), true, following, Duration.ZERO, ""));
         }
     }
 
-    private ClusterEvent change(ClusterState state, List<Operation> operations) {
+    private ClusterEvent detectLeaderChange(ClusterState state, List<Operation> operations) {
         LeadershipWatch.Change change =
                 new LeadershipWatch.Change(B, A, "", NOON, NOON, new LeadershipNote(5, 12, "takes over"));
         LeadershipNote note = new LeadershipNote(5, 11, "followed node1");
         Map<NodeId, LeadershipNote> notes = Map.of(A, note, C, note);
         ClusterView view = ClusterView.of(state, null, Map.of(), null, "1.0", false);
-        detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state));
+        detector.detect(view, Optional.of(change), notes, operations, NodeNames.of(state));
         // The second call must not repeat the event.
-        detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state));
-        List<ClusterEvent> told = log.newest(10, event -> event.kind().equals("leader"));
-        assertThat(told).hasSize(1);
-        return told.get(0);
+        detector.detect(view, Optional.of(change), notes, operations, NodeNames.of(state));
+        List<ClusterEvent> events = log.newest(10, event -> event.kind().equals("leader"));
+        assertThat(events).hasSize(1);
+        return events.get(0);
     }
 
     private static Operation operation(String kind, String node) {
-        String at = NOON.minusSeconds(1).toString();
+        String startedAt = NOON.minusSeconds(1).toString();
         return new Operation(
-                "op-1", kind, "", node, "dan", null, null, at, null, "running", "", null, null, false, null, null);
+                "op-1", kind, "", node, "dan", null, null, startedAt, null, "running", "", null, null, false, null,
+                null);
     }
 
     @Test
-    void formerLeaderThatDoesNotAnswerIsTheReason() {
-        ClusterEvent event = change(new Seen(false), List.of(operation("drain", "node3")));
+    void unreachableFormerLeaderIsReportedAsTheCause() {
+        ClusterEvent event = detectLeaderChange(new FakeClusterState(false), List.of(operation("drain", "node3")));
         assertThat(event.text()).isEqualTo("node2 became the leader (node1 is unreachable)");
         assertThat(event.level()).isEqualTo("error");
         assertThat(event.votes())
@@ -106,13 +108,13 @@ class EventDetectorTest {
                         new ClusterEvent.Vote("node1", "11", "followed node1"),
                         new ClusterEvent.Vote("node2", "12", "takes over"),
                         new ClusterEvent.Vote("node3", "11", "followed node1"));
-        assertThat(log.newest(10, one -> one.text().equals("node1 is unreachable")))
+        assertThat(log.newest(10, candidate -> candidate.text().equals("node1 is unreachable")))
                 .hasSize(1);
     }
 
     @Test
-    void requestedChangeNamesWhoAskedForIt() {
-        ClusterEvent event = change(new Seen(true), List.of(operation("switchover", "node2")));
+    void switchoverEventNamesTheRequester() {
+        ClusterEvent event = detectLeaderChange(new FakeClusterState(true), List.of(operation("switchover", "node2")));
         assertThat(event.text()).isEqualTo("node2 became the leader (switchover from node1)");
         assertThat(event.detail()).startsWith("Requested by dan.");
         assertThat(event.level()).isEqualTo("info");
@@ -120,18 +122,20 @@ class EventDetectorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void gracefulStopOfTheFormerLeaderIsNoError(boolean stillAnswers) {
-        NodeStatus stopping =
-                status(NodeState.DRAINING).because(NodeStatus.STOPPING).because(NodeStatus.INITIALIZING);
-        ClusterEvent event = change(new Seen(stillAnswers, stopping, status(NodeState.LEADING)), List.of());
-        assertThat(event.text()).endsWith(stillAnswers ? "(node1 is stopping)" : "(node1 was stopped)");
+    void gracefulStopOfTheFormerLeaderIsNotAnError(boolean stillReachable) {
+        NodeStatus stopping = status(NodeState.DRAINING)
+                .withAddedReason(NodeStatus.STOPPING)
+                .withAddedReason(NodeStatus.INITIALIZING);
+        ClusterEvent event = detectLeaderChange(
+                new FakeClusterState(stillReachable, stopping, status(NodeState.LEADING)), List.of());
+        assertThat(event.text()).endsWith(stillReachable ? "(node1 is stopping)" : "(node1 was stopped)");
         assertThat(event.level()).isEqualTo("info");
     }
 
     @Test
     void clusterWithIncompleteInitialDataIsNotReportedAsHealthy() {
-        Seen state = new Seen(
-                true, status(NodeState.FOLLOWING), status(NodeState.LEADING).because(NodeStatus.INITIALIZING));
+        FakeClusterState state = new FakeClusterState(
+                true, status(NodeState.FOLLOWING), status(NodeState.LEADING).withAddedReason(NodeStatus.INITIALIZING));
         Health health =
                 ClusterView.of(state, null, Map.of(), null, "1.0", false).health();
         assertThat(health.level()).isEqualTo("warn");

@@ -24,7 +24,7 @@ class EventLogTest {
         return new EventLog(Optional.of(directory.resolve(node)), NOON, node);
     }
 
-    private static ClusterEvent happens(EventLog log, String text) {
+    private static ClusterEvent addEvent(EventLog log, String text) {
         ClusterEvent event = new ClusterEvent(
                 log.nextId(), NOON.instant().toString(), "node", "info", "node1", null, text, "", null);
         log.add(event);
@@ -38,51 +38,51 @@ class EventLogTest {
     @Test
     void eventsSurviveARestartAndAHalfWrittenLine() throws Exception {
         EventLog log = open("a");
-        happens(log, "first");
-        happens(log, "second");
+        addEvent(log, "first");
+        addEvent(log, "second");
         Files.writeString(directory.resolve("a"), "{\"id\": \"17", StandardOpenOption.APPEND);
-        EventLog again = open("a");
-        assertThat(texts(again.newest(10, event -> true))).containsExactly("second", "first");
+        EventLog reopened = open("a");
+        assertThat(texts(reopened.newest(10, event -> true))).containsExactly("second", "first");
     }
 
     @Test
     void fileStaysBoundedAndKeepsTheNewest() throws Exception {
         EventLog log = open("a");
         for (int i = 0; i < 2500; i++) {
-            happens(log, "event " + i);
+            addEvent(log, "event " + i);
         }
         assertThat(Files.readAllLines(directory.resolve("a"))).hasSizeLessThanOrEqualTo(2000);
         assertThat(texts(open("a").newest(2, event -> true))).containsExactly("event 2499", "event 2498");
     }
 
     @Test
-    void clientGoesOnAfterTheLastEventThatItGotAtAnyNode() {
-        EventLog here = open("a");
-        EventLog there = open("b");
-        List<String> heard = new ArrayList<>();
-        there.addListener(event -> heard.add(event.text()));
-        ClusterEvent first = happens(here, "first");
-        ClusterEvent second = happens(here, "second");
-        there.add(second);
-        there.add(first); // Nodes can receive events in different orders.
-        there.add(first);
-        assertThat(heard).containsExactly("second", "first");
-        assertThat(texts(here.after(first.id()))).containsExactly("second");
-        assertThat(here.after(second.id())).isEmpty();
-        assertThat(texts(there.after(second.id()))).containsExactly("first");
+    void clientResumesAfterItsLastEventOnAnyNode() {
+        EventLog logA = open("a");
+        EventLog logB = open("b");
+        List<String> received = new ArrayList<>();
+        logB.addListener(event -> received.add(event.text()));
+        ClusterEvent first = addEvent(logA, "first");
+        ClusterEvent second = addEvent(logA, "second");
+        logB.add(second);
+        logB.add(first); // Nodes can receive events in different orders.
+        logB.add(first);
+        assertThat(received).containsExactly("second", "first");
+        assertThat(texts(logA.after(first.id()))).containsExactly("second");
+        assertThat(logA.after(second.id())).isEmpty();
+        assertThat(texts(logB.after(second.id()))).containsExactly("first");
         String unknown = NOON.millis() + 5 + "-c";
-        assertThat(texts(here.after(unknown))).containsExactly("first", "second");
-        assertThat(here.after(NOON.millis() + 60_000 + "-c")).isEmpty();
+        assertThat(texts(logA.after(unknown))).containsExactly("first", "second");
+        assertThat(logA.after(NOON.millis() + 60_000 + "-c")).isEmpty();
     }
 
     @Test
-    void lastVerdictOfTheSelfCheckNeverAgesOut() {
+    void lastSelfCheckResultIsNeverEvicted() {
         EventLog log = open("a");
         log.add(new ClusterEvent(
                 log.nextId(), NOON.instant().toString(), ClusterEvent.CHECK, "error", null, null, "differ", "", null));
         for (int i = 0; i < 1100; i++) {
-            happens(log, "event " + i);
+            addEvent(log, "event " + i);
         }
-        assertThat(texts(log.newest(1, ClusterEvent::isCheckVerdict))).containsExactly("differ");
+        assertThat(texts(log.newest(1, ClusterEvent::isConclusiveCheck))).containsExactly("differ");
     }
 }

@@ -14,18 +14,19 @@ class OperationRegistryTest {
     @Test
     @ExpectedLog("operation op-\\w+ failed")
     void errorInATaskFailsItsOperation() throws Exception {
-        CompletableFuture<Operation> ended = new CompletableFuture<>();
+        CompletableFuture<Operation> finished = new CompletableFuture<>();
         try (OperationRegistry registry = new OperationRegistry("node1", Clock.systemUTC())) {
             registry.addListener(operation -> {
                 if (!operation.running()) {
-                    ended.complete(operation);
+                    finished.complete(operation);
                 }
             });
             registry.start(
-                    new OperationRegistry.Order("test", "Test", null, "root", Optional.empty(), null), progress -> {
+                    new OperationRegistry.OperationRequest("test", "Test", null, "root", Optional.empty(), null),
+                    progress -> {
                         throw new StackOverflowError();
                     });
-            assertThat(ended.get(20, TimeUnit.SECONDS).state()).isEqualTo(Operation.FAILED);
+            assertThat(finished.get(20, TimeUnit.SECONDS).state()).isEqualTo(Operation.FAILED);
         }
     }
 }

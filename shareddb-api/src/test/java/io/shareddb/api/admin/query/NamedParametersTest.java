@@ -15,7 +15,7 @@ class NamedParametersTest {
     }
 
     @Test
-    void namesBecomePlacesInTheOrderOfTheStatement() throws Exception {
+    void namesBecomePlaceholdersInStatementOrder() throws Exception {
         NamedParameters statement = parse("SELECT :b, :a, :b WHERE x=:a", "{\"a\": 1, \"b\": \"two\"}");
         assertThat(statement.sql()).isEqualTo("SELECT ?, ?, ? WHERE x=?");
         assertThat(statement.names()).containsExactly("b", "a", "b", "a");
@@ -29,7 +29,7 @@ class NamedParametersTest {
     }
 
     @Test
-    void quotedTextCommentsAndAssignmentsStayAsTheyAre() throws Exception {
+    void quotedTextCommentsAndAssignmentsAreUnchanged() throws Exception {
         for (String sql : new String[] {
             "SELECT ':a', \":a\", `:a`, 'it\\'s :a', 'it''s :a'",
             "SELECT 1 -- :a\n, 2 # :a",
@@ -45,7 +45,7 @@ class NamedParametersTest {
     }
 
     @Test
-    void missingValueIsNamed() {
+    void errorNamesTheMissingParameter() {
         assertThatThrownBy(() -> parse("SELECT :city", "{\"town\": 1}"))
                 .isInstanceOf(ProblemException.class)
                 .hasMessageContaining(":city");

@@ -6,10 +6,10 @@ import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalClient;
 import io.shareddb.api.admin.access.LocalToken;
-import io.shareddb.api.admin.access.Sealer;
 import io.shareddb.api.admin.metadata.MetadataStore;
 import io.shareddb.api.admin.metadata.mysql.MySqlMetadataStore;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -55,19 +55,19 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code right}.
  */
 class AccessControlTest {
-    private final Sealer sealer = new Sealer(List.of(new byte[32]));
+    private final AeadCipher sealer = new AeadCipher(List.of(new byte[32]));
     private final MetadataStore metadata = new MySqlMetadataStore((caller, options) -> {
         throw new SQLException("there is no such database", "42000", 1049);
     });
     private final ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
-    private final List<String> changes = new CopyOnWriteArrayList<>();
+    private final List<String> recordedRequests = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Node> nodes = new ArrayList<>();
 
     @TempDir
     Path directory;
 
-    private volatile boolean databaseAnswers = true;
+    private volatile boolean databaseAvailable = true;
     private volatile String password = "right";
 
     /** A node that can forward requests to its peer. */
@@ -79,18 +79,18 @@ class AccessControlTest {
         Node(int number) throws Exception {
             this.number = number;
             int port = freePort();
-            LocalToken token = LocalToken.make(directory.resolve(number + " token"), port);
+            LocalToken token = LocalToken.create(directory.resolve(number + " token"), port);
             AccessControl access =
-                    new AccessControl(token, tokens, sealer, metadata.logouts(), AccessControlTest.this::check);
+                    new AccessControl(token, tokens, sealer, metadata.logouts(), AccessControlTest.this::checkLogin);
             List<Endpoint> endpoints = new ArrayList<>(new LoginEndpoints(access, this).endpoints());
             endpoints.add(Endpoint.of(
                     "GET",
                     "/v1/look",
                     Scope.READ,
                     request -> Response.json(request.caller().name())));
-            endpoints.add(Endpoint.of("POST", "/v1/write", Scope.WRITE, request -> Response.nothing()));
-            endpoints.add(Endpoint.of("POST", "/v1/operate", Scope.OPERATE, request -> Response.nothing()));
-            handler = new EndpointHandler(endpoints, access, this, AccessControlTest.this::answered, exchange -> {
+            endpoints.add(Endpoint.of("POST", "/v1/write", Scope.WRITE, request -> Response.noContent()));
+            endpoints.add(Endpoint.of("POST", "/v1/operate", Scope.OPERATE, request -> Response.noContent()));
+            handler = new EndpointHandler(endpoints, access, this, AccessControlTest.this::recordRequest, exchange -> {
                 throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
             });
             server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), handler);
@@ -103,23 +103,26 @@ class AccessControlTest {
         }
 
         @Override
-        public NodeId own() {
+        public NodeId localId() {
             return new NodeId("n" + number);
         }
 
         @Override
         public Optional<NodeId> leader() {
-            return Optional.of(own());
+            return Optional.of(localId());
         }
 
         @Override
-        public Optional<NodeId> named(String node) {
+        public Optional<NodeId> findMember(String node) {
             return Optional.empty();
         }
 
         @Override
-        public List<NodeId> others() {
-            return nodes.stream().filter(node -> node != this).map(Node::own).toList();
+        public List<NodeId> peerIds() {
+            return nodes.stream()
+                    .filter(node -> node != this)
+                    .map(Node::localId)
+                    .toList();
         }
 
         @Override
@@ -127,11 +130,11 @@ class AccessControlTest {
             return CompletableFuture.supplyAsync(() -> {
                 try {
                     return nodes.stream()
-                            .filter(node -> node.own().equals(to))
+                            .filter(node -> node.localId().equals(to))
                             .findFirst()
                             .orElseThrow()
                             .handler
-                            .answer(request);
+                            .handle(request);
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }
@@ -148,13 +151,13 @@ class AccessControlTest {
         }
     }
 
-    private void answered(
+    private void recordRequest(
             Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem refusal) {
-        changes.add(caller.name() + " " + request + " " + (refusal == null ? "done" : refusal.code()));
+        recordedRequests.add(caller.name() + " " + request + " " + (refusal == null ? "done" : refusal.code()));
     }
 
-    private Scope check(Caller.Login login, InetAddress client) {
-        if (!databaseAnswers) {
+    private Scope checkLogin(Caller.Login login, InetAddress client) {
+        if (!databaseAvailable) {
             throw new ProblemException(Problem.unavailable("no engine"));
         }
         if (!login.password().equals(password)) {
@@ -197,8 +200,8 @@ class AccessControlTest {
         return send(nodes.get(0), "POST", "/v1/login", "{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}");
     }
 
-    private static Map<String, String> cookies(HttpResponse<?> answer) {
-        return answer.headers().allValues("Set-Cookie").stream()
+    private static Map<String, String> cookies(HttpResponse<?> response) {
+        return response.headers().allValues("Set-Cookie").stream()
                 .map(cookie -> cookie.split(";", 2)[0].split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     }
@@ -208,17 +211,17 @@ class AccessControlTest {
     }
 
     @Test
-    void loginHoldsOnEveryNodeAndIsForTheServerAlone() throws Exception {
-        HttpResponse<String> answer = login("root");
-        assertThat(answer.body()).isEqualTo("{\"user\":\"root\",\"scope\":\"admin\"}");
-        assertThat(answer.headers().allValues("Set-Cookie"))
+    void sessionCookieIsHttpOnlyAndValidOnEveryNode() throws Exception {
+        HttpResponse<String> response = login("root");
+        assertThat(response.body()).isEqualTo("{\"user\":\"root\",\"scope\":\"admin\"}");
+        assertThat(response.headers().allValues("Set-Cookie"))
                 .hasSize(2)
                 .allMatch(cookie -> cookie.contains("SameSite=Strict") && cookie.contains("Path=/"))
                 .filteredOn(cookie -> cookie.contains("HttpOnly"))
                 .singleElement()
                 .asString()
                 .startsWith("shareddb-session=");
-        String session = "shareddb-session=" + cookies(answer).get("shareddb-session");
+        String session = "shareddb-session=" + cookies(response).get("shareddb-session");
         for (Node node : nodes) {
             assertThat(send(node, "GET", "/v1/look", "", "Cookie", session).body())
                     .isEqualTo("\"root\"");
@@ -226,25 +229,25 @@ class AccessControlTest {
     }
 
     @Test
-    void sessionChangesNothingWithoutItsToken() throws Exception {
+    void mutatingRequestRequiresCsrfToken() throws Exception {
         Map<String, String> cookies = cookies(login("root"));
-        String both = "shareddb-session=" + cookies.get("shareddb-session") + "; shareddb-csrf=x";
-        HttpResponse<String> without = send(nodes.get(1), "POST", "/v1/operate", "", "Cookie", both);
-        assertThat(without.statusCode()).isEqualTo(403);
-        assertThat(without.body()).contains("urn:shareddb:csrf-token");
-        assertThat(status(nodes.get(1), "POST", "/v1/operate", "Cookie", both, "X-CSRF-Token", "x"))
+        String cookieHeader = "shareddb-session=" + cookies.get("shareddb-session") + "; shareddb-csrf=x";
+        HttpResponse<String> withoutToken = send(nodes.get(1), "POST", "/v1/operate", "", "Cookie", cookieHeader);
+        assertThat(withoutToken.statusCode()).isEqualTo(403);
+        assertThat(withoutToken.body()).contains("urn:shareddb:csrf-token");
+        assertThat(status(nodes.get(1), "POST", "/v1/operate", "Cookie", cookieHeader, "X-CSRF-Token", "x"))
                 .isEqualTo(403);
         String token = cookies.getOrDefault("shareddb-csrf", "");
-        assertThat(status(nodes.get(1), "POST", "/v1/operate", "Cookie", both, "X-CSRF-Token", token))
+        assertThat(status(nodes.get(1), "POST", "/v1/operate", "Cookie", cookieHeader, "X-CSRF-Token", token))
                 .isEqualTo(204);
     }
 
     @Test
-    void logoutEndsTheSessionOnAllNodes() throws Exception {
+    void logoutInvalidatesSessionOnAllNodes() throws Exception {
         String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
-        HttpResponse<String> gone = send(nodes.get(0), "DELETE", "/v1/login", "", "Cookie", session);
-        assertThat(gone.statusCode()).isEqualTo(204);
-        assertThat(cookies(gone)).containsEntry("shareddb-session", "");
+        HttpResponse<String> logout = send(nodes.get(0), "DELETE", "/v1/login", "", "Cookie", session);
+        assertThat(logout.statusCode()).isEqualTo(204);
+        assertThat(cookies(logout)).containsEntry("shareddb-session", "");
         assertThat(status(nodes.get(0), "GET", "/v1/look", "Cookie", session)).isEqualTo(401);
         long deadline = System.nanoTime() + 5_000_000_000L;
         while (status(nodes.get(1), "GET", "/v1/look", "Cookie", session) != 401) {
@@ -253,15 +256,15 @@ class AccessControlTest {
     }
 
     @Test
-    void sessionOutlivesADatabaseThatDoesNotAnswerButNobodyLogsInThen() throws Exception {
+    void databaseOutageKeepsSessionsButPreventsLogins() throws Exception {
         String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
-        databaseAnswers = false;
+        databaseAvailable = false;
         assertThat(status(nodes.get(1), "GET", "/v1/look", "Cookie", session)).isEqualTo(200);
         assertThat(login("root").statusCode()).isEqualTo(503);
     }
 
     @Test
-    void sessionEndsWhenThePasswordIsAnotherOne() throws Exception {
+    void passwordChangeInvalidatesSession() throws Exception {
         String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
         password = "changed";
         assertThat(status(nodes.get(1), "GET", "/v1/look", "Cookie", session)).isEqualTo(401);
@@ -292,14 +295,15 @@ class AccessControlTest {
             GET  | /v1/look    | Cookie        | shareddb-session=
             POST | /v1/operate | X-CSRF-Token  | undefined
             """)
-    void nothingIsAnsweredWithoutALogin(String method, String path, String header, String value) throws Exception {
-        HttpResponse<String> answer = send(nodes.get(0), method, path, "", header, value);
-        assertThat(answer.statusCode()).isEqualTo(401);
-        assertThat(answer.body()).contains("\"status\":401").doesNotContain("wrong-password");
+    void requestWithoutValidCredentialsIsUnauthorized(String method, String path, String header, String value)
+            throws Exception {
+        HttpResponse<String> response = send(nodes.get(0), method, path, "", header, value);
+        assertThat(response.statusCode()).isEqualTo(401);
+        assertThat(response.body()).contains("\"status\":401").doesNotContain("wrong-password");
     }
 
     @Test
-    void scopeOfAnAccountIsWhatItMayInTheDatabase() throws Exception {
+    void accountScopeFollowsDatabasePrivileges() throws Exception {
         String app = basic("app", "right");
         assertThat(status(nodes.get(0), "GET", "/v1/look", "Authorization", app))
                 .isEqualTo(200);
@@ -313,10 +317,10 @@ class AccessControlTest {
     }
 
     @Test
-    void whoCanReadTheNodesDirectoryNeedsNoPassword() throws Exception {
-        HttpRequest question =
+    void localTokenAuthenticatesWithoutPassword() throws Exception {
+        HttpRequest request =
                 HttpRequest.newBuilder(nodes.get(0).uri("/v1/login")).build();
-        assertThat(LocalClient.send(http, question, HttpResponse.BodyHandlers.ofString())
+        assertThat(LocalClient.send(http, request, HttpResponse.BodyHandlers.ofString())
                         .body())
                 .isEqualTo("{\"user\":\"local\",\"scope\":\"admin\"}");
         Path file = directory.resolve("1 token");
@@ -330,8 +334,8 @@ class AccessControlTest {
     }
 
     @Test
-    void tokenOfANodeIsShownToThatNodeAlone() throws Exception {
-        try (HttpServer thief =
+    void localTokenIsNotSentToAnotherServer() throws Exception {
+        try (HttpServer rogueServer =
                 HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), exchange -> {
                     assertThat(exchange.getRequestHeaders().contains("Authorization"))
                             .isFalse();
@@ -342,7 +346,7 @@ class AccessControlTest {
                                             + directory.resolve("1 token").toUri() + "\"");
                     exchange.setStatusCode(401);
                 })) {
-            URI uri = URI.create("http://127.0.0.1:" + thief.address().getPort() + "/v1/cluster");
+            URI uri = URI.create("http://127.0.0.1:" + rogueServer.address().getPort() + "/v1/cluster");
             assertThat(LocalClient.send(http, HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
                             .statusCode())
                     .isEqualTo(401);

@@ -64,7 +64,7 @@ class ApiReferenceTest {
                     .withObjectProperty(kind)
                     .setAll((ObjectNode) named));
         }
-        String page = page();
+        String page = renderPage();
         if (Boolean.getBoolean("shareddb.docs.write")) {
             Files.writeString(PAGE, page);
         }
@@ -84,7 +84,7 @@ class ApiReferenceTest {
         return new YAMLMapper().readTree(SOURCES.resolve(document + ".yaml").toFile());
     }
 
-    private String page() throws IOException {
+    private String renderPage() throws IOException {
         StringBuilder page = new StringBuilder(INTRODUCTION);
         for (Section section : SECTIONS) {
             String anchor = section.title().toLowerCase(Locale.ROOT).replace(' ', '-');
@@ -98,7 +98,7 @@ class ApiReferenceTest {
                         .forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> {
                             if (!method.equals("parameters")) {
                                 page.append("\n### `" + method.toUpperCase(Locale.ROOT) + " " + path + "`\n\n");
-                                page.append(describe(operation)).append(inputs(methods, operation));
+                                page.append(describe(operation)).append(renderInputs(methods, operation));
                             }
                         }));
             }
@@ -115,7 +115,7 @@ class ApiReferenceTest {
         return text.strip() + "\n\nScope: `" + operation.path("x-scope").asText() + "`. Status: " + statuses + ".\n";
     }
 
-    private String inputs(JsonNode path, JsonNode operation) {
+    private String renderInputs(JsonNode path, JsonNode operation) {
         List<String> rows = new ArrayList<>();
         Stream.of(path, operation)
                 .flatMap(level -> level.path("parameters").valueStream())
@@ -148,13 +148,13 @@ class ApiReferenceTest {
                 : "\n| Parameter | In | Type | Description |\n|---|---|---|---|\n" + String.join("", rows);
     }
 
-    private static String row(String name, String place, boolean required, JsonNode schema, String description) {
+    private static String row(String name, String location, boolean required, JsonNode schema, String description) {
         String text = (required ? "Required. " : "")
                 + description
                 + (schema.has("default")
                         ? " Default: `" + schema.path("default").asText() + "`."
                         : "");
-        return "| `" + name + "` | " + place + " | " + type(schema) + " | " + text.strip() + " |\n";
+        return "| `" + name + "` | " + location + " | " + type(schema) + " | " + text.strip() + " |\n";
     }
 
     private static String type(JsonNode schema) {

@@ -28,16 +28,16 @@ import org.junit.jupiter.api.Test;
 
 /** Tests requests that try to exhaust or deceive the server. */
 class EndpointHandlerTest {
-    private static final Duration LIMIT = Duration.ofMillis(300);
+    private static final Duration BODY_TIMEOUT = Duration.ofMillis(300);
 
     private HttpServer server;
 
     @BeforeEach
     void start() {
-        start(LIMIT);
+        start(BODY_TIMEOUT);
     }
 
-    private void start(Duration bodyTime) {
+    private void start(Duration bodyTimeout) {
         Endpoint count = Endpoint.of(
                 "POST",
                 "/v1/count",
@@ -46,10 +46,10 @@ class EndpointHandlerTest {
         EndpointHandler handler = new EndpointHandler(
                 List.of(count),
                 exchange -> new Caller("", Scope.NONE, "127.0.0.1", null),
-                new Alone(),
+                new SingleNode(),
                 (caller, client, endpoint, request, body, refusal) -> {},
                 exchange -> exchange.setStatusCode(404),
-                bodyTime);
+                bodyTimeout);
         server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler);
     }
 
@@ -58,13 +58,14 @@ class EndpointHandlerTest {
         server.close();
     }
 
-    private Socket send(String head, int bytes) throws IOException {
+    private Socket send(String headers, int bytes) throws IOException {
         Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.address().getPort());
         socket.setSoTimeout(10_000);
         OutputStream out = socket.getOutputStream();
-        out.write(("POST /v1/count HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + head + "\r\n")
-                .getBytes(StandardCharsets.ISO_8859_1));
+        out.write(
+                ("POST /v1/count HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + headers + "\r\n")
+                        .getBytes(StandardCharsets.ISO_8859_1));
         out.write(new byte[bytes]);
         return socket;
     }
@@ -79,11 +80,11 @@ class EndpointHandlerTest {
     }
 
     @Test
-    void bodyThatDoesNotArriveInTimeEndsTheConnection() throws Exception {
+    void bodyTimeoutClosesConnection() throws Exception {
         try (Socket slow = send("Content-Length: 1000\r\n", 10)) {
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             assertThat(firstLine(slow)).isEmpty();
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LIMIT.dividedBy(2));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(BODY_TIMEOUT.dividedBy(2));
         }
         try (Socket quick = send("Content-Length: 10\r\n", 10)) {
             assertThat(firstLine(quick)).isEqualTo("HTTP/1.1 200 OK");
@@ -91,14 +92,14 @@ class EndpointHandlerTest {
     }
 
     @Test
-    void bodyOfMoreThanAMegabyteIsRefusedBeforeItArrives() throws Exception {
+    void oversizedBodyIsRejectedBeforeItArrives() throws Exception {
         try (Socket large = send("Content-Length: 2000000\r\n", 10)) {
             assertThat(firstLine(large)).startsWith("HTTP/1.1 413");
         }
     }
 
     @Test
-    void headerCannotBeSmuggledInAnother() throws Exception {
+    void conflictingLengthHeadersAreRejected() throws Exception {
         try (Socket smuggler = send("Content-Length: 5\r\nTransfer-Encoding: chunked\r\n", 5)) {
             assertThat(firstLine(smuggler)).doesNotContain(" 200 ");
         }
@@ -124,7 +125,7 @@ class EndpointHandlerTest {
     }
 
     @Test
-    void bodiesThatNeverArriveGiveTheirMemoryBack() throws Exception {
+    void timedOutBodiesReleaseTheirMemory() throws Exception {
         for (int i = 0; i < 10; i++) {
             try (Socket slow = send("Content-Length: 1000000\r\n", 10)) {
                 assertThat(firstLine(slow)).isEmpty();
@@ -133,30 +134,30 @@ class EndpointHandlerTest {
     }
 
     @Test
-    void largeHeadersAreRefused() throws Exception {
+    void largeHeadersAreRejected() throws Exception {
         try (Socket large = send("X-Padding: " + "x".repeat(17_000) + "\r\n", 0)) {
             assertThat(firstLine(large)).startsWith("HTTP/1.1 4");
         }
     }
 
-    private record Alone() implements NodeRequests {
+    private record SingleNode() implements NodeRequests {
         @Override
-        public NodeId own() {
+        public NodeId localId() {
             return new NodeId("a");
         }
 
         @Override
         public Optional<NodeId> leader() {
-            return Optional.of(own());
+            return Optional.of(localId());
         }
 
         @Override
-        public Optional<NodeId> named(String node) {
+        public Optional<NodeId> findMember(String node) {
             return Optional.empty();
         }
 
         @Override
-        public List<NodeId> others() {
+        public List<NodeId> peerIds() {
             return List.of();
         }
 

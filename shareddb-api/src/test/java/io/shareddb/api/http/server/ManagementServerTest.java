@@ -73,7 +73,7 @@ class ManagementServerTest {
             null,
             null);
     private ManagementServer server;
-    private ClusterFeature cluster;
+    private ClusterEndpointsFixture cluster;
     private URLClassLoader pages;
 
     @BeforeEach
@@ -84,15 +84,15 @@ class ManagementServerTest {
         Histogram histogram = new Histogram(3);
         histogram.recordValue(100);
         histogram.recordValue(300);
-        cluster = new ClusterFeature(new Service(), new OneNode(A));
+        cluster = new ClusterEndpointsFixture(new Service(), new SingleNodeRequests(A));
         server = new ManagementServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                ManagementAccess.ofThisMachine(),
+                ManagementAccess.trustingLocalClients(),
                 new Service(),
                 () -> Map.of("quorum", histogram),
                 () -> "shareddb_epoch 3\n",
                 pages,
-                new OneNode(A),
+                new SingleNodeRequests(A),
                 cluster.groups());
     }
 
@@ -142,7 +142,7 @@ class ManagementServerTest {
         }
 
         @Override
-        public Optional<Members> log() {
+        public Optional<Members> logMembers() {
             return Optional.of(new Members(4, List.of(A, new NodeId("b"), new NodeId("c")), List.of(A)));
         }
 
@@ -190,22 +190,23 @@ class ManagementServerTest {
     }
 
     @Test
-    void routesBetweenNodesAreServedOnlyWhenForwarded() throws Exception {
+    void internalEndpointsAreServedOnlyWhenForwarded() throws Exception {
         String path = "/v1/nodes/node1/report";
         Caller node = new Caller("node2", Scope.READ, "127.0.0.1", null);
 
         assertThat(get(path).statusCode()).isEqualTo(404);
         assertThat(post(path, "application/json", "{}").statusCode()).isEqualTo(404);
         assertThat(get("/v1/openapi.json").body()).doesNotContain("/report", "/details");
-        assertThat(server.answer(ForwardedRequest.get(path, Map.of(), node)).status())
+        assertThat(server.handleForwarded(ForwardedRequest.get(path, Map.of(), node))
+                        .status())
                 .isEqualTo(200);
     }
 
     @Test
-    void operationIsAnsweredAtOnceAndTellsItsResultOrWhyNothingChanged() throws Exception {
+    void operationIsAcceptedImmediatelyAndReportsItsOutcome() throws Exception {
         HttpResponse<String> started = post("/v1/cluster/switchover", "application/json", "{\"to\":\"node1\"}");
         assertThat(started.statusCode()).isEqualTo(202);
-        JsonNode done = ended(started);
+        JsonNode done = awaitOperation(started);
         assertThat(done.path("state").asText()).isEqualTo("done");
         assertThat(done.path("result").path("leader").asText()).isEqualTo("node1");
 
@@ -217,16 +218,17 @@ class ManagementServerTest {
         assertThat(refused.statusCode()).isEqualTo(409);
         assertThat(refused.body()).contains("node3 cannot become the leader now");
 
-        JsonNode failed = ended(post("/v1/nodes/node2/drain", "application/json", "{}"));
+        JsonNode failed = awaitOperation(post("/v1/nodes/node2/drain", "application/json", "{}"));
         assertThat(failed.path("state").asText()).isEqualTo("failed");
         assertThat(failed.path("problem").path("status").asInt()).isEqualTo(503);
         assertThat(failed.path("problem").path("detail").asText()).contains("connection refused");
     }
 
-    private JsonNode ended(HttpResponse<String> started) throws Exception {
+    private JsonNode awaitOperation(HttpResponse<String> started) throws Exception {
         JsonNode operation = new ObjectMapper().readTree(started.body()).path("operation");
-        for (long began = System.nanoTime(); operation.path("state").asText().equals("running"); ) {
-            assertThat(System.nanoTime() - began).isLessThan(10_000_000_000L);
+        for (long startNanos = System.nanoTime();
+                operation.path("state").asText().equals("running"); ) {
+            assertThat(System.nanoTime() - startNanos).isLessThan(10_000_000_000L);
             Thread.onSpinWait();
             operation = new ObjectMapper()
                     .readTree(get("/v1/operations/" + operation.path("id").asText())
@@ -236,7 +238,7 @@ class ManagementServerTest {
     }
 
     @Test
-    void operationIsNotTakenFromAPageOfAnotherSite() throws Exception {
+    void operationRequiresValidJsonBody() throws Exception {
         HttpResponse<String> form = post("/v1/cluster/switchover", "text/plain", "{\"to\":\"node1\"}");
         assertThat(form.statusCode()).isEqualTo(400);
         assertThat(form.body()).contains("Content-Type: text/plain (expected: application/json)");
@@ -248,22 +250,22 @@ class ManagementServerTest {
     }
 
     @Test
-    void clientsOfOtherMachinesGetTheProbesAndTheMetricsAlone() throws Exception {
-        Optional<InetAddress> outside = NetworkInterface.networkInterfaces()
+    void remoteClientsCanAccessOnlyProbesAndMetrics() throws Exception {
+        Optional<InetAddress> externalAddress = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
                 .findFirst();
-        assumeTrue(outside.isPresent(), "this machine has no address but loopback");
+        assumeTrue(externalAddress.isPresent(), "this machine has no address but loopback");
         try (ManagementServer bound = new ManagementServer(
-                new InetSocketAddress(outside.orElseThrow(), 0),
-                ManagementAccess.ofThisMachine(),
+                new InetSocketAddress(externalAddress.orElseThrow(), 0),
+                ManagementAccess.trustingLocalClients(),
                 new Service(),
                 () -> Map.of(),
                 () -> "",
                 pages,
-                new OneNode(A),
+                new SingleNodeRequests(A),
                 cluster.groups())) {
-            String base = "http://" + outside.orElseThrow().getHostAddress() + ":"
+            String base = "http://" + externalAddress.orElseThrow().getHostAddress() + ":"
                     + bound.address().getPort();
             for (String path : List.of("/livez", "/readyz", "/primary", "/metrics")) {
                 HttpRequest probe =
@@ -271,15 +273,15 @@ class ManagementServerTest {
                 assertThat(send(probe).statusCode()).as(path).isEqualTo(200);
             }
             for (String path : List.of("/v1/cluster", "/v1/timings", "/")) {
-                HttpRequest question =
+                HttpRequest request =
                         HttpRequest.newBuilder(URI.create(base + path)).build();
-                assertThat(send(question).statusCode()).as(path).isEqualTo(403);
+                assertThat(send(request).statusCode()).as(path).isEqualTo(403);
             }
-            HttpRequest order = HttpRequest.newBuilder(URI.create(base + "/v1/cluster/switchover"))
+            HttpRequest switchover = HttpRequest.newBuilder(URI.create(base + "/v1/cluster/switchover"))
                     .header("Content-Type", "application/json")
                     .POST(HttpRequest.BodyPublishers.ofString("{\"to\":\"node1\"}"))
                     .build();
-            HttpResponse<String> refused = send(order);
+            HttpResponse<String> refused = send(switchover);
             assertThat(refused.statusCode()).isEqualTo(403);
             assertThat(refused.body()).contains("ALLOWED_CLIENTS");
         }
@@ -316,26 +318,25 @@ class ManagementServerTest {
             # a link on another site
             GET  | Host: localhost:PORT; Sec-Fetch-Site: cross-site; Sec-Fetch-Mode: navigate; Sec-Fetch-Dest: document | 200
             """)
-    void pagesOfOtherSitesGetNoAnswerThroughABrowserOfThisMachine(String method, String headers, int status)
-            throws Exception {
-        String answer = raw(method, method.equals("GET") ? "/v1/cluster" : "/v1/cluster/switchover", headers);
-        assertThat(answer).startsWith("HTTP/1.1 " + status + " ");
+    void crossSiteRequestsFromLocalBrowserAreRejected(String method, String headers, int status) throws Exception {
+        String response = sendRaw(method, method.equals("GET") ? "/v1/cluster" : "/v1/cluster/switchover", headers);
+        assertThat(response).startsWith("HTTP/1.1 " + status + " ");
         if (status == 403 || status == 421) { // The HTTP server itself rejects malformed requests, without this text.
-            assertThat(answer).contains("(expected: ");
+            assertThat(response).contains("(expected: ");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/livez", "/readyz", "/primary", "/metrics"})
-    void probesAndMetricsAnswerUnderEveryName(String path) throws Exception {
-        assertThat(raw("GET", path, "Host: node1.pods.example:8008")).startsWith("HTTP/1.1 200 ");
+    void probesAndMetricsAcceptAnyHostHeader(String path) throws Exception {
+        assertThat(sendRaw("GET", path, "Host: node1.pods.example:8008")).startsWith("HTTP/1.1 200 ");
     }
 
     /**
      * Sends a request over a raw socket, because client libraries do not allow an arbitrary or missing {@code Host}
      * header.
      */
-    private String raw(String method, String path, String headers) throws Exception {
+    private String sendRaw(String method, String path, String headers) throws Exception {
         String port = String.valueOf(server.address().getPort());
         String body = method.equals("POST") ? "{\"to\":\"node1\"}" : "";
         String request = method + " " + path + " HTTP/1.1\r\n"
@@ -384,11 +385,11 @@ class ManagementServerTest {
         assertThat(follower.path("appliedSeq").asText()).isEqualTo("10");
         assertThat(follower.path("lagTransactions").asLong()).isEqualTo(2);
         assertThat(follower.path("lagSeconds").asDouble()).isEqualTo(1.5);
-        JsonNode gone = cluster.path("nodes").path(2);
-        assertThat(gone.path("state").asText()).isEqualTo("UNREACHABLE");
-        assertThat(gone.path("reason").asText()).isEqualTo("connection refused");
-        assertThat(gone.path("committedSeq").isNull()).isTrue();
-        assertThat(gone.path("ageSeconds").asDouble()).isEqualTo(9);
+        JsonNode unreachable = cluster.path("nodes").path(2);
+        assertThat(unreachable.path("state").asText()).isEqualTo("UNREACHABLE");
+        assertThat(unreachable.path("reason").asText()).isEqualTo("connection refused");
+        assertThat(unreachable.path("committedSeq").isNull()).isTrue();
+        assertThat(unreachable.path("ageSeconds").asDouble()).isEqualTo(9);
     }
 
     @Test
@@ -439,14 +440,14 @@ class ManagementServerTest {
     }
 
     @Test
-    void pagesComeFromTheClassPath() throws Exception {
+    void webUiIsServedFromTheClassPath() throws Exception {
         HttpResponse<String> page = get("/");
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.body()).contains("Shared DB");
     }
 
     @Test
-    void whatIsNotThereIsAProblem() throws Exception {
+    void unknownPathOrMethodReturnsProblem() throws Exception {
         HttpResponse<String> response = get("/v1/nothing");
         assertThat(response.statusCode()).isEqualTo(404);
         assertThat(response.headers().firstValue("Content-Type")).contains("application/problem+json");

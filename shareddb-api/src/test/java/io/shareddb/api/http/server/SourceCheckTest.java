@@ -30,7 +30,7 @@ class SourceCheckTest {
         "192.0.2.1, /readyz?verbose, 200",
         "127.0.0.1, /readyz, 200",
     })
-    void whatIsNotOpenAnswersThisMachineAlone(String client, String path, int status) throws Exception {
+    void nonPublicPathsAdmitOnlyLocalClients(String client, String path, int status) throws Exception {
         InetSocketAddress source = new InetSocketAddress(client, 4711);
         SourceCheck guard = new SourceCheck(
                 exchange -> exchange.endExchange(),
@@ -42,12 +42,12 @@ class SourceCheckTest {
         try (HttpServer server =
                 HttpServer.start(bind, exchange -> guard.handleRequest(exchange.setSourceAddress(source)))) {
             URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
-            HttpResponse<String> answer = HttpClient.newHttpClient()
+            HttpResponse<String> response = HttpClient.newHttpClient()
                     .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
 
-            assertThat(answer.statusCode()).isEqualTo(status);
+            assertThat(response.statusCode()).isEqualTo(status);
             if (status == 403) {
-                assertThat(answer.body()).contains("urn:shareddb:forbidden", "ALLOWED_CLIENTS");
+                assertThat(response.body()).contains("urn:shareddb:forbidden", "ALLOWED_CLIENTS");
             }
         }
     }
@@ -60,7 +60,7 @@ class SourceCheckTest {
                 "application/json | 192.0.2.1 | 403 | ADMIN_TLS=off",
                 "text/html,*/* | 192.0.2.2 | 403 | <h1>"
             })
-    void otherMachinesAreToldToUseTls(String accept, String client, int status, String text) throws Exception {
+    void remoteClientsMustUseTls(String accept, String client, int status, String text) throws Exception {
         InetSocketAddress source = new InetSocketAddress(client, 4711);
         SourceCheck guard = new SourceCheck(
                 exchange -> exchange.endExchange(),
@@ -71,18 +71,18 @@ class SourceCheckTest {
         InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (HttpServer server =
                 HttpServer.start(bind, exchange -> guard.handleRequest(exchange.setSourceAddress(source)))) {
-            String place = "://127.0.0.1:" + server.address().getPort() + "/v1/cluster?a=b";
-            HttpResponse<String> answer = HttpClient.newHttpClient()
+            String urlWithoutScheme = "://127.0.0.1:" + server.address().getPort() + "/v1/cluster?a=b";
+            HttpResponse<String> response = HttpClient.newHttpClient()
                     .send(
-                            HttpRequest.newBuilder(URI.create("http" + place))
+                            HttpRequest.newBuilder(URI.create("http" + urlWithoutScheme))
                                     .header("Accept", accept)
                                     .build(),
                             HttpResponse.BodyHandlers.ofString());
 
-            assertThat(answer.statusCode()).isEqualTo(status);
-            assertThat(answer.body()).contains(text);
-            assertThat(answer.headers().firstValue("Location"))
-                    .isEqualTo(Optional.of("https" + place).filter(url -> status == 307));
+            assertThat(response.statusCode()).isEqualTo(status);
+            assertThat(response.body()).contains(text);
+            assertThat(response.headers().firstValue("Location"))
+                    .isEqualTo(Optional.of("https" + urlWithoutScheme).filter(url -> status == 307));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role.health;
 
-import io.shareddb.log.archive.Committed;
-import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -38,24 +38,24 @@ public final class AppliedSeq {
      * Returns the progress at {@code position}. If the history does not contain that position, the result has the last
      * known sequence number.
      */
-    Progress of(EnginePosition position, long nowMillis) throws InterruptedException {
-        Committed committed = archive.committed();
+    Progress progressAt(EnginePosition position, long nowMillis) throws InterruptedException {
+        CommitPoint committed = archive.committed();
         if (position.equals(committed.position())) {
             lastPosition = position.text();
             lastSeq = committed.seq();
             return new Progress(lastSeq, 0);
         }
         if (!position.text().equals(lastPosition)) {
-            Resolution place = archive.resolve(position);
-            if (!place.diverged()) {
+            PositionResolution resolution = archive.resolve(position);
+            if (!resolution.diverged()) {
                 lastPosition = position.text();
-                lastSeq = place.nextSeq() - 1;
+                lastSeq = resolution.nextSeq() - 1;
             }
         }
-        return new Progress(lastSeq, lag(committed, nowMillis));
+        return new Progress(lastSeq, lagSeconds(committed, nowMillis));
     }
 
-    private double lag(Committed committed, long nowMillis) throws InterruptedException {
+    private double lagSeconds(CommitPoint committed, long nowMillis) throws InterruptedException {
         if (lastSeq >= committed.seq()) {
             return 0;
         }

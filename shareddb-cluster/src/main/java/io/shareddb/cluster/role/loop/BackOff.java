@@ -7,17 +7,17 @@ import java.time.Duration;
  * only.
  */
 public final class BackOff {
-    private final RoleExecutor thread;
-    private final Duration first;
-    private final Duration max;
+    private final RoleExecutor executor;
+    private final Duration initialDelay;
+    private final Duration maxDelay;
     private int failures;
-    private long notBefore;
+    private long nextAttemptNanos;
 
-    public BackOff(RoleExecutor thread, Duration first, Duration max) {
-        this.thread = thread;
-        this.first = first;
-        this.max = max;
-        this.notBefore = thread.nanoTime();
+    public BackOff(RoleExecutor executor, Duration initialDelay, Duration maxDelay) {
+        this.executor = executor;
+        this.initialDelay = initialDelay;
+        this.maxDelay = maxDelay;
+        this.nextAttemptNanos = executor.nanoTime();
     }
 
     /** Returns the number of consecutive failures. */
@@ -25,27 +25,27 @@ public final class BackOff {
         return failures;
     }
 
-    public void failed() {
-        long pause = first.toNanos();
-        for (int i = 0; i < failures && pause < max.toNanos(); i++) {
-            pause *= 2;
+    public void recordFailure() {
+        long delayNanos = initialDelay.toNanos();
+        for (int i = 0; i < failures && delayNanos < maxDelay.toNanos(); i++) {
+            delayNanos *= 2;
         }
         failures++;
-        notBefore = thread.nanoTime() + Math.min(pause, max.toNanos());
+        nextAttemptNanos = executor.nanoTime() + Math.min(delayNanos, maxDelay.toNanos());
     }
 
-    public void succeeded() {
+    public void reset() {
         failures = 0;
-        notBefore = thread.nanoTime();
+        nextAttemptNanos = executor.nanoTime();
     }
 
     /** Returns whether the next attempt may start. Otherwise schedules {@code wake} for the time when it may. */
-    public boolean due(Runnable wake) {
-        long left = notBefore - thread.nanoTime();
-        if (left <= 0) {
+    public boolean isDue(Runnable wake) {
+        long remainingNanos = nextAttemptNanos - executor.nanoTime();
+        if (remainingNanos <= 0) {
             return true;
         }
-        thread.schedule(Duration.ofNanos(left), wake);
+        executor.schedule(Duration.ofNanos(remainingNanos), wake);
         return false;
     }
 }

@@ -16,11 +16,11 @@ public interface RoleExecutor extends AutoCloseable {
     void schedule(Duration delay, Runnable task);
 
     /**
-     * Runs {@code job} on another thread, then passes its result or failure to {@code done} on the role thread.
+     * Runs {@code job} on another thread, then passes its result or failure to {@code callback} on the role thread.
      *
      * @param job may block for a long time; {@link #close} interrupts it
      */
-    <T> void work(Callable<T> job, BiConsumer<@Nullable T, @Nullable Throwable> done);
+    <T> void runBlocking(Callable<T> job, BiConsumer<@Nullable T, @Nullable Throwable> callback);
 
     /** Returns the monotonic time in nanoseconds. */
     long nanoTime();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoleInputs implements LeadershipListener {
     /** The status reason of a node that is cut off from the Raft log. */
-    public static final String CUT_OFF = "its Raft log lacks entries that no other node retains";
+    public static final String CUT_OFF_REASON = "its Raft log lacks entries that no other node retains";
 
     /**
      * The values of all inputs at one instant.
@@ -21,8 +21,8 @@ public final class RoleInputs implements LeadershipListener {
      * @param leadingTerm the term in which this node leads and may open an epoch, or 0 for none
      * @param leader the last known leader
      * @param term the term to which {@code leader} refers
-     * @param lacksUpTo the index of the last log entry that this node requested and that no node retains, or 0 for none
-     * @param fatal the failure that stopped the log, or null
+     * @param lastMissingIndex the index of the last log entry that this node requested and that no node retains, or 0 for none
+     * @param fatalError the failure that stopped the log, or null
      * @param stopping whether a planned stop was requested
      * @param draining whether another node should lead
      */
@@ -30,11 +30,11 @@ public final class RoleInputs implements LeadershipListener {
             long leadingTerm,
             Optional<NodeId> leader,
             long term,
-            long lacksUpTo,
-            @Nullable Throwable fatal,
+            long lastMissingIndex,
+            @Nullable Throwable fatalError,
             boolean stopping,
             boolean draining) {
-        public boolean leads() {
+        public boolean isLeader() {
             return leadingTerm > 0;
         }
 
@@ -42,79 +42,111 @@ public final class RoleInputs implements LeadershipListener {
          * Returns whether no node can provide the next log entries. This node then makes no progress, regardless of
          * what the cluster commits.
          */
-        public boolean cutOff(ReplicatedLog log) {
-            return lacksUpTo > 0 && log.state().commitIndex() < lacksUpTo;
+        public boolean isCutOff(ReplicatedLog log) {
+            return lastMissingIndex > 0 && log.state().commitIndex() < lastMissingIndex;
         }
     }
 
     private final Runnable wake;
-    private Snapshot now = new Snapshot(0, Optional.empty(), 0, 0, null, false, false); // Guarded by this.
+    private Snapshot snapshot = new Snapshot(0, Optional.empty(), 0, 0, null, false, false); // Guarded by this.
 
     public RoleInputs(Runnable wake) {
         this.wake = wake;
     }
 
-    public synchronized Snapshot now() {
-        return now;
+    public synchronized Snapshot snapshot() {
+        return snapshot;
     }
 
-    private void change(UnaryOperator<Snapshot> change) {
+    private void update(UnaryOperator<Snapshot> change) {
         synchronized (this) {
-            now = change.apply(now);
+            snapshot = change.apply(snapshot);
         }
         wake.run();
     }
 
     @Override
     public void onLeader(long term) {
-        change(was -> new Snapshot(
-                Math.max(term, was.leadingTerm),
-                was.leader,
-                Math.max(term, was.term),
-                was.lacksUpTo,
-                was.fatal,
-                was.stopping,
-                was.draining));
+        update(previous -> new Snapshot(
+                Math.max(term, previous.leadingTerm),
+                previous.leader,
+                Math.max(term, previous.term),
+                previous.lastMissingIndex,
+                previous.fatalError,
+                previous.stopping,
+                previous.draining));
     }
 
     @Override
     public void onNotLeader(long term) {
-        change(was -> new Snapshot(
-                was.leadingTerm <= term ? 0 : was.leadingTerm,
-                was.leader,
-                was.term,
-                was.lacksUpTo,
-                was.fatal,
-                was.stopping,
-                was.draining));
+        update(previous -> new Snapshot(
+                previous.leadingTerm <= term ? 0 : previous.leadingTerm,
+                previous.leader,
+                previous.term,
+                previous.lastMissingIndex,
+                previous.fatalError,
+                previous.stopping,
+                previous.draining));
     }
 
     @Override
     public void onLeaderChanged(Optional<NodeId> leader, long term) {
-        change(was -> term < was.term
-                ? was
-                : new Snapshot(was.leadingTerm, leader, term, was.lacksUpTo, was.fatal, was.stopping, was.draining));
+        update(previous -> term < previous.term
+                ? previous
+                : new Snapshot(
+                        previous.leadingTerm,
+                        leader,
+                        term,
+                        previous.lastMissingIndex,
+                        previous.fatalError,
+                        previous.stopping,
+                        previous.draining));
     }
 
     @Override
     public void onReseedRequired(long firstAvailable) {
-        change(was -> new Snapshot(
-                was.leadingTerm, was.leader, was.term, firstAvailable - 1, was.fatal, was.stopping, was.draining));
+        update(previous -> new Snapshot(
+                previous.leadingTerm,
+                previous.leader,
+                previous.term,
+                firstAvailable - 1,
+                previous.fatalError,
+                previous.stopping,
+                previous.draining));
     }
 
     /** Records that the Raft log has failed permanently. */
     @Override
     public void onFatal(Throwable cause) {
-        change(was ->
-                new Snapshot(was.leadingTerm, was.leader, was.term, was.lacksUpTo, cause, was.stopping, was.draining));
+        update(previous -> new Snapshot(
+                previous.leadingTerm,
+                previous.leader,
+                previous.term,
+                previous.lastMissingIndex,
+                cause,
+                previous.stopping,
+                previous.draining));
     }
 
-    public void draining(boolean on) {
-        change(was -> new Snapshot(was.leadingTerm, was.leader, was.term, was.lacksUpTo, was.fatal, was.stopping, on));
+    public void setDraining(boolean draining) {
+        update(previous -> new Snapshot(
+                previous.leadingTerm,
+                previous.leader,
+                previous.term,
+                previous.lastMissingIndex,
+                previous.fatalError,
+                previous.stopping,
+                draining));
     }
 
-    public void stop() {
-        change(was ->
-                new Snapshot(was.leadingTerm, was.leader, was.term, was.lacksUpTo, was.fatal, true, was.draining));
+    public void requestStop() {
+        update(previous -> new Snapshot(
+                previous.leadingTerm,
+                previous.leader,
+                previous.term,
+                previous.lastMissingIndex,
+                previous.fatalError,
+                true,
+                previous.draining));
     }
 }

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 public final class SingleThreadRoleExecutor implements RoleExecutor {
     private static final Logger log = LoggerFactory.getLogger(SingleThreadRoleExecutor.class);
 
-    private final ScheduledThreadPoolExecutor role;
-    private final ExecutorService jobs;
+    private final ScheduledThreadPoolExecutor roleThread;
+    private final ExecutorService jobThreads;
 
     /**
      * Creates an executor whose threads start on first use.
@@ -30,14 +30,19 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
      * @param name the name of the node, used in the thread names
      */
     public SingleThreadRoleExecutor(String name) {
-        role = new ScheduledThreadPoolExecutor(1, task -> daemon(task, name + "-role"));
-        role.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        role.setRemoveOnCancelPolicy(true);
-        jobs = new ThreadPoolExecutor(
-                0, 4, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> daemon(task, name + "-role-job"));
+        roleThread = new ScheduledThreadPoolExecutor(1, task -> newDaemonThread(task, name + "-role"));
+        roleThread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        roleThread.setRemoveOnCancelPolicy(true);
+        jobThreads = new ThreadPoolExecutor(
+                0,
+                4,
+                10,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                task -> newDaemonThread(task, name + "-role-job"));
     }
 
-    private static Thread daemon(Runnable task, String name) {
+    private static Thread newDaemonThread(Runnable task, String name) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
@@ -46,7 +51,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
     @Override
     public void execute(Runnable task) {
         try {
-            role.execute(guarded(task));
+            roleThread.execute(withErrorLogging(task));
         } catch (RejectedExecutionException e) {
             log.debug("closed: a task of the role is dropped");
         }
@@ -55,29 +60,30 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
     @Override
     public void schedule(Duration delay, Runnable task) {
         try {
-            ScheduledFuture<?> unused = role.schedule(guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+            ScheduledFuture<?> unused =
+                    roleThread.schedule(withErrorLogging(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             log.debug("closed: a task of the role is dropped");
         }
     }
 
     @Override
-    public <T> void work(Callable<T> job, BiConsumer<@Nullable T, @Nullable Throwable> done) {
+    public <T> void runBlocking(Callable<T> job, BiConsumer<@Nullable T, @Nullable Throwable> callback) {
         try {
-            jobs.execute(() -> {
+            jobThreads.execute(() -> {
                 try {
                     T result = job.call();
-                    execute(() -> done.accept(result, null));
+                    execute(() -> callback.accept(result, null));
                 } catch (Throwable failure) { // The role must be notified of every failure, including errors.
-                    execute(() -> done.accept(null, failure));
+                    execute(() -> callback.accept(null, failure));
                 }
             });
         } catch (RejectedExecutionException e) {
-            execute(() -> done.accept(null, e));
+            execute(() -> callback.accept(null, e));
         }
     }
 
-    private static Runnable guarded(Runnable task) {
+    private static Runnable withErrorLogging(Runnable task) {
         return () -> {
             try {
                 task.run();
@@ -99,7 +105,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
 
     @Override
     public void close() {
-        role.shutdown();
-        jobs.shutdownNow();
+        roleThread.shutdown();
+        jobThreads.shutdownNow();
     }
 }

@@ -4,11 +4,11 @@ package io.shareddb.cluster.role.loop;
 public final class StatusReason {
     private String text = "";
 
-    public void is(String now) {
-        text = now;
+    public void set(String reason) {
+        text = reason;
     }
 
-    public void isOver() {
+    public void clear() {
         text = "";
     }
 
@@ -17,7 +17,7 @@ public final class StatusReason {
         return text;
     }
 
-    public boolean exists() {
+    public boolean isPresent() {
         return !text.isEmpty();
     }
 }

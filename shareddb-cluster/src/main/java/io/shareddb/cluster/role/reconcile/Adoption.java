@@ -12,30 +12,30 @@ import java.util.Optional;
  * for the first epoch and then load snapshots. Role thread only.
  */
 public final class Adoption {
-    private final NodeId own;
-    private final Optional<NodeId> adopted;
+    private final NodeId localId;
+    private final Optional<NodeId> adoptedNode;
     private final TransactionArchive archive;
 
     /**
-     * Creates the adoption rules for node {@code own}.
+     * Creates the adoption rules for node {@code localId}.
      *
-     * @param adopted the node whose database is adopted, or empty if the cluster starts without data, in which case
+     * @param adoptedNode the node whose database is adopted, or empty if the cluster starts without data, in which case
      *     this class has no effect
      */
-    public Adoption(NodeId own, Optional<NodeId> adopted, TransactionArchive archive) {
-        this.own = own;
-        this.adopted = adopted;
+    public Adoption(NodeId localId, Optional<NodeId> adoptedNode, TransactionArchive archive) {
+        this.localId = localId;
+        this.adoptedNode = adoptedNode;
         this.archive = archive;
     }
 
     /** Returns whether a database is being adopted and this node knows of no epoch yet. */
-    private boolean pending() {
-        return adopted.isPresent() && archive.committed().epoch() == 0;
+    private boolean isPending() {
+        return adoptedNode.isPresent() && archive.committed().epoch() == 0;
     }
 
     /** Returns whether this node must wait for another node to open the first epoch. */
-    boolean waits() {
-        return pending() && !adopted.equals(Optional.of(own));
+    boolean isWaitingForAdoptedNode() {
+        return isPending() && !adoptedNode.equals(Optional.of(localId));
     }
 
     /**
@@ -44,29 +44,30 @@ public final class Adoption {
      * @param settled whether this node knows which of the engine's writes will ever be committed
      * @return the decision, or empty if the engine must be compared with the history
      */
-    Optional<Verdict> judge(EngineState state, boolean settled) {
-        if (!pending()) {
+    Optional<Reconciliation> reconcile(EngineState state, boolean settled) {
+        if (!isPending()) {
             return Optional.empty();
         }
-        if (waits()) {
-            return Optional.of(new Verdict.Wait("the cluster adopts the database of " + adopted.orElseThrow()
+        if (isWaitingForAdoptedNode()) {
+            return Optional.of(new Reconciliation.Wait("the cluster adopts the database of " + adoptedNode.orElseThrow()
                     + ": waiting for that node to become the leader and provide a copy"));
         }
         if (!settled) {
-            return Optional.of(new Verdict.Wait("the cluster adopts this node's database: waiting for a quorum"));
+            return Optional.of(
+                    new Reconciliation.Wait("the cluster adopts this node's database: waiting for a quorum"));
         }
         // Writes by a privileged account after the engine was adopted are part of the adopted data.
-        return Optional.of(new Verdict.Follow(state.originated()
+        return Optional.of(new Reconciliation.Follow(state.originated()
                 .filter(gtid -> !state.applied().contains(gtid))
                 .map(state.applied()::plus)
                 .orElse(state.applied())));
     }
 
     /** Returns the candidates that may lead instead of this node. */
-    public List<NodeId> mayLead(List<NodeId> candidates) {
-        return waits()
+    public List<NodeId> eligibleLeaders(List<NodeId> candidates) {
+        return isWaitingForAdoptedNode()
                 ? candidates.stream()
-                        .filter(candidate -> adopted.equals(Optional.of(candidate)))
+                        .filter(candidate -> adoptedNode.equals(Optional.of(candidate)))
                         .toList()
                 : candidates;
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class CommitHorizonCheck {
-    private static final Duration RETRY = Duration.ofMillis(100);
-    private static final Duration ANSWER = Duration.ofSeconds(1); // The maximum age of a status on arrival.
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration MAX_STATUS_DELAY = Duration.ofSeconds(1); // The maximum age of a status on arrival.
 
     /** The progress of the read barrier in the current round. */
     private sealed interface Barrier {}
@@ -39,34 +39,34 @@ public final class CommitHorizonCheck {
     /** The leader's response. The history is complete once this node has applied {@code logIndex}. */
     private record Answered(long logIndex) implements Barrier {}
 
-    private final NodeId own;
+    private final NodeId localId;
     private final ReplicatedLog log;
     private final TransactionArchive archive;
     private final Supplier<List<PeerStatus>> peers;
-    private final RoleExecutor thread;
+    private final RoleExecutor executor;
     private final Runnable wake;
     private long round; // Responses from an earlier round are ignored.
     private Barrier barrier = new NotRequested();
     private long restartNanos;
 
     /**
-     * Creates a check for node {@code own}.
+     * Creates a check for node {@code localId}.
      *
      * @param peers supplies the last reported status of the other nodes
      */
     public CommitHorizonCheck(
-            NodeId own,
+            NodeId localId,
             ReplicatedLog log,
             TransactionArchive archive,
             Supplier<List<PeerStatus>> peers,
-            RoleExecutor thread,
+            RoleExecutor executor,
             Runnable wake) {
-        this.own = own;
+        this.localId = localId;
         this.log = log;
         this.archive = archive;
         this.peers = peers;
-        this.restartNanos = thread.nanoTime();
-        this.thread = thread;
+        this.restartNanos = executor.nanoTime();
+        this.executor = executor;
         this.wake = wake;
     }
 
@@ -74,52 +74,54 @@ public final class CommitHorizonCheck {
     public void restart() {
         round++;
         barrier = new NotRequested();
-        restartNanos = thread.nanoTime();
+        restartNanos = executor.nanoTime();
     }
 
     /**
      * Returns whether the outcome of all transactions is known. Otherwise requests a read barrier from the leader and
      * wakes the role when the response arrives.
      */
-    public boolean settled(boolean leads) {
+    public boolean isSettled(boolean isLeader) {
         LogState state = log.state();
-        if (leads || hasWhatTheLeaderHad(state)) {
+        if (isLeader || hasCaughtUpWithLeader(state)) {
             return true;
         }
         if (barrier instanceof Answered answer) {
             if (state.appliedIndex() >= answer.logIndex()) {
                 return true;
             }
-            thread.schedule(RETRY, wake);
+            executor.schedule(RETRY_DELAY, wake);
             return false;
         }
         if (barrier instanceof NotRequested) {
             barrier = new Requested();
-            long asked = round;
-            log.readBarrier().whenComplete((index, failure) -> thread.execute(() -> answered(asked, index, failure)));
+            long requestRound = round;
+            log.readBarrier()
+                    .whenComplete((index, failure) ->
+                            executor.execute(() -> onBarrierCompleted(requestRound, index, failure)));
         }
         return false;
     }
 
-    private boolean hasWhatTheLeaderHad(LogState state) {
+    private boolean hasCaughtUpWithLeader(LogState state) {
         if (archive.committed().epoch() != state.term()) {
             return false;
         }
-        Duration since = Duration.ofNanos(thread.nanoTime() - restartNanos).minus(ANSWER);
+        Duration maxAge = Duration.ofNanos(executor.nanoTime() - restartNanos).minus(MAX_STATUS_DELAY);
         return state.leader()
-                .filter(leader -> !leader.equals(own))
+                .filter(leader -> !leader.equals(localId))
                 .flatMap(leader -> peers.get().stream()
                         .filter(peer ->
-                                peer.member().id().equals(leader) && peer.age().compareTo(since) < 0)
+                                peer.member().id().equals(leader) && peer.age().compareTo(maxAge) < 0)
                         .map(PeerStatus::lastKnown)
-                        .filter(said -> said != null && said.epoch() == state.term())
+                        .filter(status -> status != null && status.epoch() == state.term())
                         .findFirst())
                 .filter(said -> archive.committed().seq() >= said.committedSeq())
                 .isPresent();
     }
 
-    private void answered(long asked, @Nullable Long index, @Nullable Throwable failure) {
-        if (asked != round) {
+    private void onBarrierCompleted(long requestRound, @Nullable Long index, @Nullable Throwable failure) {
+        if (requestRound != round) {
             return;
         }
         if (failure == null && index != null) {
@@ -127,7 +129,7 @@ public final class CommitHorizonCheck {
             wake.run();
         } else {
             barrier = new NotRequested();
-            thread.schedule(RETRY, wake);
+            executor.schedule(RETRY_DELAY, wake);
         }
     }
 }

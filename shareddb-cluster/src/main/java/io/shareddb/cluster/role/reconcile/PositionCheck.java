@@ -3,11 +3,11 @@ package io.shareddb.cluster.role.reconcile;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineState;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.Committed;
-import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * entry.
  */
 final class PositionCheck {
-    private final NodeId own;
+    private final NodeId localId;
     private final TransactionArchive archive;
     private final long replayLimit;
 
-    PositionCheck(NodeId own, TransactionArchive archive, long replayLimit) {
-        this.own = own;
+    PositionCheck(NodeId localId, TransactionArchive archive, long replayLimit) {
+        this.localId = localId;
         this.archive = archive;
         this.replayLimit = replayLimit;
     }
@@ -35,86 +35,90 @@ final class PositionCheck {
     /**
      * Decides how the engine can join the history. Reads archive files.
      *
-     * @param madeAnew whether the engine started with an empty data directory and has not followed since
+     * @param startedEmpty whether the engine started with an empty data directory and has not followed since
      * @param verified the last local transaction that was found in the history, or null
-     * @param adding the last of the transactions that this node has started to append to the log, or null for none
+     * @param appending the last of the transactions that this node has started to append to the log, or null for none
      * @param settled whether this node knows which of the engine's writes will ever be committed
-     * @param leads whether this node is the leader, so that no other node can open an epoch meanwhile
+     * @param isLeader whether this node is the leader, so that no other node can open an epoch meanwhile
      */
-    Verdict judge(
+    Reconciliation reconcile(
             EngineFamily family,
             EngineState state,
-            boolean madeAnew,
+            boolean startedEmpty,
             @Nullable String verified,
-            @Nullable String adding,
+            @Nullable String appending,
             boolean settled,
-            boolean leads) {
+            boolean isLeader) {
         EnginePosition applied = state.applied();
-        OptionalLong written = OptionalLong.empty();
+        OptionalLong originatedSeq = OptionalLong.empty();
         if (state.originated().isPresent()) {
-            Gtid originated = state.originated().get();
-            written = archive.seqOf(originated);
-            boolean old = originated.text().equals(verified) && applied.contains(originated);
-            if (written.isEmpty() && !old) {
-                String what = "the engine's own last transaction, " + originated.text() + ", is not in the Raft log";
-                return beyond(what, goesOn(family, state, adding), settled, leads);
+            TransactionId originated = state.originated().get();
+            originatedSeq = archive.seqOf(originated);
+            boolean alreadyVerified = originated.text().equals(verified) && applied.contains(originated);
+            if (originatedSeq.isEmpty() && !alreadyVerified) {
+                String description =
+                        "the engine's own last transaction, " + originated.text() + ", is not in the Raft log";
+                return reconcileExtraTransactions(
+                        description, continuesLastEpoch(family, state, appending), settled, isLeader);
             }
         }
-        Resolution place = archive.resolve(applied);
-        long nextSeq = place.nextSeq();
-        if (place.diverged()) {
+        PositionResolution resolution = archive.resolve(applied);
+        long nextSeq = resolution.nextSeq();
+        if (resolution.diverged()) {
             String what = "the engine's position, " + applied.text() + ", is not in the Raft log";
-            return beyond(what, goesOn(family, state, adding), settled, leads);
+            return reconcileExtraTransactions(what, continuesLastEpoch(family, state, appending), settled, isLeader);
         }
-        if (written.isPresent() && (place.dropped() || written.getAsLong() >= nextSeq)) {
-            return new Verdict.Follow(archive.positionAt(written.getAsLong()));
+        if (originatedSeq.isPresent() && (resolution.dropped() || originatedSeq.getAsLong() >= nextSeq)) {
+            return new Reconciliation.Follow(archive.positionAt(originatedSeq.getAsLong()));
         }
-        if (place.dropped()) {
-            return new Verdict.Reseed(
+        if (resolution.dropped()) {
+            return new Reconciliation.Reseed(
                     (applied.text().isEmpty() ? "the engine is empty" : "the engine is at " + applied.text())
                             + " and lacks transactions that are older than the Raft log");
         }
-        if (madeAnew) {
+        if (startedEmpty) {
             if (!settled) {
-                return new Verdict.Wait("the engine is empty; the length of the transaction history is not known yet");
+                return new Reconciliation.Wait(
+                        "the engine is empty; the length of the transaction history is not known yet");
             }
             long missing = archive.committed().seq() - nextSeq + 1;
             if (missing > replayLimit) {
-                return new Verdict.Reseed("the engine is empty and lacks " + missing + " transactions");
+                return new Reconciliation.Reseed("the engine is empty and lacks " + missing + " transactions");
             }
         }
-        return new Verdict.Follow(applied);
+        return new Reconciliation.Follow(applied);
     }
 
     /**
      * Returns whether this node's engine wrote its extra transactions in the last epoch, or in the previous epoch if
      * the last one was opened to append them.
      */
-    private boolean goesOn(EngineFamily family, EngineState state, @Nullable String adding) {
-        Committed end = archive.committed();
-        boolean begun =
-                state.originated().filter(last -> last.text().equals(adding)).isPresent();
-        return archive.leaderOf(end.epoch()).equals(Optional.of(own))
+    private boolean continuesLastEpoch(EngineFamily family, EngineState state, @Nullable String appending) {
+        CommitPoint end = archive.committed();
+        boolean appendStarted =
+                state.originated().filter(last -> last.text().equals(appending)).isPresent();
+        return archive.leaderOf(end.epoch()).equals(Optional.of(localId))
                 && family.name().equals(end.family())
-                && (begun || family.continues(state, end.position(), end.epoch()));
+                && (appendStarted || family.continues(state, end.position(), end.epoch()));
     }
 
     /**
      * Decides how to proceed with an engine that holds transactions missing from the history. They can still be
      * appended until a later epoch opens, because only then do proxies report a rollback to their clients.
      *
-     * @param goesOn whether the transactions continue the last epoch, in which this node was the leader
+     * @param continuesLastEpoch whether the transactions continue the last epoch, in which this node was the leader
      */
-    private Verdict beyond(String what, boolean goesOn, boolean settled, boolean leads) {
+    private Reconciliation reconcileExtraTransactions(
+            String description, boolean continuesLastEpoch, boolean settled, boolean isLeader) {
         if (!settled) {
-            return new Verdict.Wait(what + " as far as this node knows");
+            return new Reconciliation.Wait(description + " as far as this node knows");
         }
-        if (!goesOn) {
-            return new Verdict.Reseed(what);
+        if (!continuesLastEpoch) {
+            return new Reconciliation.Reseed(description);
         }
-        return leads
-                ? new Verdict.Ahead(what)
-                : new Verdict.Wait(what
+        return isLeader
+                ? new Reconciliation.Ahead(description)
+                : new Reconciliation.Wait(description
                         + " yet: waiting for this node to become the leader, or for another leader to open an epoch");
     }
 }

@@ -11,41 +11,47 @@ import io.shareddb.log.archive.TransactionArchive;
  */
 public final class Reconciler {
     private final EngineProcess engine;
-    private final RolePlan plan;
+    private final PersistentRoleState persistentState;
     private final CommitHorizonCheck horizon;
     private final Adoption adoption;
     private final PositionCheck positions;
 
     /**
-     * Creates a reconciler for the engine of node {@code own}.
+     * Creates a reconciler for the engine of node {@code localId}.
      *
      * @param replayLimit the number of transactions that an empty engine may replay instead of loading a snapshot
      */
     public Reconciler(
-            NodeId own,
+            NodeId localId,
             EngineProcess engine,
             TransactionArchive archive,
             long replayLimit,
-            RolePlan plan,
+            PersistentRoleState persistentState,
             CommitHorizonCheck horizon,
             Adoption adoption) {
         this.engine = engine;
-        this.plan = plan;
+        this.persistentState = persistentState;
         this.horizon = horizon;
         this.adoption = adoption;
-        this.positions = new PositionCheck(own, archive, replayLimit);
+        this.positions = new PositionCheck(localId, archive, replayLimit);
     }
 
     /**
      * Compares the engine's state with the history. Reads archive files, and may request a read barrier.
      *
      * @param startedEmpty whether the engine started with an empty data directory and has not followed since
-     * @param leads whether this node is the Raft leader
+     * @param isLeader whether this node is the Raft leader
      */
-    public Verdict reconcile(EngineState state, boolean startedEmpty, boolean leads) {
-        boolean settled = horizon.settled(leads);
-        return adoption.judge(state, settled)
-                .orElseGet(() -> positions.judge(
-                        engine.family(), state, startedEmpty, plan.verified(), plan.ahead(), settled, leads));
+    public Reconciliation reconcile(EngineState state, boolean startedEmpty, boolean isLeader) {
+        boolean settled = horizon.isSettled(isLeader);
+        return adoption.reconcile(state, settled)
+                .orElseGet(() -> positions.reconcile(
+                        engine.family(),
+                        state,
+                        startedEmpty,
+                        persistentState.lastVerifiedGtid(),
+                        persistentState.aheadGtid(),
+                        settled,
+                        isLeader));
     }
 }

@@ -13,18 +13,18 @@ import java.util.Optional;
  */
 public final class ParallelApplyTuner {
     /** A lag of fewer transactions does not start a trial. */
-    private static final long BEHIND = 1_000;
+    private static final long MIN_LAG_TRANSACTIONS = 1_000;
 
-    private static final Duration TRIAL = Duration.ofSeconds(3);
+    private static final Duration TRIAL_DURATION = Duration.ofSeconds(3);
 
     /**
      * A trial that applies fewer transactions is ignored. The transactions are then large, and interrupting one costs
      * more than a mode change can gain.
      */
-    private static final long ENOUGH = 300;
+    private static final long MIN_TRIAL_TRANSACTIONS = 300;
 
     /** The time for which the result of a comparison remains valid. */
-    private static final Duration KEPT = Duration.ofMinutes(3);
+    private static final Duration DECISION_TTL = Duration.ofMinutes(3);
 
     /** The progress of the comparison between serial and parallel apply. */
     private sealed interface Phase {}
@@ -40,17 +40,17 @@ public final class ParallelApplyTuner {
 
     private boolean parallel;
     private Phase phase = new Idle();
-    private double othersRate; // In transactions per second; 0 if not measured yet.
+    private double otherModeRate; // In transactions per second; 0 if not measured yet.
 
     /** Resets the tuner when the engine starts to follow in serial mode. */
-    public void restart() {
+    public void reset() {
         parallel = false;
-        forgetTrial();
+        resetTrial();
     }
 
-    private void forgetTrial() {
+    private void resetTrial() {
         phase = new Idle();
-        othersRate = 0;
+        otherModeRate = 0;
     }
 
     /**
@@ -60,37 +60,37 @@ public final class ParallelApplyTuner {
      * @param applied the number of those transactions that the engine has applied
      * @return true to switch to parallel apply, false to switch to serial apply, or empty to keep the current mode
      */
-    public Optional<Boolean> look(long nowNanos, long committed, long applied) {
-        if (phase instanceof Decided decided && nowNanos - decided.atNanos() < KEPT.toNanos()) {
+    public Optional<Boolean> sample(long nowNanos, long committed, long applied) {
+        if (phase instanceof Decided decided && nowNanos - decided.atNanos() < DECISION_TTL.toNanos()) {
             return Optional.empty();
         }
-        if (committed - applied < BEHIND) {
-            forgetTrial();
-            return parallel ? Optional.of(change()) : Optional.empty();
+        if (committed - applied < MIN_LAG_TRANSACTIONS) {
+            resetTrial();
+            return parallel ? Optional.of(toggleMode()) : Optional.empty();
         }
         if (!(phase instanceof Measuring trial)) {
             phase = new Measuring(nowNanos, applied);
             return Optional.empty();
         }
-        if (nowNanos - trial.sinceNanos() < TRIAL.toNanos()) {
+        if (nowNanos - trial.sinceNanos() < TRIAL_DURATION.toNanos()) {
             return Optional.empty();
         }
         phase = new Idle();
-        if (applied - trial.sinceSeq() < ENOUGH) {
+        if (applied - trial.sinceSeq() < MIN_TRIAL_TRANSACTIONS) {
             return Optional.empty();
         }
         double rate = (applied - trial.sinceSeq()) * 1e9 / (nowNanos - trial.sinceNanos());
-        if (othersRate == 0) {
-            othersRate = rate;
-            return Optional.of(change());
+        if (otherModeRate == 0) {
+            otherModeRate = rate;
+            return Optional.of(toggleMode());
         }
-        boolean worse = rate < othersRate;
-        othersRate = 0;
+        boolean slower = rate < otherModeRate;
+        otherModeRate = 0;
         phase = new Decided(nowNanos);
-        return worse ? Optional.of(change()) : Optional.empty();
+        return slower ? Optional.of(toggleMode()) : Optional.empty();
     }
 
-    private boolean change() {
+    private boolean toggleMode() {
         parallel = !parallel;
         return parallel;
     }

@@ -6,88 +6,88 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ParallelApplyTunerTest {
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private final ParallelApplyTuner pace = new ParallelApplyTuner();
+    private final ParallelApplyTuner tuner = new ParallelApplyTuner();
     private long nowNanos = 1;
     private long committed;
     private double applied;
     private boolean parallel;
-    private int changes;
+    private int modeChanges;
 
     /**
      * Simulates the engine for {@code time}. The commit rate and the serial and parallel apply rates are in
      * transactions per second.
      */
-    private void pass(Duration time, double writes, double oneRate, double severalRate) {
-        double seconds = LOOK.toMillis() / 1000.0;
-        for (Duration left = time; !left.isZero(); left = left.minus(LOOK)) {
-            nowNanos += LOOK.toNanos();
-            committed += (long) (writes * seconds);
-            applied = Math.min((double) committed, applied + (parallel ? severalRate : oneRate) * seconds);
-            pace.look(nowNanos, committed, (long) applied).ifPresent(next -> {
+    private void simulate(Duration time, double commitRate, double serialRate, double parallelRate) {
+        double seconds = POLL_INTERVAL.toMillis() / 1000.0;
+        for (Duration remaining = time; !remaining.isZero(); remaining = remaining.minus(POLL_INTERVAL)) {
+            nowNanos += POLL_INTERVAL.toNanos();
+            committed += (long) (commitRate * seconds);
+            applied = Math.min((double) committed, applied + (parallel ? parallelRate : serialRate) * seconds);
+            tuner.sample(nowNanos, committed, (long) applied).ifPresent(next -> {
                 assertThat(next).isNotEqualTo(parallel);
                 parallel = next;
-                changes++;
+                modeChanges++;
             });
         }
     }
 
     @Test
-    void oneApplierStaysWhileItIsEnough() {
-        pass(Duration.ofHours(1), 5_000, 6_000, 12_000);
-        assertThat(changes).isZero();
+    void staysSerialWhileEngineKeepsUp() {
+        simulate(Duration.ofHours(1), 5_000, 6_000, 12_000);
+        assertThat(modeChanges).isZero();
     }
 
     @Test
-    void severalTakeOverWhereTheyAreFaster() {
-        pass(Duration.ofSeconds(20), 5_000, 1_000, 6_000);
+    void switchesToParallelIfFaster() {
+        simulate(Duration.ofSeconds(20), 5_000, 1_000, 6_000);
         assertThat(parallel).isTrue();
-        assertThat(changes).isEqualTo(1);
-        pass(Duration.ofMinutes(2), 5_000, 1_000, 6_000);
+        assertThat(modeChanges).isEqualTo(1);
+        simulate(Duration.ofMinutes(2), 5_000, 1_000, 6_000);
         assertThat(committed - applied).isLessThan(1_000);
-        assertThat(changes).isEqualTo(1);
+        assertThat(modeChanges).isEqualTo(1);
     }
 
     @Test
-    void oneStaysWhereSeveralAreSlower() {
-        pass(Duration.ofSeconds(60), 5_000, 4_000, 2_000);
+    void returnsToSerialIfParallelIsSlower() {
+        simulate(Duration.ofSeconds(60), 5_000, 4_000, 2_000);
         assertThat(parallel).isFalse();
-        assertThat(changes).isEqualTo(2);
-        pass(Duration.ofMinutes(2), 5_000, 4_000, 2_000);
-        assertThat(changes).isEqualTo(2);
+        assertThat(modeChanges).isEqualTo(2);
+        simulate(Duration.ofMinutes(2), 5_000, 4_000, 2_000);
+        assertThat(modeChanges).isEqualTo(2);
     }
 
     @Test
-    void oneTakesOverAgainWhenItWasLongAgo() {
-        pass(Duration.ofMinutes(2), 5_000, 1_000, 6_000);
-        pass(Duration.ofMinutes(5), 100, 1_000, 6_000);
+    void returnsToSerialAfterDecisionExpires() {
+        simulate(Duration.ofMinutes(2), 5_000, 1_000, 6_000);
+        simulate(Duration.ofMinutes(5), 100, 1_000, 6_000);
         assertThat(parallel).isFalse();
-        assertThat(changes).isEqualTo(2);
+        assertThat(modeChanges).isEqualTo(2);
     }
 
     @Test
-    void trialThatEndsBecauseAllIsAppliedLeavesOneApplier() {
+    void returnsToSerialIfEngineCatchesUpDuringTrial() {
         committed = 20_000;
-        pass(Duration.ofSeconds(30), 0, 2_000, 20_000);
+        simulate(Duration.ofSeconds(30), 0, 2_000, 20_000);
         assertThat(parallel).isFalse();
-        assertThat(changes).isEqualTo(2);
+        assertThat(modeChanges).isEqualTo(2);
     }
 
     @Test
     void largeTransactionsAreNotInterrupted() {
         committed = 10_000;
-        pass(Duration.ofMinutes(5), 0, 10, 10);
-        assertThat(changes).isZero();
+        simulate(Duration.ofMinutes(5), 0, 10, 10);
+        assertThat(modeChanges).isZero();
     }
 
     @Test
-    void everyFollowBeginsWithOneApplier() {
-        pass(Duration.ofSeconds(20), 5_000, 1_000, 6_000);
+    void resetReturnsToSerialMode() {
+        simulate(Duration.ofSeconds(20), 5_000, 1_000, 6_000);
         assertThat(parallel).isTrue();
-        pace.restart();
+        tuner.reset();
         parallel = false;
-        pass(Duration.ofSeconds(20), 5_000, 1_000, 6_000);
+        simulate(Duration.ofSeconds(20), 5_000, 1_000, 6_000);
         assertThat(parallel).isTrue();
     }
 }

@@ -39,7 +39,7 @@ final class BinaryJson {
     private static final int DOUBLE = 11;
     private static final int STRING = 12;
     private static final int OPAQUE = 15;
-    private static final int DEEPEST = 200;
+    private static final int MAX_DEPTH = 200;
 
     /** Entries of a malformed value can share their content, which would make the text grow exponentially. */
     private static final int MAX_CHARS_PER_BYTE = 16;
@@ -57,59 +57,60 @@ final class BinaryJson {
      * Converts {@code value} to JSON text. An empty value, which occurs only in damaged tables, yields the JSON literal
      * {@code null}.
      */
-    static String text(ByteBuf value) {
+    static String toText(ByteBuf value) {
         if (!value.isReadable()) {
             return "null";
         }
         BinaryJson json = new BinaryJson(value.readableBytes());
-        json.value(Fields.readInt1(value), value.slice());
+        json.appendValue(Fields.readInt1(value), value.slice());
         return json.out.toString();
     }
 
-    private void value(int type, ByteBuf at) {
+    private void appendValue(int type, ByteBuf data) {
         switch (type) {
-            case SMALL_OBJECT -> all(at, 2, true);
-            case LARGE_OBJECT -> all(at, 4, true);
-            case SMALL_ARRAY -> all(at, 2, false);
-            case LARGE_ARRAY -> all(at, 4, false);
-            case LITERAL -> literal(Fields.readInt1(at));
-            case INT16 -> out.append((short) Fields.readInt2(at));
-            case UINT16 -> out.append(Fields.readInt2(at));
-            case INT32 -> out.append((int) Fields.readInt4(at));
-            case UINT32 -> out.append(Fields.readInt4(at));
-            case INT64 -> out.append(Fields.readInt8(at));
-            case UINT64 -> out.append(Long.toUnsignedString(Fields.readInt8(at)));
-            case DOUBLE -> out.append(Double.longBitsToDouble(Fields.readInt8(at)));
-            case STRING -> quoted(Fields.readSlice(at, length(at)).toString(StandardCharsets.UTF_8));
-            case OPAQUE -> opaque(Fields.readInt1(at), Fields.readSlice(at, length(at)));
+            case SMALL_OBJECT -> appendContainer(data, 2, true);
+            case LARGE_OBJECT -> appendContainer(data, 4, true);
+            case SMALL_ARRAY -> appendContainer(data, 2, false);
+            case LARGE_ARRAY -> appendContainer(data, 4, false);
+            case LITERAL -> appendLiteral(Fields.readInt1(data));
+            case INT16 -> out.append((short) Fields.readInt2(data));
+            case UINT16 -> out.append(Fields.readInt2(data));
+            case INT32 -> out.append((int) Fields.readInt4(data));
+            case UINT32 -> out.append(Fields.readInt4(data));
+            case INT64 -> out.append(Fields.readInt8(data));
+            case UINT64 -> out.append(Long.toUnsignedString(Fields.readInt8(data)));
+            case DOUBLE -> out.append(Double.longBitsToDouble(Fields.readInt8(data)));
+            case STRING ->
+                appendQuoted(Fields.readSlice(data, readVarLength(data)).toString(StandardCharsets.UTF_8));
+            case OPAQUE -> appendOpaque(Fields.readInt1(data), Fields.readSlice(data, readVarLength(data)));
             default -> throw new MalformedPacketException("JSON value of type " + type);
         }
     }
 
-    private void all(ByteBuf from, int width, boolean object) {
-        if (++depth > DEEPEST) {
-            throw new MalformedPacketException("JSON deeper than " + DEEPEST);
+    private void appendContainer(ByteBuf in, int width, boolean isObject) {
+        if (++depth > MAX_DEPTH) {
+            throw new MalformedPacketException("JSON deeper than " + MAX_DEPTH);
         }
-        ByteBuf head = from.slice();
-        int count = number(head, width);
-        Fields.skip(head, width);
-        ByteBuf keys = Fields.readSlice(head, object ? (long) count * (width + 2) : 0);
-        out.append(object ? '{' : '[');
+        ByteBuf header = in.slice();
+        int count = readUnsigned(header, width);
+        Fields.skip(header, width);
+        ByteBuf keys = Fields.readSlice(header, isObject ? (long) count * (width + 2) : 0);
+        out.append(isObject ? '{' : '[');
         for (int i = 0; i < count; i++) {
             if (out.length() > maxLength) {
                 throw new MalformedPacketException("JSON whose entries overlap");
             }
             out.append(i == 0 ? "" : ", ");
-            if (object) {
-                ByteBuf key = at(from, number(keys, width));
-                quoted(Fields.readSlice(key, Fields.readInt2(keys)).toString(StandardCharsets.UTF_8));
+            if (isObject) {
+                ByteBuf key = sliceFrom(in, readUnsigned(keys, width));
+                appendQuoted(Fields.readSlice(key, Fields.readInt2(keys)).toString(StandardCharsets.UTF_8));
                 out.append(": ");
             }
-            int type = Fields.readInt1(head);
-            ByteBuf entry = Fields.readSlice(head, width);
-            value(type, isInlined(type, width) ? entry : at(from, number(entry, width)));
+            int type = Fields.readInt1(header);
+            ByteBuf entry = Fields.readSlice(header, width);
+            appendValue(type, isInlined(type, width) ? entry : sliceFrom(in, readUnsigned(entry, width)));
         }
-        out.append(object ? '}' : ']');
+        out.append(isObject ? '}' : ']');
         depth--;
     }
 
@@ -118,13 +119,13 @@ final class BinaryJson {
         return type == LITERAL || type == INT16 || type == UINT16 || (width == 4 && (type == INT32 || type == UINT32));
     }
 
-    private static ByteBuf at(ByteBuf from, int offset) {
-        Fields.require(from, offset);
-        return from.slice(from.readerIndex() + offset, from.readableBytes() - offset);
+    private static ByteBuf sliceFrom(ByteBuf in, int offset) {
+        Fields.require(in, offset);
+        return in.slice(in.readerIndex() + offset, in.readableBytes() - offset);
     }
 
-    private static int number(ByteBuf from, int width) {
-        long number = width == 2 ? Fields.readInt2(from) : Fields.readInt4(from);
+    private static int readUnsigned(ByteBuf in, int width) {
+        long number = width == 2 ? Fields.readInt2(in) : Fields.readInt4(in);
         if (number > Integer.MAX_VALUE) {
             throw new MalformedPacketException("JSON of " + number + " bytes");
         }
@@ -135,10 +136,10 @@ final class BinaryJson {
      * Reads a variable-length integer: seven bits per byte, lowest first. The high bit of a byte is set if more bytes
      * follow.
      */
-    private static long length(ByteBuf from) {
+    private static long readVarLength(ByteBuf in) {
         long length = 0;
         for (int shift = 0; shift < 35; shift += 7) {
-            int part = Fields.readInt1(from);
+            int part = Fields.readInt1(in);
             length |= (long) (part & 127) << shift;
             if (part < 128) {
                 return length;
@@ -147,7 +148,7 @@ final class BinaryJson {
         throw new MalformedPacketException("JSON text of more than 2^35 bytes");
     }
 
-    private void literal(int number) {
+    private void appendLiteral(int number) {
         out.append(
                 switch (number) {
                     case 0 -> "null";
@@ -158,7 +159,7 @@ final class BinaryJson {
     }
 
     /** Appends a value for which JSON has no type, formatted as the engine displays it. */
-    private void opaque(int type, ByteBuf content) {
+    private void appendOpaque(int type, ByteBuf content) {
         switch (type) {
             case ColumnType.NEWDECIMAL -> {
                 int precision = Fields.readInt1(content);
@@ -166,11 +167,11 @@ final class BinaryJson {
                         .toPlainString());
             }
             case ColumnType.DATE, ColumnType.TIME, ColumnType.DATETIME, ColumnType.TIMESTAMP ->
-                quoted(time(type, Fields.readInt8(content)));
+                appendQuoted(formatTemporal(type, Fields.readInt8(content)));
             default -> {
                 byte[] bytes = new byte[content.readableBytes()];
                 content.readBytes(bytes);
-                quoted("base64:type" + type + ":" + Base64.getEncoder().encodeToString(bytes));
+                appendQuoted("base64:type" + type + ":" + Base64.getEncoder().encodeToString(bytes));
             }
         }
     }
@@ -179,22 +180,22 @@ final class BinaryJson {
      * Formats the engine's packed temporal value. The low 24 bits are microseconds, and the rest is encoded as in a
      * row.
      */
-    private static String time(int type, long packed) {
+    private static String formatTemporal(int type, long packed) {
         long value = Math.abs(packed);
-        long whole = value >> 24;
+        long integerPart = value >> 24;
         String micros = String.format(Locale.ROOT, ".%06d", value & 0xffffff);
         ByteBuf row = Unpooled.buffer(8);
         if (type == ColumnType.TIME) {
-            row.writeMedium((int) (whole + (1 << 23)));
+            row.writeMedium((int) (integerPart + (1 << 23)));
             return (packed < 0 ? "-" : "") + TemporalValue.time(row, 0) + micros;
         }
-        long stored = whole + (1L << 39);
+        long stored = integerPart + (1L << 39);
         row.writeByte((int) (stored >> 32)).writeInt((int) stored);
         String text = TemporalValue.datetime(row, 0);
         return type == ColumnType.DATE ? text.substring(0, 10) : text + micros;
     }
 
-    private void quoted(String text) {
+    private void appendQuoted(String text) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

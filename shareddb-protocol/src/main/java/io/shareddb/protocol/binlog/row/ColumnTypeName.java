@@ -36,7 +36,7 @@ public final class ColumnTypeName {
             case ColumnType.STRING -> binary ? "binary" : "char";
             case ColumnType.VARCHAR, ColumnType.VAR_STRING, RowColumn.VARCHAR_COMPRESSED ->
                 binary ? "varbinary" : "varchar";
-            case ColumnType.BLOB, RowColumn.BLOB_COMPRESSED -> size(meta) + (binary ? "blob" : "text");
+            case ColumnType.BLOB, RowColumn.BLOB_COMPRESSED -> sizePrefix(meta) + (binary ? "blob" : "text");
             case ColumnType.JSON -> "json";
             case ColumnType.GEOMETRY -> "geometry";
             case ColumnType.VECTOR -> "vector";
@@ -44,7 +44,7 @@ public final class ColumnTypeName {
         };
     }
 
-    private static String size(int lengthBytes) {
+    private static String sizePrefix(int lengthBytes) {
         return switch (lengthBytes) {
             case 1 -> "tiny";
             case 3 -> "medium";

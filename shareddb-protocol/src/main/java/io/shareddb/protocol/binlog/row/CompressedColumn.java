@@ -27,7 +27,7 @@ final class CompressedColumn {
      * The limit for the total decompressed size of one row's values. It prevents an event of a few kilobytes from
      * filling the heap.
      */
-    static final int LONGEST = 4 << 20;
+    static final int MAX_INFLATED_BYTES = 4 << 20;
 
     private CompressedColumn() {}
 
@@ -35,37 +35,37 @@ final class CompressedColumn {
         if (!stored.isReadable()) {
             return stored;
         }
-        int head = Fields.readInt1(stored);
-        if (head == 0) {
+        int header = Fields.readInt1(stored);
+        if (header == 0) {
             return stored;
         }
-        if (head >> 4 != ZLIB) {
-            throw new MalformedPacketException("compressed column with method " + (head >> 4));
+        if (header >> 4 != ZLIB) {
+            throw new MalformedPacketException("compressed column with method " + (header >> 4));
         }
         long length = 0;
-        for (int i = 0; i < (head & 7); i++) {
+        for (int i = 0; i < (header & 7); i++) {
             length = length << 8 | Fields.readInt1(stored);
         }
-        if (length > LONGEST) {
+        if (length > MAX_INFLATED_BYTES) {
             throw new MalformedPacketException("compressed column of " + length + " bytes");
         }
-        return inflate(stored, (int) length, (head & 8) != 0);
+        return inflate(stored, (int) length, (header & 8) != 0);
     }
 
-    private static ByteBuf inflate(ByteBuf stored, int length, boolean bare) {
+    private static ByteBuf inflate(ByteBuf stored, int length, boolean headerless) {
         byte[] compressed = new byte[stored.readableBytes()];
         stored.readBytes(compressed);
         byte[] content = new byte[length];
-        Inflater inflater = new Inflater(bare);
+        Inflater inflater = new Inflater(headerless);
         try {
             inflater.setInput(compressed);
-            int done = 0;
-            while (done < length) {
-                int more = inflater.inflate(content, done, length - done);
-                if (more == 0) {
+            int offset = 0;
+            while (offset < length) {
+                int inflatedBytes = inflater.inflate(content, offset, length - offset);
+                if (inflatedBytes == 0) {
                     throw new MalformedPacketException("compressed column ends early");
                 }
-                done += more;
+                offset += inflatedBytes;
             }
             return Unpooled.wrappedBuffer(content);
         } catch (DataFormatException e) {

@@ -13,13 +13,13 @@ import java.math.BigInteger;
  * non-negative values. For negative values, all bits are inverted.
  */
 final class DecimalValue {
-    private static final int GROUP = 9;
-    private static final int[] BYTES = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
+    private static final int DIGITS_PER_GROUP = 9;
+    private static final int[] BYTES_BY_DIGIT_COUNT = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
 
     private DecimalValue() {}
 
     static BigDecimal read(ByteBuf row, int precision, int scale) {
-        int whole = precision - scale;
+        int integerDigits = precision - scale;
         int size = size(precision, scale);
         byte[] content = Fields.readBytes(row, size).toByteArray();
         boolean negative = (content[0] & 0x80) == 0;
@@ -30,11 +30,11 @@ final class DecimalValue {
             }
         }
         StringBuilder digits = new StringBuilder(precision);
-        int at = group(digits, content, 0, whole % GROUP);
-        for (int i = 0; i < whole / GROUP + scale / GROUP; i++) {
-            at = group(digits, content, at, GROUP);
+        int offset = appendGroup(digits, content, 0, integerDigits % DIGITS_PER_GROUP);
+        for (int i = 0; i < integerDigits / DIGITS_PER_GROUP + scale / DIGITS_PER_GROUP; i++) {
+            offset = appendGroup(digits, content, offset, DIGITS_PER_GROUP);
         }
-        group(digits, content, at, scale % GROUP);
+        appendGroup(digits, content, offset, scale % DIGITS_PER_GROUP);
         BigInteger unscaled = new BigInteger(digits.toString());
         return new BigDecimal(negative ? unscaled.negate() : unscaled, scale);
     }
@@ -44,27 +44,28 @@ final class DecimalValue {
         if (precision == 0 || scale > precision) {
             throw new MalformedPacketException("decimal of precision " + precision + " and scale " + scale);
         }
-        return bytes(precision - scale) + bytes(scale);
+        return bytesForDigits(precision - scale) + bytesForDigits(scale);
     }
 
-    private static int bytes(int digits) {
-        return digits / GROUP * BYTES[GROUP] + BYTES[digits % GROUP];
+    private static int bytesForDigits(int digits) {
+        return digits / DIGITS_PER_GROUP * BYTES_BY_DIGIT_COUNT[DIGITS_PER_GROUP]
+                + BYTES_BY_DIGIT_COUNT[digits % DIGITS_PER_GROUP];
     }
 
     /** Appends one group of {@code length} digits and returns the offset of the next group. */
-    private static int group(StringBuilder digits, byte[] content, int at, int length) {
+    private static int appendGroup(StringBuilder digits, byte[] content, int offset, int length) {
         if (length == 0) {
-            return at;
+            return offset;
         }
         int value = 0;
-        for (int i = 0; i < BYTES[length]; i++) {
-            value = (value << 8) | (content[at + i] & 0xff);
+        for (int i = 0; i < BYTES_BY_DIGIT_COUNT[length]; i++) {
+            value = (value << 8) | (content[offset + i] & 0xff);
         }
         String text = Integer.toUnsignedString(value);
         if (text.length() > length) {
             throw new MalformedPacketException("decimal with " + text + " in a group of " + length + " digits");
         }
         digits.append("0".repeat(Math.max(0, length - text.length()))).append(text);
-        return at + BYTES[length];
+        return offset + BYTES_BY_DIGIT_COUNT[length];
     }
 }

@@ -36,7 +36,7 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
         members = List.copyOf(members);
     }
 
-    boolean isNumber() {
+    boolean isNumeric() {
         return switch (type) {
             case ColumnType.TINY,
                     ColumnType.SHORT,
@@ -65,7 +65,7 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
         };
     }
 
-    boolean isChoice() {
+    boolean isEnumOrSet() {
         return type == ColumnType.ENUM || type == ColumnType.SET;
     }
 

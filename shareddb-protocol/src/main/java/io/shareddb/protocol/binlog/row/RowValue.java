@@ -38,36 +38,36 @@ public final class RowValue {
     static Object read(ByteBuf row, RowColumn column) {
         int meta = column.meta();
         return switch (column.type()) {
-            case ColumnType.TINY -> whole(row, 1, column.unsigned());
-            case ColumnType.SHORT -> whole(row, 2, column.unsigned());
-            case ColumnType.INT24 -> whole(row, 3, column.unsigned());
-            case ColumnType.LONG -> whole(row, 4, column.unsigned());
-            case ColumnType.LONGLONG -> whole(row, 8, column.unsigned());
+            case ColumnType.TINY -> readInteger(row, 1, column.unsigned());
+            case ColumnType.SHORT -> readInteger(row, 2, column.unsigned());
+            case ColumnType.INT24 -> readInteger(row, 3, column.unsigned());
+            case ColumnType.LONG -> readInteger(row, 4, column.unsigned());
+            case ColumnType.LONGLONG -> readInteger(row, 8, column.unsigned());
             case ColumnType.FLOAT -> Float.intBitsToFloat((int) Fields.readInt4(row));
             case ColumnType.DOUBLE -> Double.longBitsToDouble(Fields.readInt8(row));
             case ColumnType.NEWDECIMAL -> DecimalValue.read(row, meta & 0xff, meta >> 8);
-            case ColumnType.BIT -> bits(row, (meta >> 8) + ((meta & 0xff) > 0 ? 1 : 0));
-            case ColumnType.YEAR -> year(Fields.readInt1(row));
+            case ColumnType.BIT -> readBits(row, (meta >> 8) + ((meta & 0xff) > 0 ? 1 : 0));
+            case ColumnType.YEAR -> decodeYear(Fields.readInt1(row));
             case ColumnType.DATE -> TemporalValue.date(row);
-            case ColumnType.TIME -> TemporalValue.oldTime(row);
-            case ColumnType.DATETIME -> TemporalValue.oldDatetime(row);
-            case ColumnType.TIMESTAMP -> TemporalValue.oldTimestamp(row);
+            case ColumnType.TIME -> TemporalValue.legacyTime(row);
+            case ColumnType.DATETIME -> TemporalValue.legacyDatetime(row);
+            case ColumnType.TIMESTAMP -> TemporalValue.legacyTimestamp(row);
             case RowColumn.TIME2 -> TemporalValue.time(row, meta);
             case RowColumn.DATETIME2 -> TemporalValue.datetime(row, meta);
             case RowColumn.TIMESTAMP2 -> TemporalValue.timestamp(row, meta);
-            case ColumnType.ENUM -> member(column, unsigned(row, meta));
-            case ColumnType.SET -> members(column, unsigned(row, meta));
+            case ColumnType.ENUM -> decodeEnum(column, readUnsigned(row, meta));
+            case ColumnType.SET -> decodeSet(column, readUnsigned(row, meta));
             case ColumnType.STRING ->
-                padded(text(Fields.readSlice(row, unsigned(row, meta > 255 ? 2 : 1)), column), meta);
+                padBinary(decodeText(Fields.readSlice(row, readUnsigned(row, meta > 255 ? 2 : 1)), column), meta);
             case ColumnType.VARCHAR, ColumnType.VAR_STRING ->
-                text(Fields.readSlice(row, unsigned(row, meta > 255 ? 2 : 1)), column);
-            case ColumnType.BLOB -> text(Fields.readSlice(row, unsigned(row, meta)), column);
+                decodeText(Fields.readSlice(row, readUnsigned(row, meta > 255 ? 2 : 1)), column);
+            case ColumnType.BLOB -> decodeText(Fields.readSlice(row, readUnsigned(row, meta)), column);
             case RowColumn.VARCHAR_COMPRESSED ->
-                text(CompressedColumn.read(Fields.readSlice(row, unsigned(row, meta > 255 ? 2 : 1))), column);
+                decodeText(CompressedColumn.read(Fields.readSlice(row, readUnsigned(row, meta > 255 ? 2 : 1))), column);
             case RowColumn.BLOB_COMPRESSED ->
-                text(CompressedColumn.read(Fields.readSlice(row, unsigned(row, meta))), column);
-            case ColumnType.JSON -> BinaryJson.text(Fields.readSlice(row, unsigned(row, meta)));
-            case ColumnType.GEOMETRY, ColumnType.VECTOR -> Fields.readBytes(row, unsigned(row, meta));
+                decodeText(CompressedColumn.read(Fields.readSlice(row, readUnsigned(row, meta))), column);
+            case ColumnType.JSON -> BinaryJson.toText(Fields.readSlice(row, readUnsigned(row, meta)));
+            case ColumnType.GEOMETRY, ColumnType.VECTOR -> Fields.readBytes(row, readUnsigned(row, meta));
             default -> throw new MalformedPacketException("column " + column.name() + " of type " + column.type());
         };
     }
@@ -82,24 +82,24 @@ public final class RowValue {
             case RowColumn.TIMESTAMP2 -> Fields.skip(row, 4L + (meta + 1) / 2);
             case RowColumn.DATETIME2 -> Fields.skip(row, 5L + (meta + 1) / 2);
             case ColumnType.STRING, ColumnType.VARCHAR, ColumnType.VAR_STRING, RowColumn.VARCHAR_COMPRESSED ->
-                Fields.skip(row, unsigned(row, meta > 255 ? 2 : 1));
+                Fields.skip(row, readUnsigned(row, meta > 255 ? 2 : 1));
             case ColumnType.BLOB, RowColumn.BLOB_COMPRESSED, ColumnType.JSON, ColumnType.GEOMETRY, ColumnType.VECTOR ->
-                Fields.skip(row, unsigned(row, meta));
+                Fields.skip(row, readUnsigned(row, meta));
             default -> read(row, column);
         }
     }
 
-    private static Object whole(ByteBuf row, int bytes, boolean unsigned) {
-        long value = unsigned(row, bytes);
+    private static Object readInteger(ByteBuf row, int bytes, boolean unsigned) {
+        long value = readUnsigned(row, bytes);
         if (!unsigned) {
-            int unused = 64 - 8 * bytes;
-            return value << unused >> unused;
+            int unusedBits = 64 - 8 * bytes;
+            return value << unusedBits >> unusedBits;
         }
         return bytes == 8 && value < 0 ? new BigInteger(Long.toUnsignedString(value)) : (Object) value;
     }
 
     /** Reads a little-endian unsigned integer. */
-    private static long unsigned(ByteBuf row, int bytes) {
+    private static long readUnsigned(ByteBuf row, int bytes) {
         Fields.require(row, bytes);
         long value = 0;
         for (int i = 0; i < bytes; i++) {
@@ -109,31 +109,31 @@ public final class RowValue {
     }
 
     /** Reads a big-endian {@code BIT} value. */
-    private static Object bits(ByteBuf row, int bytes) {
+    private static Object readBits(ByteBuf row, int bytes) {
         byte[] content = Fields.readBytes(row, bytes).toByteArray();
         BigInteger value = new BigInteger(1, content);
         return value.bitLength() < 64 ? (Object) value.longValue() : value;
     }
 
-    private static Object year(int value) {
+    private static Object decodeYear(int value) {
         return value == 0 ? 0L : 1900L + value;
     }
 
-    private static Object text(ByteBuf content, RowColumn column) {
+    private static Object decodeText(ByteBuf content, RowColumn column) {
         return column.collation() == Collation.BINARY
                 ? Bytes.of(content)
                 : content.toString(Collation.columnCharset(column.collation()));
     }
 
     /** Restores the trailing zero bytes of a {@code BINARY} value, which binlogs omit. */
-    private static Object padded(Object value, int length) {
+    private static Object padBinary(Object value, int length) {
         return value instanceof Bytes bytes && bytes.length() < length
-                ? bytes.plus(Bytes.of(new byte[length - bytes.length()]))
+                ? bytes.concat(Bytes.of(new byte[length - bytes.length()]))
                 : value;
     }
 
     /** Returns the {@code ENUM} member with the given number. Engines store 0 for an invalid value. */
-    private static Object member(RowColumn column, long number) {
+    private static Object decodeEnum(RowColumn column, long number) {
         if (number == 0) {
             return "";
         }
@@ -142,16 +142,16 @@ public final class RowValue {
                 : (Object) number;
     }
 
-    private static Object members(RowColumn column, long bits) {
+    private static Object decodeSet(RowColumn column, long bits) {
         if (column.members().isEmpty()) {
             return bits;
         }
-        List<String> chosen = new ArrayList<>();
+        List<String> selected = new ArrayList<>();
         for (int i = 0; i < column.members().size(); i++) {
             if ((bits & 1L << i) != 0) {
-                chosen.add(column.members().get(i));
+                selected.add(column.members().get(i));
             }
         }
-        return String.join(",", chosen);
+        return String.join(",", selected);
     }
 }

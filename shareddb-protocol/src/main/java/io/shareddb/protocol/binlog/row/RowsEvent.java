@@ -79,54 +79,70 @@ public final class RowsEvent {
      * Decodes the rows of {@code event}. The buffer is not released and its reader index does not change.
      *
      * @param table the table to which the rows belong
-     * @param rows receives each row change
+     * @param consumer receives each row change
      * @return the number of rows
      */
-    public static int read(ByteBuf event, Checksum checksum, TableMapEvent table, Consumer<Change> rows) {
-        return read(event, checksum, table, column -> true, rows);
+    public static int read(ByteBuf event, Checksum checksum, TableMapEvent table, Consumer<Change> consumer) {
+        return read(event, checksum, table, column -> true, consumer);
     }
 
     /**
-     * Decodes only the columns whose index satisfies {@code wanted}, and returns the number of rows. All other values
+     * Decodes only the columns whose index satisfies {@code columnFilter}, and returns the number of rows. All other values
      * are {@link RowValue#ABSENT}.
      */
     public static int read(
-            ByteBuf event, Checksum checksum, TableMapEvent table, IntPredicate wanted, Consumer<Change> rows) {
-        Rows all = open(event, checksum, table);
-        int number = 0;
-        while (all.body().isReadable()) {
-            List<@Nullable Object> first = row(all.body(), table.columns(), all.there(), wanted);
-            rows.accept(
-                    switch (all.kind()) {
+            ByteBuf event,
+            Checksum checksum,
+            TableMapEvent table,
+            IntPredicate columnFilter,
+            Consumer<Change> consumer) {
+        Rows parsed = readHeader(event, checksum, table);
+        int rowCount = 0;
+        while (parsed.body().isReadable()) {
+            List<@Nullable Object> first =
+                    readRow(parsed.body(), table.columns(), parsed.presentColumns(), columnFilter);
+            consumer.accept(
+                    switch (parsed.kind()) {
                         case INSERT -> new Change(Kind.INSERT, null, first);
                         case UPDATE ->
-                            new Change(Kind.UPDATE, first, row(all.body(), table.columns(), all.thereAfter(), wanted));
+                            new Change(
+                                    Kind.UPDATE,
+                                    first,
+                                    readRow(
+                                            parsed.body(),
+                                            table.columns(),
+                                            parsed.presentColumnsAfter(),
+                                            columnFilter));
                         case DELETE -> new Change(Kind.DELETE, first, null);
                     });
-            number++;
+            rowCount++;
         }
-        return number;
+        return rowCount;
     }
 
     /** Returns the undecoded rows of {@code event}. For an update, before and after images alternate. */
     public static List<RowImage> images(ByteBuf event, Checksum checksum, TableMapEvent table) {
-        Rows all = open(event, checksum, table);
+        Rows parsed = readHeader(event, checksum, table);
         List<RowImage> images = new ArrayList<>();
-        ByteBuf body = all.body();
-        Bytes first = Bytes.of(all.there().bytes());
-        Bytes second = Bytes.of(all.thereAfter().bytes());
+        ByteBuf body = parsed.body();
+        Bytes first = Bytes.of(parsed.presentColumns().bytes());
+        Bytes second = Bytes.of(parsed.presentColumnsAfter().bytes());
         while (body.isReadable()) {
             boolean even = images.size() % 2 == 0;
             int start = body.readerIndex();
-            row(body, table.columns(), even ? all.there() : all.thereAfter(), column -> false);
+            readRow(
+                    body,
+                    table.columns(),
+                    even ? parsed.presentColumns() : parsed.presentColumnsAfter(),
+                    column -> false);
             images.add(new RowImage(even ? first : second, Bytes.of(body.slice(start, body.readerIndex() - start))));
         }
         return images;
     }
 
-    private record Rows(Kind kind, ByteBuf body, Bits there, Bits thereAfter) {}
+    private record Rows(Kind kind, ByteBuf body, Bitmap presentColumns, Bitmap presentColumnsAfter) {}
 
-    private static Rows open(ByteBuf event, Checksum checksum, TableMapEvent table) {
+    private static Rows readHeader(ByteBuf event, Checksum checksum, TableMapEvent table) {
         Fields.require(event, EventHeader.BYTES);
         int type = EventHeader.type(event);
         Kind kind = kind(type);
@@ -143,26 +159,27 @@ public final class RowsEvent {
             throw new MalformedPacketException("rows of " + count + " columns (expected: "
                     + table.columns().size() + " of " + table.name() + ")");
         }
-        Bits there = Bits.read(body, (int) count);
-        Bits thereAfter = kind == Kind.UPDATE ? Bits.read(body, (int) count) : there;
+        Bitmap presentColumns = Bitmap.read(body, (int) count);
+        Bitmap presentColumnsAfter = kind == Kind.UPDATE ? Bitmap.read(body, (int) count) : presentColumns;
         // Rows without columns would never consume the body.
-        if (there.count() + thereAfter.count() == 0 && body.isReadable()) {
+        if (presentColumns.count() + presentColumnsAfter.count() == 0 && body.isReadable()) {
             throw new MalformedPacketException("rows of " + table.name() + " without any column");
         }
-        return new Rows(kind, body, there, thereAfter);
+        return new Rows(kind, body, presentColumns, presentColumnsAfter);
     }
 
-    private static List<@Nullable Object> row(ByteBuf body, List<RowColumn> columns, Bits there, IntPredicate wanted) {
-        Bits isNull = Bits.read(body, there.count());
+    private static List<@Nullable Object> readRow(
+            ByteBuf body, List<RowColumn> columns, Bitmap presentColumns, IntPredicate columnFilter) {
+        Bitmap nullBitmap = Bitmap.read(body, presentColumns.count());
         List<@Nullable Object> values = new ArrayList<>(columns.size());
-        int present = 0;
-        long inflated = 0;
+        int presentIndex = 0;
+        long inflatedBytes = 0;
         for (int i = 0; i < columns.size(); i++) {
-            if (!there.get(i)) {
+            if (!presentColumns.get(i)) {
                 values.add(RowValue.ABSENT);
-            } else if (isNull.get(present++)) {
+            } else if (nullBitmap.get(presentIndex++)) {
                 values.add(null);
-            } else if (wanted.test(i)) {
+            } else if (columnFilter.test(i)) {
                 values.add(RowValue.read(body, columns.get(i)));
             } else {
                 RowValue.skip(body, columns.get(i));
@@ -170,11 +187,11 @@ public final class RowsEvent {
             }
             if (columns.get(i).isCompressed()) {
                 Object value = values.get(i);
-                inflated += value instanceof Bytes bytes
+                inflatedBytes += value instanceof Bytes bytes
                         ? bytes.length()
                         : String.valueOf(value).length();
-                if (inflated > CompressedColumn.LONGEST) {
-                    throw new MalformedPacketException("compressed columns of " + inflated + " bytes in one row");
+                if (inflatedBytes > CompressedColumn.MAX_INFLATED_BYTES) {
+                    throw new MalformedPacketException("compressed columns of " + inflatedBytes + " bytes in one row");
                 }
             }
         }
@@ -182,9 +199,9 @@ public final class RowsEvent {
     }
 
     /** A view of a bitmap, starting with the lowest bit of each byte. */
-    private record Bits(ByteBuf bytes, int size) {
-        static Bits read(ByteBuf body, int size) {
-            return new Bits(Fields.readSlice(body, (size + 7) / 8), size);
+    private record Bitmap(ByteBuf bytes, int size) {
+        static Bitmap read(ByteBuf body, int size) {
+            return new Bitmap(Fields.readSlice(body, (size + 7) / 8), size);
         }
 
         boolean get(int position) {

@@ -35,16 +35,16 @@ import java.util.function.Predicate;
  *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/classmysql_1_1binlog_1_1event_1_1Table__map__event.html">manual</a>
  */
 public record TableMapEvent(long tableId, String database, String table, List<RowColumn> columns, List<Integer> key) {
-    private static final int SIGNS = 1;
+    private static final int SIGNEDNESS = 1;
     private static final int DEFAULT_CHARSET = 2;
     private static final int COLUMN_CHARSET = 3;
     private static final int COLUMN_NAME = 4;
     private static final int SET_MEMBERS = 5;
     private static final int ENUM_MEMBERS = 6;
-    private static final int SIMPLE_KEY = 8;
-    private static final int KEY_WITH_PREFIX = 9;
-    private static final int CHOICE_DEFAULT_CHARSET = 10;
-    private static final int CHOICE_COLUMN_CHARSET = 11;
+    private static final int SIMPLE_PRIMARY_KEY = 8;
+    private static final int PRIMARY_KEY_WITH_PREFIX = 9;
+    private static final int ENUM_AND_SET_DEFAULT_CHARSET = 10;
+    private static final int ENUM_AND_SET_COLUMN_CHARSET = 11;
     private static final int VISIBILITY = 12;
 
     public TableMapEvent {
@@ -64,12 +64,12 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         Fields.skip(body, 2);
         String database = readName(body);
         String table = readName(body);
-        int count = checked(Fields.readLengthEncodedInt(body), body.readableBytes());
+        int count = checkRange(Fields.readLengthEncodedInt(body), body.readableBytes());
         ByteBuf types = Fields.readSlice(body, count);
         ByteBuf meta = Fields.readSlice(body, Fields.readLength(body));
         Builder builder = new Builder(count);
         for (int i = 0; i < count; i++) {
-            builder.column(types.readUnsignedByte(), meta);
+            builder.addColumn(types.readUnsignedByte(), meta);
         }
         Fields.skip(body, (count + 7) / 8);
         Map<Integer, ByteBuf> fields = new LinkedHashMap<>();
@@ -80,7 +80,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         boolean mariaDb = fields.containsKey(COLUMN_NAME) && !fields.containsKey(VISIBILITY);
         Predicate<RowColumn> hasCharset =
                 column -> column.isText() || (mariaDb && column.type() == ColumnType.GEOMETRY);
-        fields.forEach((kind, field) -> builder.more(kind, field, hasCharset));
+        fields.forEach((kind, field) -> builder.readOptionalField(kind, field, hasCharset));
         return new TableMapEvent(tableId, database, table, builder.columns(), builder.key);
     }
 
@@ -95,16 +95,16 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         return name;
     }
 
-    private static int checked(long count, int most) {
-        if (count < 0 || count > most) {
-            throw new MalformedPacketException("table map of " + count + " columns in " + most + " bytes");
+    private static int checkRange(long count, int max) {
+        if (count < 0 || count > max) {
+            throw new MalformedPacketException("table map of " + count + " columns in " + max + " bytes");
         }
         return (int) count;
     }
 
     /** Collects the column attributes, which are spread over several parts of the event. */
     private static final class Builder {
-        private final List<RowColumn> plain;
+        private final List<RowColumn> baseColumns;
         private final List<String> names = new ArrayList<>();
         private final List<Integer> key = new ArrayList<>();
         private final List<Boolean> unsigned;
@@ -112,14 +112,14 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         private final List<List<Bytes>> members;
 
         Builder(int count) {
-            plain = new ArrayList<>(count);
+            baseColumns = new ArrayList<>(count);
             unsigned = new ArrayList<>(Collections.nCopies(count, false));
             collations = new ArrayList<>(Collections.nCopies(count, Collation.BINARY));
             members = new ArrayList<>(Collections.nCopies(count, List.of()));
         }
 
-        void column(int type, ByteBuf meta) {
-            int real = type;
+        void addColumn(int type, ByteBuf meta) {
+            int realType = type;
             int value =
                     switch (type) {
                         case ColumnType.FLOAT,
@@ -150,38 +150,38 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
                 int first = value & 0xff;
                 int length = value >> 8;
                 if ((first & 0x30) == 0x30) {
-                    real = first;
+                    realType = first;
                     value = length;
                 } else { // The length needs ten bits, two of which are stored in the type byte.
-                    real = first | 0x30;
+                    realType = first | 0x30;
                     value = length | ((first & 0x30) ^ 0x30) << 4;
                 }
             }
-            plain.add(new RowColumn("", real, value, false, Collation.BINARY, List.of()));
+            baseColumns.add(new RowColumn("", realType, value, false, Collation.BINARY, List.of()));
         }
 
-        void more(int kind, ByteBuf field, Predicate<RowColumn> hasCharset) {
+        void readOptionalField(int kind, ByteBuf field, Predicate<RowColumn> hasCharset) {
             switch (kind) {
-                case SIGNS -> signs(field);
-                case DEFAULT_CHARSET -> defaultCollation(field, hasCharset);
-                case COLUMN_CHARSET -> collationOfEach(field, hasCharset);
-                case CHOICE_DEFAULT_CHARSET -> defaultCollation(field, RowColumn::isChoice);
-                case CHOICE_COLUMN_CHARSET -> collationOfEach(field, RowColumn::isChoice);
+                case SIGNEDNESS -> readSignedness(field);
+                case DEFAULT_CHARSET -> readDefaultCollation(field, hasCharset);
+                case COLUMN_CHARSET -> readColumnCollations(field, hasCharset);
+                case ENUM_AND_SET_DEFAULT_CHARSET -> readDefaultCollation(field, RowColumn::isEnumOrSet);
+                case ENUM_AND_SET_COLUMN_CHARSET -> readColumnCollations(field, RowColumn::isEnumOrSet);
                 case COLUMN_NAME -> {
                     while (field.isReadable()) {
-                        names.add(text(field));
+                        names.add(readString(field));
                     }
                 }
-                case SET_MEMBERS -> members(field, ColumnType.SET);
-                case ENUM_MEMBERS -> members(field, ColumnType.ENUM);
-                case SIMPLE_KEY -> {
+                case SET_MEMBERS -> readMembers(field, ColumnType.SET);
+                case ENUM_MEMBERS -> readMembers(field, ColumnType.ENUM);
+                case SIMPLE_PRIMARY_KEY -> {
                     while (field.isReadable()) {
-                        key.add(position(field));
+                        key.add(readColumnIndex(field));
                     }
                 }
-                case KEY_WITH_PREFIX -> {
+                case PRIMARY_KEY_WITH_PREFIX -> {
                     while (field.isReadable()) {
-                        key.add(position(field));
+                        key.add(readColumnIndex(field));
                         Fields.readLengthEncodedInt(field);
                     }
                 }
@@ -189,56 +189,56 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
             }
         }
 
-        private int position(ByteBuf field) {
-            return checked(Fields.readLengthEncodedInt(field), plain.size() - 1);
+        private int readColumnIndex(ByteBuf field) {
+            return checkRange(Fields.readLengthEncodedInt(field), baseColumns.size() - 1);
         }
 
-        private static String text(ByteBuf field) {
+        private static String readString(ByteBuf field) {
             return Fields.readSlice(field, Fields.readLength(field)).toString(StandardCharsets.UTF_8);
         }
 
         /** Reads one signedness bit per numeric column, starting with the highest bit of each byte. */
-        private void signs(ByteBuf field) {
+        private void readSignedness(ByteBuf field) {
             int bit = 0;
-            for (int column : those(RowColumn::isNumber)) {
+            for (int column : columnIndexes(RowColumn::isNumeric)) {
                 Fields.require(field, bit / 8 + 1);
                 unsigned.set(column, (field.getByte(field.readerIndex() + bit / 8) & 0x80 >> bit % 8) != 0);
                 bit++;
             }
         }
 
-        private List<Integer> those(Predicate<RowColumn> wanted) {
-            List<Integer> found = new ArrayList<>();
-            for (int i = 0; i < plain.size(); i++) {
-                if (wanted.test(plain.get(i))) {
-                    found.add(i);
+        private List<Integer> columnIndexes(Predicate<RowColumn> filter) {
+            List<Integer> matches = new ArrayList<>();
+            for (int i = 0; i < baseColumns.size(); i++) {
+                if (filter.test(baseColumns.get(i))) {
+                    matches.add(i);
                 }
             }
-            return found;
+            return matches;
         }
 
-        private void defaultCollation(ByteBuf field, Predicate<RowColumn> wanted) {
-            List<Integer> those = those(wanted);
-            int usual = (int) Fields.readLengthEncodedInt(field);
-            those.forEach(column -> collations.set(column, usual));
+        private void readDefaultCollation(ByteBuf field, Predicate<RowColumn> filter) {
+            List<Integer> indexes = columnIndexes(filter);
+            int defaultCollation = (int) Fields.readLengthEncodedInt(field);
+            indexes.forEach(column -> collations.set(column, defaultCollation));
             while (field.isReadable()) {
-                int column = those.get(checked(Fields.readLengthEncodedInt(field), those.size() - 1));
+                int column = indexes.get(checkRange(Fields.readLengthEncodedInt(field), indexes.size() - 1));
                 collations.set(column, (int) Fields.readLengthEncodedInt(field));
             }
         }
 
-        private void collationOfEach(ByteBuf field, Predicate<RowColumn> wanted) {
-            those(wanted).forEach(column -> collations.set(column, (int) Fields.readLengthEncodedInt(field)));
+        private void readColumnCollations(ByteBuf field, Predicate<RowColumn> filter) {
+            columnIndexes(filter).forEach(column -> collations.set(column, (int) Fields.readLengthEncodedInt(field)));
         }
 
-        private void members(ByteBuf field, int type) {
-            for (int column : those(one -> one.type() == type)) {
-                int count = checked(Fields.readLengthEncodedInt(field), field.readableBytes());
-                List<Bytes> all = new ArrayList<>(count);
+        private void readMembers(ByteBuf field, int type) {
+            for (int column : columnIndexes(candidate -> candidate.type() == type)) {
+                int count = checkRange(Fields.readLengthEncodedInt(field), field.readableBytes());
+                List<Bytes> result = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
-                    all.add(Fields.readBytes(field, Fields.readLength(field)));
+                    result.add(Fields.readBytes(field, Fields.readLength(field)));
                 }
-                members.set(column, all);
+                members.set(column, result);
             }
         }
 
@@ -255,14 +255,14 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         }
 
         List<RowColumn> columns() {
-            List<RowColumn> all = new ArrayList<>(plain.size());
-            for (int i = 0; i < plain.size(); i++) {
-                RowColumn column = plain.get(i);
+            List<RowColumn> result = new ArrayList<>(baseColumns.size());
+            for (int i = 0; i < baseColumns.size(); i++) {
+                RowColumn column = baseColumns.get(i);
                 String name = i < names.size() ? names.get(i) : "";
-                all.add(new RowColumn(
+                result.add(new RowColumn(
                         name, column.type(), column.meta(), unsigned.get(i), collations.get(i), memberNames(i)));
             }
-            return all;
+            return result;
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.Locale;
  * {@code digits} is the fractional seconds precision, 0 to 6. Stateless.
  */
 final class TemporalValue {
-    private static final long HALF_OF_5_BYTES = 1L << 39;
-    private static final int HALF_OF_3_BYTES = 1 << 23;
+    private static final long DATETIME_BIAS = 1L << 39;
+    private static final int TIME_BIAS = 1 << 23;
 
     private TemporalValue() {}
 
@@ -23,18 +23,19 @@ final class TemporalValue {
     }
 
     static String datetime(ByteBuf row, int digits) {
-        long value = bigEndian(row, 5) - HALF_OF_5_BYTES;
+        long value = readBigEndian(row, 5) - DATETIME_BIAS;
         long months = value >> 22 & 0x1ffff;
         return format(
                         "%04d-%02d-%02d %02d:%02d:%02d",
                         months / 13, months % 13, value >> 17 & 31, value >> 12 & 31, value >> 6 & 63, value & 63)
-                + fraction(micros(bigEndian(row, (digits + 1) / 2), digits), digits);
+                + formatFraction(toMicros(readBigEndian(row, (digits + 1) / 2), digits), digits);
     }
 
     static String timestamp(ByteBuf row, int digits) {
-        long seconds = bigEndian(row, 4);
-        int micros = micros(bigEndian(row, (digits + 1) / 2), digits);
-        return (seconds == 0 && micros == 0 ? "0000-00-00 00:00:00" : utc(seconds)) + fraction(micros, digits);
+        long seconds = readBigEndian(row, 4);
+        int micros = toMicros(readBigEndian(row, (digits + 1) / 2), digits);
+        return (seconds == 0 && micros == 0 ? "0000-00-00 00:00:00" : formatUtc(seconds))
+                + formatFraction(micros, digits);
     }
 
     /**
@@ -42,17 +43,17 @@ final class TemporalValue {
      */
     static String time(ByteBuf row, int digits) {
         int fractionBytes = (digits + 1) / 2;
-        long value = bigEndian(row, 3 + fractionBytes) - ((long) HALF_OF_3_BYTES << (8 * fractionBytes));
+        long value = readBigEndian(row, 3 + fractionBytes) - ((long) TIME_BIAS << (8 * fractionBytes));
         long absolute = Math.abs(value);
         long seconds = absolute >> (8 * fractionBytes);
-        long rest = absolute & ((1L << (8 * fractionBytes)) - 1);
+        long storedFraction = absolute & ((1L << (8 * fractionBytes)) - 1);
         return (value < 0 ? "-" : "")
                 + format("%02d:%02d:%02d", seconds >> 12 & 1023, seconds >> 6 & 63, seconds & 63)
-                + fraction(micros(rest, digits), digits);
+                + formatFraction(toMicros(storedFraction, digits), digits);
     }
 
     /** Reads a {@code TIME} in the legacy format without fractional seconds. */
-    static String oldTime(ByteBuf row) {
+    static String legacyTime(ByteBuf row) {
         int value = Fields.readInt3(row) << 8 >> 8;
         int absolute = Math.abs(value);
         return (value < 0 ? "-" : "")
@@ -60,7 +61,7 @@ final class TemporalValue {
     }
 
     /** Reads a {@code DATETIME} in the legacy format without fractional seconds. */
-    static String oldDatetime(ByteBuf row) {
+    static String legacyDatetime(ByteBuf row) {
         long value = Fields.readInt8(row);
         long date = value / 1_000_000;
         long time = value % 1_000_000;
@@ -70,12 +71,12 @@ final class TemporalValue {
     }
 
     /** Reads a {@code TIMESTAMP} in the legacy format without fractional seconds. */
-    static String oldTimestamp(ByteBuf row) {
+    static String legacyTimestamp(ByteBuf row) {
         long seconds = Fields.readInt4(row);
-        return seconds == 0 ? "0000-00-00 00:00:00" : utc(seconds);
+        return seconds == 0 ? "0000-00-00 00:00:00" : formatUtc(seconds);
     }
 
-    private static String utc(long seconds) {
+    private static String formatUtc(long seconds) {
         LocalDateTime time = LocalDateTime.ofInstant(Instant.ofEpochSecond(seconds), ZoneOffset.UTC);
         return format(
                 "%04d-%02d-%02d %02d:%02d:%02d",
@@ -88,7 +89,7 @@ final class TemporalValue {
     }
 
     /** Converts a stored fraction to microseconds. The format uses one byte per two digits. */
-    private static int micros(long stored, int digits) {
+    private static int toMicros(long stored, int digits) {
         return (int) stored
                 * switch ((digits + 1) / 2) {
                     case 1 -> 10_000;
@@ -97,11 +98,11 @@ final class TemporalValue {
                 };
     }
 
-    private static String fraction(int micros, int digits) {
+    private static String formatFraction(int micros, int digits) {
         return digits == 0 ? "" : "." + format("%06d", micros).substring(0, digits);
     }
 
-    private static long bigEndian(ByteBuf row, int bytes) {
+    private static long readBigEndian(ByteBuf row, int bytes) {
         Fields.require(row, bytes);
         long value = 0;
         for (int i = 0; i < bytes; i++) {

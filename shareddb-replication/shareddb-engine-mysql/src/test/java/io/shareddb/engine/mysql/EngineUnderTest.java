@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql;
 
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
-import io.shareddb.engine.mysql.flavor.mysql.MySqlFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.engine.mysql.flavor.mysql.OracleMySqlFlavor;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import java.nio.file.Path;
 
@@ -39,6 +39,6 @@ public final class EngineUnderTest {
     }
 
     public static MySqlFlavor family() {
-        return isMySql() ? new MySqlFamily() : new MariaDbFamily();
+        return isMySql() ? new OracleMySqlFlavor() : new MariaDbFlavor();
     }
 }

@@ -65,17 +65,17 @@ public final class TestEngine implements AutoCloseable {
         return process.family().administer(process.access());
     }
 
-    public Connection asClient() throws SQLException {
+    public Connection connectAsClient() throws SQLException {
         return TestConnections.of("127.0.0.1", config.port(), CLIENT).getConnection();
     }
 
-    public Connection asOperator() throws SQLException {
+    public Connection connectAsOperator() throws SQLException {
         return process.access().administration().getConnection();
     }
 
     /** Executes statements as the operator, without writing them to the binlog. */
     public void execute(String... statements) throws SQLException {
-        try (Connection connection = asOperator();
+        try (Connection connection = connectAsOperator();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET sql_log_bin=0");
             for (String sql : statements) {
@@ -85,7 +85,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public List<List<@Nullable String>> query(String sql) throws SQLException {
-        try (Connection connection = asOperator()) {
+        try (Connection connection = connectAsOperator()) {
             return query(connection, sql);
         }
     }
@@ -105,7 +105,7 @@ public final class TestEngine implements AutoCloseable {
         }
     }
 
-    public String value(String sql) throws SQLException {
+    public String queryValue(String sql) throws SQLException {
         return String.valueOf(query(sql).get(0).get(0));
     }
 

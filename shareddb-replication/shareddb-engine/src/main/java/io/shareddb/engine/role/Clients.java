@@ -17,13 +17,13 @@ public interface Clients {
     record Work(int executing, int inTransaction) {}
 
     /** Returns the number of sessions that have committed through this node since the previous call. */
-    int writers();
+    int pollWriterCount();
 
     /**
      * Returns the number of client statements that were running when this node's engine terminated, counted since the
      * previous call.
      */
-    int lostStatements();
+    int pollLostStatementCount();
 
     /**
      * Returns the current activity. Commands that begin after this call see the role that was current at the time of

@@ -31,12 +31,12 @@ public record RoleView(
      * <p>This is normally the most recently opened epoch. However, no epoch settles outcomes while the node that opened
      * it may still append earlier transactions from its engine.
      *
-     * @param own the id of this node
+     * @param localNode the id of this node
      * @return the epoch, or 0 if there is none
      */
-    public long decidingEpoch(NodeId own, TransactionArchive archive) {
-        long opened = archive.committed().epoch();
-        boolean mine = archive.leaderOf(opened).equals(Optional.of(own));
-        return mine && !(writable && epoch == opened) ? 0 : opened;
+    public long decidingEpoch(NodeId localNode, TransactionArchive archive) {
+        long latestEpoch = archive.committed().epoch();
+        boolean openedByThisNode = archive.leaderOf(latestEpoch).equals(Optional.of(localNode));
+        return openedByThisNode && !(writable && epoch == latestEpoch) ? 0 : latestEpoch;
     }
 }

@@ -18,26 +18,27 @@ final class BlockInput {
     private static final int MAX_BLOCK_BYTES = 1 << 30;
 
     private final DataInputStream in;
-    private long plainBytes;
+    private long uncompressedBytes;
 
     /**
      * Reads and validates the magic bytes and the version.
      *
-     * @param what the name of the expected format, for error messages
+     * @param formatName the name of the expected format, for error messages
      */
-    BlockInput(InputStream in, String magic, int version, String what) throws IOException {
+    BlockInput(InputStream in, String magic, int version, String formatName) throws IOException {
         this.in = new DataInputStream(in);
         byte[] expected = magic.getBytes(StandardCharsets.US_ASCII);
         if (!Arrays.equals(this.in.readNBytes(expected.length), expected)) {
-            throw new SnapshotFormatException("the data is not a " + what);
+            throw new SnapshotFormatException("the data is not a " + formatName);
         }
         try {
-            int found = this.in.readUnsignedShort();
-            if (found != version) {
-                throw new SnapshotFormatException(what + " version " + found + " (expected: " + version + ")");
+            int actualVersion = this.in.readUnsignedShort();
+            if (actualVersion != version) {
+                throw new SnapshotFormatException(
+                        formatName + " version " + actualVersion + " (expected: " + version + ")");
             }
         } catch (EOFException e) {
-            throw new SnapshotFormatException(what + " is truncated in its header", e);
+            throw new SnapshotFormatException(formatName + " is truncated in its header", e);
         }
     }
 
@@ -49,13 +50,13 @@ final class BlockInput {
     byte[] read() throws IOException {
         try {
             int compressedLength = in.readInt();
-            int plainLength = in.readInt();
+            int uncompressedLength = in.readInt();
             int crc = in.readInt();
             if (compressedLength < 0
                     || compressedLength > MAX_BLOCK_BYTES
-                    || plainLength < 1
-                    || plainLength > MAX_BLOCK_BYTES) {
-                throw new SnapshotFormatException("block of " + compressedLength + " and " + plainLength
+                    || uncompressedLength < 1
+                    || uncompressedLength > MAX_BLOCK_BYTES) {
+                throw new SnapshotFormatException("block of " + compressedLength + " and " + uncompressedLength
                         + " bytes (expected: up to " + MAX_BLOCK_BYTES + ")");
             }
             // The buffer grows as bytes arrive, so a false length wastes no memory.
@@ -68,35 +69,36 @@ final class BlockInput {
             if ((int) actual.getValue() != crc) {
                 throw new SnapshotFormatException("copy is damaged: checksum does not match");
             }
-            plainBytes += plainLength;
-            return inflate(compressed, plainLength);
+            uncompressedBytes += uncompressedLength;
+            return inflate(compressed, uncompressedLength);
         } catch (EOFException e) {
-            throw new SnapshotFormatException("copy is truncated after " + plainBytes + " bytes", e);
+            throw new SnapshotFormatException("copy is truncated after " + uncompressedBytes + " bytes", e);
         }
     }
 
     /** Returns the total uncompressed size of the blocks read so far. */
-    long plainBytes() {
-        return plainBytes;
+    long uncompressedBytes() {
+        return uncompressedBytes;
     }
 
-    private static byte[] inflate(byte[] compressed, int plainLength) throws IOException {
-        if (compressed.length == plainLength) {
+    private static byte[] inflate(byte[] compressed, int uncompressedLength) throws IOException {
+        if (compressed.length == uncompressedLength) {
             return compressed;
         }
         Inflater inflater = new Inflater();
         try {
             inflater.setInput(compressed);
-            byte[] plain = new byte[plainLength];
-            int done = 0;
-            while (done < plainLength) {
-                int some = inflater.inflate(plain, done, plainLength - done);
-                if (some == 0) {
-                    throw new SnapshotFormatException("block has " + done + " bytes (expected: " + plainLength + ")");
+            byte[] uncompressed = new byte[uncompressedLength];
+            int offset = 0;
+            while (offset < uncompressedLength) {
+                int inflated = inflater.inflate(uncompressed, offset, uncompressedLength - offset);
+                if (inflated == 0) {
+                    throw new SnapshotFormatException(
+                            "block has " + offset + " bytes (expected: " + uncompressedLength + ")");
                 }
-                done += some;
+                offset += inflated;
             }
-            return plain;
+            return uncompressed;
         } catch (DataFormatException e) {
             throw new SnapshotFormatException("copy is damaged: " + e.getMessage(), e);
         } finally {

@@ -23,10 +23,10 @@ final class BlockOutput {
      * The size of the prefix that is compressed as a trial, to avoid wasting time on incompressible data such as
      * photos.
      */
-    private static final int SAMPLE = 4096;
+    private static final int SAMPLE_BYTES = 4096;
 
     private final DataOutputStream out; // Guarded by this.
-    private final AtomicLong plainBytes = new AtomicLong();
+    private final AtomicLong uncompressedBytes = new AtomicLong();
 
     BlockOutput(OutputStream out, String magic, int version) throws IOException {
         this.out = new DataOutputStream(out);
@@ -34,46 +34,46 @@ final class BlockOutput {
         this.out.writeShort(version);
     }
 
-    void write(byte[] plain) throws IOException {
-        byte[] body = plain;
-        int length = plain.length;
-        if (plain.length <= SAMPLE || deflate(plain, SAMPLE, new byte[SAMPLE]) > 0) {
-            byte[] compressed = new byte[plain.length];
-            int some = deflate(plain, plain.length, compressed);
-            if (some > 0) {
+    void write(byte[] uncompressed) throws IOException {
+        byte[] body = uncompressed;
+        int length = uncompressed.length;
+        if (uncompressed.length <= SAMPLE_BYTES || deflate(uncompressed, SAMPLE_BYTES, new byte[SAMPLE_BYTES]) > 0) {
+            byte[] compressed = new byte[uncompressed.length];
+            int compressedLength = deflate(uncompressed, uncompressed.length, compressed);
+            if (compressedLength > 0) {
                 body = compressed;
-                length = some;
+                length = compressedLength;
             }
         }
         CRC32 crc = new CRC32();
         crc.update(body, 0, length);
         synchronized (this) {
             out.writeInt(length);
-            out.writeInt(plain.length);
+            out.writeInt(uncompressed.length);
             out.writeInt((int) crc.getValue());
             out.write(body, 0, length);
         }
-        plainBytes.addAndGet(plain.length);
+        uncompressedBytes.addAndGet(uncompressed.length);
     }
 
     /**
      * Compresses the first {@code length} bytes and returns the compressed size, or 0 if compression saves no space.
      */
-    private static int deflate(byte[] plain, int length, byte[] into) {
+    private static int deflate(byte[] uncompressed, int length, byte[] output) {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
-            deflater.setInput(plain, 0, length);
+            deflater.setInput(uncompressed, 0, length);
             deflater.finish();
-            int some = deflater.deflate(into, 0, length - 1);
-            return deflater.finished() ? some : 0;
+            int compressedLength = deflater.deflate(output, 0, length - 1);
+            return deflater.finished() ? compressedLength : 0;
         } finally {
             deflater.end();
         }
     }
 
     /** Returns the total size of all blocks before compression. */
-    long plainBytes() {
-        return plainBytes.get();
+    long uncompressedBytes() {
+        return uncompressedBytes.get();
     }
 
     synchronized void flush() throws IOException {

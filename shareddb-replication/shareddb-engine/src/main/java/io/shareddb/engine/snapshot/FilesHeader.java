@@ -49,9 +49,10 @@ public record FilesHeader(
     void write(DataOutputStream out) throws IOException {
         out.writeUTF(family);
         out.writeUTF(engineVersion);
-        byte[] place = position.getBytes(StandardCharsets.UTF_8); // A MySQL GTID set may be too long for writeUTF.
-        out.writeInt(place.length);
-        out.write(place);
+        byte[] positionBytes =
+                position.getBytes(StandardCharsets.UTF_8); // A MySQL GTID set may be too long for writeUTF.
+        out.writeInt(positionBytes.length);
+        out.write(positionBytes);
         out.writeInt(folders.size());
         for (String folder : folders) {
             out.writeUTF(folder);
@@ -66,13 +67,13 @@ public record FilesHeader(
     static FilesHeader read(DataInputStream in) throws IOException {
         String family = in.readUTF();
         String engineVersion = in.readUTF();
-        byte[] place = in.readNBytes(count(in));
+        byte[] positionBytes = in.readNBytes(readCount(in));
         List<String> folders = new ArrayList<>();
-        for (int left = count(in); left > 0; left--) {
+        for (int remaining = readCount(in); remaining > 0; remaining--) {
             folders.add(in.readUTF());
         }
         List<Entry> files = new ArrayList<>();
-        for (int left = count(in); left > 0; left--) {
+        for (int left = readCount(in); left > 0; left--) {
             String name = in.readUTF();
             long bytes = in.readLong();
             if (bytes < 0) {
@@ -80,10 +81,11 @@ public record FilesHeader(
             }
             files.add(new Entry(name, bytes));
         }
-        return new FilesHeader(family, engineVersion, new String(place, StandardCharsets.UTF_8), folders, files);
+        return new FilesHeader(
+                family, engineVersion, new String(positionBytes, StandardCharsets.UTF_8), folders, files);
     }
 
-    private static int count(DataInputStream in) throws IOException {
+    private static int readCount(DataInputStream in) throws IOException {
         int count = in.readInt();
         if (count < 0 || count > in.available()) {
             throw new SnapshotFormatException("list of " + count + " (expected: 0 to " + in.available() + ")");

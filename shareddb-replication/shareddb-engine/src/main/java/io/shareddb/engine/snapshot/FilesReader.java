@@ -25,20 +25,20 @@ public final class FilesReader {
     /**
      * Blocks until the source sends the header, and returns it.
      *
-     * @param waiting receives the source's progress in collecting the files, in percent
+     * @param preparationProgress receives the source's progress in collecting the files, in percent
      */
-    public FilesHeader header(DoubleConsumer waiting) throws IOException {
+    public FilesHeader readHeader(DoubleConsumer preparationProgress) throws IOException {
         while (true) {
-            DataInputStream block = block();
+            DataInputStream block = readBlock();
             try {
                 int type = block.readUnsignedByte();
                 if (type == FilesWriter.HEADER) {
                     return FilesHeader.read(block);
                 }
-                if (type != FilesWriter.WAITING) {
+                if (type != FilesWriter.PREPARING) {
                     throw new SnapshotFormatException("file copy has no header");
                 }
-                waiting.accept(block.readDouble());
+                preparationProgress.accept(block.readDouble());
             } catch (EOFException e) {
                 throw new SnapshotFormatException("a header block of the copy is truncated", e);
             }
@@ -51,19 +51,19 @@ public final class FilesReader {
      * @param folder an existing, empty directory
      * @param progress receives the number of file bytes written so far
      */
-    public void files(Path folder, FilesHeader header, FilesWriter.Progress progress) throws IOException {
+    public void readFiles(Path folder, FilesHeader header, FilesWriter.Progress progress) throws IOException {
         for (String name : header.folders()) {
-            Files.createDirectory(inside(folder, name));
+            Files.createDirectory(resolveInside(folder, name));
         }
-        long done = 0;
-        DataInputStream block = block();
+        long bytesDone = 0;
+        DataInputStream block = readBlock();
         int type = block.read();
         for (int i = 0; i < header.files().size(); i++) {
             FilesHeader.Entry file = header.files().get(i);
             try (RandomAccessFile target =
-                    new RandomAccessFile(inside(folder, file.name()).toFile(), "rw")) {
+                    new RandomAccessFile(resolveInside(folder, file.name()).toFile(), "rw")) {
                 target.setLength(file.bytes());
-                while (type == FilesWriter.PIECE && isOf(block, i)) {
+                while (type == FilesWriter.CHUNK && consumeFileIndex(block, i)) {
                     long offset = block.readLong();
                     byte[] bytes = block.readAllBytes();
                     if (offset < 0 || offset > file.bytes() - bytes.length) {
@@ -72,17 +72,17 @@ public final class FilesReader {
                     }
                     target.seek(offset);
                     target.write(bytes);
-                    progress.at(done + offset + bytes.length);
-                    block = block();
+                    progress.onProgress(bytesDone + offset + bytes.length);
+                    block = readBlock();
                     type = block.read();
                 }
             } catch (EOFException e) {
                 throw new SnapshotFormatException("a block of the copy is truncated", e);
             }
-            done += file.bytes();
-            progress.at(done);
+            bytesDone += file.bytes();
+            progress.onProgress(bytesDone);
         }
-        if (type != FilesWriter.END || block.available() != Long.BYTES || block.readLong() != done) {
+        if (type != FilesWriter.END || block.available() != Long.BYTES || block.readLong() != bytesDone) {
             throw new SnapshotFormatException("the end of the copy does not match its header");
         }
     }
@@ -91,7 +91,7 @@ public final class FilesReader {
      * Returns whether the next integer in {@code block} equals the index {@code file}, and consumes it only in that
      * case.
      */
-    private static boolean isOf(DataInputStream block, int file) throws IOException {
+    private static boolean consumeFileIndex(DataInputStream block, int file) throws IOException {
         block.mark(Integer.BYTES);
         if (block.readInt() == file) {
             return true;
@@ -100,12 +100,12 @@ public final class FilesReader {
         return false;
     }
 
-    private DataInputStream block() throws IOException {
+    private DataInputStream readBlock() throws IOException {
         return new DataInputStream(new ByteArrayInputStream(in.read()));
     }
 
     /** Resolves {@code name} in {@code folder}, and rejects any name that would escape that directory. */
-    private static Path inside(Path folder, String name) throws IOException {
+    private static Path resolveInside(Path folder, String name) throws IOException {
         try {
             Path path = folder.resolve(name).normalize();
             if (path.startsWith(folder.normalize()) && !path.equals(folder.normalize())) {

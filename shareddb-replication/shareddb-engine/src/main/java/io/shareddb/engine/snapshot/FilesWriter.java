@@ -27,15 +27,15 @@ import java.util.Arrays;
 public final class FilesWriter {
     static final String MAGIC = "SHDBFILE";
     static final int VERSION = 1;
-    static final int WAITING = 1;
+    static final int PREPARING = 1;
     static final int HEADER = 2;
-    static final int PIECE = 3;
+    static final int CHUNK = 3;
     static final int END = 4;
 
     /** The chunk size, which is large enough to compress well and small enough to keep several chunks in memory. */
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
-    private static final int PIECE_HEAD = 13;
+    private static final int CHUNK_HEADER_BYTES = 13;
 
     private final BlockOutput out;
 
@@ -49,10 +49,10 @@ public final class FilesWriter {
      *
      * @param percent the progress in collecting the files
      */
-    public void waiting(double percent) throws IOException {
+    public void writePreparing(double percent) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream block = new DataOutputStream(bytes);
-        block.writeByte(WAITING);
+        block.writeByte(PREPARING);
         block.writeDouble(percent);
         out.write(bytes.toByteArray());
         out.flush();
@@ -61,28 +61,28 @@ public final class FilesWriter {
     /** Receives the number of file bytes transferred so far. */
     @FunctionalInterface
     public interface Progress {
-        void at(long bytes) throws IOException;
+        void onProgress(long bytes) throws IOException;
     }
 
     /**
      * Writes the header, all files that it lists, and the end block. The files in {@code folder} must not change during
      * this call.
      */
-    public void files(Path folder, FilesHeader header, Progress progress) throws IOException {
+    public void writeFiles(Path folder, FilesHeader header, Progress progress) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream block = new DataOutputStream(bytes);
         block.writeByte(HEADER);
         header.write(block);
         out.write(bytes.toByteArray());
-        long done = 0;
+        long bytesDone = 0;
         for (int i = 0; i < header.files().size(); i++) {
             FilesHeader.Entry file = header.files().get(i);
             try (FileChannel channel = FileChannel.open(folder.resolve(file.name()), StandardOpenOption.READ)) {
-                for (long offset = 0; offset < file.bytes(); offset += PIECE_BYTES) {
-                    int length = (int) Math.min(PIECE_BYTES, file.bytes() - offset);
-                    piece(channel, i, offset, length);
-                    done += length;
-                    progress.at(done);
+                for (long offset = 0; offset < file.bytes(); offset += CHUNK_BYTES) {
+                    int length = (int) Math.min(CHUNK_BYTES, file.bytes() - offset);
+                    writeChunk(channel, i, offset, length);
+                    bytesDone += length;
+                    progress.onProgress(bytesDone);
                 }
             }
         }
@@ -91,16 +91,16 @@ public final class FilesWriter {
         out.flush();
     }
 
-    private void piece(FileChannel channel, int file, long offset, int length) throws IOException {
-        ByteBuffer piece = ByteBuffer.allocate(PIECE_HEAD + length);
-        piece.put((byte) PIECE).putInt(file).putLong(offset);
-        while (piece.hasRemaining()) {
-            if (channel.read(piece, offset + piece.position() - PIECE_HEAD) < 0) {
+    private void writeChunk(FileChannel channel, int file, long offset, int length) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_HEADER_BYTES + length);
+        chunk.put((byte) CHUNK).putInt(file).putLong(offset);
+        while (chunk.hasRemaining()) {
+            if (channel.read(chunk, offset + chunk.position() - CHUNK_HEADER_BYTES) < 0) {
                 throw new EOFException("file became shorter than " + (offset + length) + " bytes while it was sent");
             }
         }
-        if (Arrays.mismatch(piece.array(), PIECE_HEAD, piece.capacity(), new byte[length], 0, length) >= 0) {
-            out.write(piece.array());
+        if (Arrays.mismatch(chunk.array(), CHUNK_HEADER_BYTES, chunk.capacity(), new byte[length], 0, length) >= 0) {
+            out.write(chunk.array());
         }
     }
 }

@@ -205,7 +205,7 @@ public sealed interface SnapshotFrame {
             case 2 -> new Restart(readString(in));
             case 3 ->
                 new Statement(
-                        kind(readString(in)),
+                        parseKind(readString(in)),
                         readString(in),
                         readString(in),
                         readString(in),
@@ -227,7 +227,7 @@ public sealed interface SnapshotFrame {
         };
     }
 
-    private static Statement.Kind kind(String name) throws IOException {
+    private static Statement.Kind parseKind(String name) throws IOException {
         try {
             return Statement.Kind.valueOf(name);
         } catch (IllegalArgumentException e) {

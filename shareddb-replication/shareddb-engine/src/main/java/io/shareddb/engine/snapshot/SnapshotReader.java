@@ -21,16 +21,16 @@ public final class SnapshotReader {
      * Reads the next frame. A valid snapshot always has another frame until {@link SnapshotFrame.End} has been read.
      */
     public SnapshotFrame read() throws IOException {
-        byte[] plain = in.read();
+        byte[] block = in.read();
         try {
-            return SnapshotFrame.read(new DataInputStream(new ByteArrayInputStream(plain)));
+            return SnapshotFrame.read(new DataInputStream(new ByteArrayInputStream(block)));
         } catch (EOFException e) {
-            throw new SnapshotFormatException("frame of " + plain.length + " bytes is truncated", e);
+            throw new SnapshotFormatException("frame of " + block.length + " bytes is truncated", e);
         }
     }
 
     /** Returns the total uncompressed size of the frames read so far. */
-    public long plainBytes() {
-        return in.plainBytes();
+    public long uncompressedBytes() {
+        return in.uncompressedBytes();
     }
 }

@@ -24,14 +24,14 @@ public final class SnapshotWriter {
     }
 
     public void write(SnapshotFrame frame) throws IOException {
-        ByteArrayOutputStream plain = new ByteArrayOutputStream();
-        SnapshotFrame.write(frame, new DataOutputStream(plain));
-        out.write(plain.toByteArray());
+        ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        SnapshotFrame.write(frame, new DataOutputStream(buffer));
+        out.write(buffer.toByteArray());
     }
 
     /** Returns the total size of all frames before compression. */
-    public long plainBytes() {
-        return out.plainBytes();
+    public long uncompressedBytes() {
+        return out.uncompressedBytes();
     }
 
     public void flush() throws IOException {

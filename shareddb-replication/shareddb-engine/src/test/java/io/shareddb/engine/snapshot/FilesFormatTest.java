@@ -32,59 +32,61 @@ class FilesFormatTest {
     @TempDir
     private Path folder;
 
-    private Path from;
+    private Path sourceDirectory;
 
     @BeforeEach
-    void makeFiles() throws IOException {
-        from = Files.createDirectory(folder.resolve("from"));
-        Files.createDirectories(from.resolve("shop/deep"));
+    void createFiles() throws IOException {
+        sourceDirectory = Files.createDirectory(folder.resolve("from"));
+        Files.createDirectories(sourceDirectory.resolve("shop/deep"));
         Random random = new Random(7);
         for (FilesHeader.Entry file : HEADER.files()) {
             byte[] bytes = new byte[(int) file.bytes()];
             if (!file.name().endsWith("zeros")) {
                 random.nextBytes(bytes);
             }
-            Files.write(from.resolve(file.name()), bytes);
+            Files.write(sourceDirectory.resolve(file.name()), bytes);
         }
     }
 
     @Test
-    void filesArriveAsTheyWere() throws Exception {
-        List<Double> waits = new ArrayList<>();
+    void filesSurviveARoundTrip() throws Exception {
+        List<Double> preparationProgress = new ArrayList<>();
         List<Long> progress = new ArrayList<>();
-        Path to = Files.createDirectory(folder.resolve("to"));
-        FilesReader reader = new FilesReader(new ByteArrayInputStream(written(HEADER)));
-        FilesHeader header = reader.header(waits::add);
-        reader.files(to, header, progress::add);
+        Path target = Files.createDirectory(folder.resolve("to"));
+        FilesReader reader = new FilesReader(new ByteArrayInputStream(writeSnapshot(HEADER)));
+        FilesHeader header = reader.readHeader(preparationProgress::add);
+        reader.readFiles(target, header, progress::add);
         assertThat(header).isEqualTo(HEADER);
-        assertThat(waits).containsExactly(12.5, 40.0);
+        assertThat(preparationProgress).containsExactly(12.5, 40.0);
         assertThat(progress).isSorted().endsWith(4_000_100L);
         for (FilesHeader.Entry file : HEADER.files()) {
-            assertThat(to.resolve(file.name())).hasSameBinaryContentAs(from.resolve(file.name()));
+            assertThat(target.resolve(file.name())).hasSameBinaryContentAs(sourceDirectory.resolve(file.name()));
         }
     }
 
     @Test
-    void everyCutIsTold() throws Exception {
-        byte[] whole = small();
-        for (int length = 0; length < whole.length; length++) {
-            byte[] cut = Arrays.copyOf(whole, length);
-            assertThatThrownBy(() -> read(cut)).as("cut at %d", length).isInstanceOf(SnapshotFormatException.class);
+    void truncationAtAnyOffsetIsDetected() throws Exception {
+        byte[] complete = smallSnapshot();
+        for (int length = 0; length < complete.length; length++) {
+            byte[] truncated = Arrays.copyOf(complete, length);
+            assertThatThrownBy(() -> read(truncated))
+                    .as("cut at %d", length)
+                    .isInstanceOf(SnapshotFormatException.class);
         }
     }
 
     @Test
-    void everyDamageIsTold() throws Exception {
-        byte[] whole = small();
-        for (int at = 0; at < whole.length; at++) {
-            byte[] damaged = whole.clone();
-            damaged[at] ^= 0x10;
-            assertThatThrownBy(() -> read(damaged)).as("damaged at %d", at).isInstanceOf(IOException.class);
+    void corruptionAtAnyOffsetIsDetected() throws Exception {
+        byte[] complete = smallSnapshot();
+        for (int offset = 0; offset < complete.length; offset++) {
+            byte[] damaged = complete.clone();
+            damaged[offset] ^= 0x10;
+            assertThatThrownBy(() -> read(damaged)).as("damaged at %d", offset).isInstanceOf(IOException.class);
         }
     }
 
     @Test
-    void noFileIsWrittenOutsideOfTheFolder() throws Exception {
+    void pathOutsideTheTargetDirectoryIsRejected() throws Exception {
         for (String name : List.of("../stolen", "/tmp/stolen", "shop/../../stolen", "", ".")) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream block = new DataOutputStream(bytes);
@@ -97,15 +99,15 @@ class FilesFormatTest {
     }
 
     @Test
-    void rowsAreNotTakenForFiles() throws Exception {
+    void rowSnapshotIsRejected() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new SnapshotWriter(out).write(new SnapshotFrame.End(0));
         assertThatThrownBy(() -> read(out.toByteArray())).hasMessageContaining("not a file copy");
     }
 
     /** Returns a snapshot without the large files. */
-    private byte[] small() throws IOException {
-        return written(new FilesHeader(
+    private byte[] smallSnapshot() throws IOException {
+        return writeSnapshot(new FilesHeader(
                 "mariadb",
                 "11.4.5",
                 "0-1-2",
@@ -113,18 +115,18 @@ class FilesFormatTest {
                 HEADER.files().stream().filter(file -> file.bytes() < 1000).toList()));
     }
 
-    private byte[] written(FilesHeader header) throws IOException {
+    private byte[] writeSnapshot(FilesHeader header) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         FilesWriter writer = new FilesWriter(out);
-        writer.waiting(12.5);
-        writer.waiting(40);
-        writer.files(from, header, done -> {});
+        writer.writePreparing(12.5);
+        writer.writePreparing(40);
+        writer.writeFiles(sourceDirectory, header, bytesDone -> {});
         return out.toByteArray();
     }
 
     private void read(byte[] bytes) throws IOException {
-        Path to = Files.createTempDirectory(folder, "to");
+        Path target = Files.createTempDirectory(folder, "to");
         FilesReader reader = new FilesReader(new ByteArrayInputStream(bytes));
-        reader.files(to, reader.header(percent -> {}), done -> {});
+        reader.readFiles(target, reader.readHeader(percent -> {}), bytesDone -> {});
     }
 }

@@ -8,25 +8,25 @@ class ProgressMeterTest {
     private final ProgressMeter meter = new ProgressMeter();
 
     @Test
-    void tablesCountByTheirBytes() {
+    void tablesAreWeightedBySize() {
         meter.begin(1_000);
-        meter.table(1, new TableSize(10, 900));
-        meter.table(2, new TableSize(1_000, 100));
+        meter.beginTable(1, new TableSize(10, 900));
+        meter.beginTable(2, new TableSize(1_000, 100));
         meter.rows(2, 500);
         assertThat(meter.percent()).isEqualTo(5);
         meter.rows(1, 5);
         assertThat(meter.percent()).isEqualTo(50);
-        meter.tableEnd(2);
+        meter.endTable(2);
         assertThat(meter.percent()).isEqualTo(55);
-        meter.tableEnd(1);
+        meter.endTable(1);
         assertThat(meter.percent()).isEqualTo(100);
         assertThat(meter.rows()).isEqualTo(505);
     }
 
     @Test
-    void aTableWithMoreRowsThanEstimatedIsNotDoneBeforeItsEnd() {
+    void underestimatedTableStaysBelowOneHundredPercentUntilItEnds() {
         meter.begin(100);
-        meter.table(1, new TableSize(10, 100));
+        meter.beginTable(1, new TableSize(10, 100));
         meter.rows(1, 1_000);
         assertThat(meter.percent()).isEqualTo(99);
         meter.begin(100);
@@ -35,11 +35,11 @@ class ProgressMeterTest {
     }
 
     @Test
-    void nothingToCopyIsNoPercentage() {
+    void emptySnapshotReportsZeroPercent() {
         meter.begin(0);
-        meter.table(1, TableSize.UNKNOWN);
+        meter.beginTable(1, TableSize.UNKNOWN);
         meter.rows(1, 3);
-        meter.tableEnd(1);
+        meter.endTable(1);
         assertThat(meter.percent()).isZero();
     }
 }

@@ -25,35 +25,39 @@ class SnapshotFormatTest {
             new SnapshotFrame.End(1));
 
     @Test
-    void readsWhatWasWritten() throws Exception {
-        SnapshotReader reader = new SnapshotReader(new ByteArrayInputStream(written()));
-        List<SnapshotFrame> read = new ArrayList<>();
+    void framesSurviveARoundTrip() throws Exception {
+        SnapshotReader reader = new SnapshotReader(new ByteArrayInputStream(writeSnapshot()));
+        List<SnapshotFrame> frames = new ArrayList<>();
         do {
-            read.add(reader.read());
-        } while (!(read.get(read.size() - 1) instanceof SnapshotFrame.End));
-        assertThat(read).isEqualTo(FRAMES);
+            frames.add(reader.read());
+        } while (!(frames.get(frames.size() - 1) instanceof SnapshotFrame.End));
+        assertThat(frames).isEqualTo(FRAMES);
     }
 
     @Test
-    void everyCutIsTold() throws Exception {
-        byte[] whole = written();
-        for (int length = 0; length < whole.length; length++) {
-            byte[] cut = Arrays.copyOf(whole, length);
-            assertThatThrownBy(() -> readAll(cut)).as("cut at %d", length).isInstanceOf(SnapshotFormatException.class);
+    void truncationAtAnyOffsetIsDetected() throws Exception {
+        byte[] complete = writeSnapshot();
+        for (int length = 0; length < complete.length; length++) {
+            byte[] truncated = Arrays.copyOf(complete, length);
+            assertThatThrownBy(() -> readAll(truncated))
+                    .as("cut at %d", length)
+                    .isInstanceOf(SnapshotFormatException.class);
         }
     }
 
     @Test
-    void everyDamageIsTold() throws Exception {
-        byte[] whole = written();
-        for (int at = 0; at < whole.length; at++) {
-            byte[] damaged = whole.clone();
-            damaged[at] ^= 0x10;
-            assertThatThrownBy(() -> readAll(damaged)).as("damaged at %d", at).isInstanceOf(IOException.class);
+    void corruptionAtAnyOffsetIsDetected() throws Exception {
+        byte[] complete = writeSnapshot();
+        for (int offset = 0; offset < complete.length; offset++) {
+            byte[] damaged = complete.clone();
+            damaged[offset] ^= 0x10;
+            assertThatThrownBy(() -> readAll(damaged))
+                    .as("damaged at %d", offset)
+                    .isInstanceOf(IOException.class);
         }
     }
 
-    private static byte[] written() throws IOException {
+    private static byte[] writeSnapshot() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         SnapshotWriter writer = new SnapshotWriter(out);
         for (SnapshotFrame frame : FRAMES) {
@@ -65,7 +69,7 @@ class SnapshotFormatTest {
     private static void readAll(byte[] bytes) throws IOException {
         SnapshotReader reader = new SnapshotReader(new ByteArrayInputStream(bytes));
         while (!(reader.read() instanceof SnapshotFrame.End)) {
-            assertThat(reader.plainBytes()).isPositive();
+            assertThat(reader.uncompressedBytes()).isPositive();
         }
     }
 }

@@ -12,53 +12,53 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads transactions from the log, and numbers them with its own {@link History}. Not thread-safe. */
+/** Reads transactions from the log, and numbers them with its own {@link TransactionSequencer}. Not thread-safe. */
 final class ArchiveCursor implements TransactionCursor {
     private final LogArchive archive;
     private final ReplicatedLog log;
-    private final History history;
+    private final TransactionSequencer sequencer;
     private final LogCursor entries;
     private final long fromSeq;
-    private final Queue<LoggedTransaction> ready = new ArrayDeque<>();
-    private @Nullable EpochHeader known;
+    private final Queue<LoggedTransaction> pending = new ArrayDeque<>();
+    private @Nullable EpochHeader lastHeader;
 
     /**
      * Creates a cursor that starts at the transaction {@code fromSeq}.
      *
-     * @param history a sequencer that is positioned before {@code fromSeq}
+     * @param sequencer a sequencer that is positioned before {@code fromSeq}
      */
-    ArchiveCursor(LogArchive archive, ReplicatedLog log, History history, long fromSeq) {
+    ArchiveCursor(LogArchive archive, ReplicatedLog log, TransactionSequencer sequencer, long fromSeq) {
         this.archive = archive;
         this.log = log;
-        this.history = history;
+        this.sequencer = sequencer;
         this.fromSeq = fromSeq;
-        this.entries = log.read(history.nextIndex());
+        this.entries = log.read(sequencer.nextIndex());
     }
 
     @Override
     public @Nullable TransactionRecord next(Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (ready.isEmpty()) {
-            LogEntry entry = entries.next(remaining(deadline));
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (pending.isEmpty()) {
+            LogEntry entry = entries.next(remaining(deadlineNanos));
             if (entry == null) {
                 return null;
             }
-            history.apply(entry, transaction -> {
+            sequencer.apply(entry, transaction -> {
                 if (transaction.seq() >= fromSeq) {
-                    ready.add(transaction);
+                    pending.add(transaction);
                 }
             });
-            EpochHeader header = history.header();
-            if (header != null && !header.equals(known)) {
-                archive.learn(header);
-                known = header;
+            EpochHeader header = sequencer.header();
+            if (header != null && !header.equals(lastHeader)) {
+                archive.cacheHeader(header);
+                lastHeader = header;
             }
         }
-        LoggedTransaction first = ready.element();
-        if (!reached(first.seq(), remaining(deadline))) {
+        LoggedTransaction first = pending.element();
+        if (!awaitSeq(first.seq(), remaining(deadlineNanos))) {
             return null;
         }
-        ready.remove();
+        pending.remove();
         return new ArchivedTransaction(log, first);
     }
 
@@ -66,7 +66,7 @@ final class ArchiveCursor implements TransactionCursor {
      * Waits until the archive has processed the transaction {@code seq}, and returns false on timeout. The log may
      * deliver an entry to this cursor slightly before it delivers the entry to the archive.
      */
-    private boolean reached(long seq, Duration timeout) throws InterruptedException {
+    private boolean awaitSeq(long seq, Duration timeout) throws InterruptedException {
         CompletableFuture<Void> future = archive.whenSeq(seq).toCompletableFuture();
         try {
             if (!future.isDone()) {
@@ -81,8 +81,8 @@ final class ArchiveCursor implements TransactionCursor {
         }
     }
 
-    private static Duration remaining(long deadline) {
-        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+    private static Duration remaining(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -39,7 +39,7 @@ final class ArchivedTransaction implements TransactionRecord {
     }
 
     @Override
-    public Gtid gtid() {
+    public TransactionId gtid() {
         return transaction.gtid();
     }
 
@@ -55,21 +55,21 @@ final class ArchivedTransaction implements TransactionRecord {
 
     @Override
     public Iterator<ByteBuffer> events() {
-        Fragment whole = transaction.whole();
-        return whole != null ? List.of(whole.events()).iterator() : new Pieces();
+        Fragment onlyFragment = transaction.onlyFragment();
+        return onlyFragment != null ? List.of(onlyFragment.events()).iterator() : new FragmentIterator();
     }
 
     /** Iterates over the fragments, and holds only those of one log entry in memory at a time. */
-    private final class Pieces implements Iterator<ByteBuffer> {
-        private final Queue<Fragment> pieces = new ArrayDeque<>();
+    private final class FragmentIterator implements Iterator<ByteBuffer> {
+        private final Queue<Fragment> buffered = new ArrayDeque<>();
         private int nextEntry;
 
         @Override
         public boolean hasNext() {
-            while (pieces.isEmpty() && nextEntry < transaction.entryCount()) {
-                load(nextEntry++);
+            while (buffered.isEmpty() && nextEntry < transaction.entryCount()) {
+                loadEntry(nextEntry++);
             }
-            return !pieces.isEmpty();
+            return !buffered.isEmpty();
         }
 
         @Override
@@ -77,18 +77,18 @@ final class ArchivedTransaction implements TransactionRecord {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            return pieces.remove().events();
+            return buffered.remove().events();
         }
 
-        private void load(int number) {
-            long index = transaction.entry(number);
-            if (!(LogPayload.read(payload(index)) instanceof Batch batch)) {
+        private void loadEntry(int entryNumber) {
+            long index = transaction.entryIndex(entryNumber);
+            if (!(LogPayload.read(readPayload(index)) instanceof Batch batch)) {
                 throw new LogCorruptException("log entry " + index + " is not a batch");
             }
             List<Fragment> fragments = batch.fragments();
-            for (int i = number == 0 ? start(fragments) : 0; i < fragments.size(); i++) {
+            for (int i = entryNumber == 0 ? firstFragmentIndex(fragments) : 0; i < fragments.size(); i++) {
                 Fragment fragment = fragments.get(i);
-                pieces.add(fragment);
+                buffered.add(fragment);
                 if (fragment.last()) {
                     break;
                 }
@@ -99,18 +99,18 @@ final class ArchivedTransaction implements TransactionRecord {
          * Returns the index of the transaction's first fragment. The search runs backwards, because the engine resends
          * a transaction from its start after a broken connection.
          */
-        private int start(List<Fragment> fragments) {
+        private int firstFragmentIndex(List<Fragment> fragments) {
             for (int i = fragments.size() - 1; i >= 0; i--) {
                 if (fragments.get(i).first()
                         && fragments.get(i).gtid().equals(transaction.gtid().text())) {
                     return i;
                 }
             }
-            throw new LogCorruptException("log entry " + transaction.entry(0) + " does not begin transaction "
+            throw new LogCorruptException("log entry " + transaction.entryIndex(0) + " does not begin transaction "
                     + transaction.gtid().text());
         }
 
-        private ByteBuffer payload(long index) {
+        private ByteBuffer readPayload(long index) {
             try (LogCursor cursor = log.read(index)) {
                 LogEntry entry = cursor.next(READ_TIMEOUT);
                 if (entry == null) {

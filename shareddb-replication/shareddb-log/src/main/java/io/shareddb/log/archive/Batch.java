@@ -18,23 +18,23 @@ import java.util.List;
  * </pre>
  *
  * @param epoch the epoch in which the batch was captured
- * @param opening the generation of that epoch
+ * @param generation the generation of that epoch
  * @param number the batch number within the generation, from 1; every node drops a batch that is out of order
  * @param fragments the fragments in binlog order; only the last transaction may be incomplete
  */
-record Batch(long epoch, long opening, long number, List<Fragment> fragments) implements LogPayload {
+record Batch(long epoch, long generation, long number, List<Fragment> fragments) implements LogPayload {
     static final int MAX_TRANSACTIONS = 64;
 
     /** The maximum stored size of a batch's fragments. A batch with a single fragment may exceed it. */
     static final int MAX_BYTES = 256 << 10;
 
-    private static final int FIRST = 1;
-    private static final int LAST = 2;
-    private static final int COMPRESSED = 4;
+    private static final int FLAG_FIRST = 1;
+    private static final int FLAG_LAST = 2;
+    private static final int FLAG_COMPRESSED = 4;
 
     static Batch read(FieldReader reader) {
         long epoch = reader.int8();
-        long opening = reader.int8();
+        long generation = reader.int8();
         long number = reader.int8();
         int count = reader.int4();
         if (count < 1) {
@@ -42,21 +42,21 @@ record Batch(long epoch, long opening, long number, List<Fragment> fragments) im
         }
         List<Fragment> fragments = new ArrayList<>(Math.min(count, MAX_TRANSACTIONS));
         for (int i = 0; i < count; i++) {
-            fragments.add(fragment(reader));
+            fragments.add(readFragment(reader));
         }
-        return new Batch(epoch, opening, number, fragments);
+        return new Batch(epoch, generation, number, fragments);
     }
 
-    private static Fragment fragment(FieldReader reader) {
+    private static Fragment readFragment(FieldReader reader) {
         int flags = reader.int1();
-        if ((flags & ~(FIRST | LAST | COMPRESSED)) != 0) {
+        if ((flags & ~(FLAG_FIRST | FLAG_LAST | FLAG_COMPRESSED)) != 0) {
             throw new LogCorruptException("fragment with flags " + flags + " (expected: 0 to 7)");
         }
-        boolean first = (flags & FIRST) != 0;
-        boolean last = (flags & LAST) != 0;
+        boolean first = (flags & FLAG_FIRST) != 0;
+        boolean last = (flags & FLAG_LAST) != 0;
         String gtid = first ? reader.text() : "";
         long timestampMillis = first ? reader.int8() : 0;
-        if ((flags & COMPRESSED) == 0) {
+        if ((flags & FLAG_COMPRESSED) == 0) {
             return new Fragment(first, last, gtid, timestampMillis, reader.bytes());
         }
         int eventBytes = reader.int4();
@@ -75,16 +75,16 @@ record Batch(long epoch, long opening, long number, List<Fragment> fragments) im
             bytes += fragment.stored().remaining() + 3 * fragment.gtid().length() + 32;
         }
         FieldWriter writer = new FieldWriter(bytes)
-                .int1(BATCH)
+                .int1(KIND_BATCH)
                 .int1(VERSION)
                 .int8(epoch)
-                .int8(opening)
+                .int8(generation)
                 .int8(number)
                 .int4(fragments.size());
         for (Fragment fragment : fragments) {
-            writer.int1((fragment.first() ? FIRST : 0)
-                    | (fragment.last() ? LAST : 0)
-                    | (fragment.isCompressed() ? COMPRESSED : 0));
+            writer.int1((fragment.first() ? FLAG_FIRST : 0)
+                    | (fragment.last() ? FLAG_LAST : 0)
+                    | (fragment.isCompressed() ? FLAG_COMPRESSED : 0));
             if (fragment.first()) {
                 writer.text(fragment.gtid()).int8(fragment.timestampMillis());
             }

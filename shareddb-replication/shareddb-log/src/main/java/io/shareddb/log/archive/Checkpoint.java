@@ -15,7 +15,7 @@ import io.shareddb.log.archive.encoding.FieldWriter;
  * @param nextIndex the index of the next log entry
  * @param seq the sequence number of the last transaction before that entry, or 0 if there is none
  * @param epoch the open epoch, or 0 if there is none
- * @param opening the generation of that epoch
+ * @param generation the generation of that epoch
  * @param nextBatch the number that the next batch must have
  * @param timestampMillis the capture time of transaction {@code seq}
  * @param position the position, as text, of an engine that has applied all transactions up to {@code seq}
@@ -25,7 +25,7 @@ record Checkpoint(
         long nextIndex,
         long seq,
         long epoch,
-        long opening,
+        long generation,
         long nextBatch,
         long timestampMillis,
         String position,
@@ -49,7 +49,7 @@ record Checkpoint(
         writer.int8(nextIndex)
                 .int8(seq)
                 .int8(epoch)
-                .int8(opening)
+                .int8(generation)
                 .int8(nextBatch)
                 .int8(timestampMillis)
                 .text(position)

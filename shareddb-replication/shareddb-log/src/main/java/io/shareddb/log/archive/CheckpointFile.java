@@ -23,8 +23,8 @@ import java.util.zip.CRC32C;
  */
 final class CheckpointFile implements AutoCloseable {
     private static final int PREFIX_BYTES = 8;
-    private static final int EPOCH = 1;
-    private static final int CHECKPOINT = 2;
+    private static final int KIND_EPOCH = 1;
+    private static final int KIND_CHECKPOINT = 2;
 
     private final FileChannel channel;
 
@@ -34,9 +34,9 @@ final class CheckpointFile implements AutoCloseable {
 
     /** Receives the records of a file in order. */
     interface Visitor {
-        void header(EpochHeader header);
+        void onHeader(EpochHeader header);
 
-        void checkpoint(Checkpoint checkpoint);
+        void onCheckpoint(Checkpoint checkpoint);
     }
 
     /**
@@ -46,7 +46,7 @@ final class CheckpointFile implements AutoCloseable {
      */
     static long read(Path file, Visitor visitor) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
-        int good = 0;
+        int validBytes = 0;
         while (content.remaining() >= PREFIX_BYTES) {
             int length = content.getInt();
             int checksum = content.getInt();
@@ -58,42 +58,42 @@ final class CheckpointFile implements AutoCloseable {
                 break;
             }
             content.position(content.position() + length);
-            good = content.position();
+            validBytes = content.position();
         }
-        return good;
+        return validBytes;
     }
 
     private static boolean visit(ByteBuffer body, Visitor visitor) {
         try {
             FieldReader reader = new FieldReader(body);
             int kind = reader.int1();
-            if (kind == EPOCH) {
-                visitor.header(EpochHeader.read(reader));
-            } else if (kind == CHECKPOINT) {
-                visitor.checkpoint(Checkpoint.read(reader));
+            if (kind == KIND_EPOCH) {
+                visitor.onHeader(EpochHeader.read(reader));
+            } else if (kind == KIND_CHECKPOINT) {
+                visitor.onCheckpoint(Checkpoint.read(reader));
             }
-            return kind == EPOCH || kind == CHECKPOINT;
+            return kind == KIND_EPOCH || kind == KIND_CHECKPOINT;
         } catch (LogCorruptException e) {
             return false;
         }
     }
 
-    /** Opens or creates the file for appending, after truncating it to {@code goodBytes}. */
-    static CheckpointFile append(Path file, long goodBytes) throws IOException {
+    /** Opens or creates the file for appending, after truncating it to {@code validBytes}. */
+    static CheckpointFile openForAppend(Path file, long validBytes) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        channel.truncate(goodBytes);
-        channel.position(goodBytes);
+        channel.truncate(validBytes);
+        channel.position(validBytes);
         return new CheckpointFile(channel);
     }
 
     void write(EpochHeader header) throws IOException {
-        FieldWriter body = new FieldWriter(512).int1(EPOCH);
+        FieldWriter body = new FieldWriter(512).int1(KIND_EPOCH);
         header.write(body);
         write(body.finish());
     }
 
     void write(Checkpoint checkpoint) throws IOException {
-        FieldWriter body = new FieldWriter(256).int1(CHECKPOINT);
+        FieldWriter body = new FieldWriter(256).int1(KIND_CHECKPOINT);
         checkpoint.write(body);
         write(body.finish());
     }
@@ -116,8 +116,8 @@ final class CheckpointFile implements AutoCloseable {
      * Syncs a file to disk. Uses a separate channel, because another thread may write or close the file concurrently.
      */
     static void sync(Path file) throws IOException {
-        try (FileChannel own = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            own.force(false);
+        try (FileChannel syncChannel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            syncChannel.force(false);
         }
     }
 

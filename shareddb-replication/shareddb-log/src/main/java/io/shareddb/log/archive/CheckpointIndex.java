@@ -32,30 +32,30 @@ final class CheckpointIndex implements AutoCloseable {
 
     private final Path directory;
     private final List<Checkpoint> checkpoints = new ArrayList<>();
-    private final Map<Opening, EpochHeader> headers = new HashMap<>();
-    private final Sync sync;
-    private @Nullable CheckpointFile current;
+    private final Map<GenerationKey, EpochHeader> headers = new HashMap<>();
+    private final FileSyncer sync;
+    private @Nullable CheckpointFile currentFile;
     private @Nullable Path currentPath;
-    private @Nullable Opening currentHeader;
-    private int currentRecords;
+    private @Nullable GenerationKey currentGeneration;
+    private int currentRecordCount;
     private boolean writable = true;
 
-    private record Opening(long epoch, long opening) {
-        static Opening of(EpochHeader header) {
-            return new Opening(header.epoch(), header.opening());
+    private record GenerationKey(long epoch, long generation) {
+        static GenerationKey of(EpochHeader header) {
+            return new GenerationKey(header.epoch(), header.generation());
         }
 
-        static Opening of(Checkpoint checkpoint) {
-            return new Opening(checkpoint.epoch(), checkpoint.opening());
+        static GenerationKey of(Checkpoint checkpoint) {
+            return new GenerationKey(checkpoint.epoch(), checkpoint.generation());
         }
     }
 
     /** Syncs a file to disk. */
-    interface Sync {
+    interface FileSyncer {
         void sync(Path file) throws IOException;
     }
 
-    private CheckpointIndex(Path directory, Sync sync) {
+    private CheckpointIndex(Path directory, FileSyncer sync) {
         this.directory = directory;
         this.sync = sync;
     }
@@ -65,12 +65,12 @@ final class CheckpointIndex implements AutoCloseable {
         return open(directory, CheckpointFile::sync);
     }
 
-    static CheckpointIndex open(Path directory, Sync sync) {
+    static CheckpointIndex open(Path directory, FileSyncer sync) {
         CheckpointIndex index = new CheckpointIndex(directory, sync);
         try {
             Files.createDirectories(directory);
-            for (Path file : index.files()) {
-                index.loadOrDrop(file);
+            for (Path file : index.listFiles()) {
+                index.loadOrDelete(file);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the index in " + directory, e);
@@ -78,7 +78,7 @@ final class CheckpointIndex implements AutoCloseable {
         return index;
     }
 
-    private List<Path> files() throws IOException {
+    private List<Path> listFiles() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().endsWith(SUFFIX))
                     .sorted()
@@ -86,7 +86,7 @@ final class CheckpointIndex implements AutoCloseable {
         }
     }
 
-    private void loadOrDrop(Path file) throws IOException {
+    private void loadOrDelete(Path file) throws IOException {
         try {
             load(file);
         } catch (IOException e) {
@@ -96,26 +96,26 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     private synchronized void load(Path file) throws IOException {
-        long good = CheckpointFile.read(file, new CheckpointFile.Visitor() {
+        long validBytes = CheckpointFile.read(file, new CheckpointFile.Visitor() {
             @Override
-            public void header(EpochHeader header) {
-                headers.put(Opening.of(header), header);
+            public void onHeader(EpochHeader header) {
+                headers.put(GenerationKey.of(header), header);
             }
 
             @Override
-            public void checkpoint(Checkpoint checkpoint) {
-                remember(checkpoint);
+            public void onCheckpoint(Checkpoint checkpoint) {
+                addInMemory(checkpoint);
             }
         });
-        if (good < Files.size(file)) {
-            log.warn("index file {} is damaged after {} bytes: ignoring the rest", file, good);
-            CheckpointFile.append(file, good).close();
+        if (validBytes < Files.size(file)) {
+            log.warn("index file {} is damaged after {} bytes: ignoring the rest", file, validBytes);
+            CheckpointFile.openForAppend(file, validBytes).close();
         }
     }
 
-    private synchronized boolean remember(Checkpoint checkpoint) {
-        boolean known = checkpoint.epoch() == 0 || headers.containsKey(Opening.of(checkpoint));
-        if (!known || checkpoint.nextIndex() <= lastIndex()) {
+    private synchronized boolean addInMemory(Checkpoint checkpoint) {
+        boolean hasHeader = checkpoint.epoch() == 0 || headers.containsKey(GenerationKey.of(checkpoint));
+        if (!hasHeader || checkpoint.nextIndex() <= lastIndex()) {
             return false;
         }
         checkpoints.add(checkpoint);
@@ -135,9 +135,9 @@ final class CheckpointIndex implements AutoCloseable {
      */
     synchronized void add(Checkpoint checkpoint, @Nullable EpochHeader header) {
         if (header != null) {
-            headers.put(Opening.of(header), header);
+            headers.put(GenerationKey.of(header), header);
         }
-        if (remember(checkpoint) && writable) {
+        if (addInMemory(checkpoint) && writable) {
             try {
                 write(checkpoint, header);
             } catch (IOException e) {
@@ -148,24 +148,24 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     private synchronized void write(Checkpoint checkpoint, @Nullable EpochHeader header) throws IOException {
-        CheckpointFile file = current;
-        if (file == null || currentRecords >= RECORDS_PER_FILE) {
+        CheckpointFile file = currentFile;
+        if (file == null || currentRecordCount >= RECORDS_PER_FILE) {
             if (file != null) {
                 file.close();
             }
             String name = String.format(Locale.ROOT, "%020d", checkpoint.nextIndex()) + SUFFIX;
             currentPath = directory.resolve(name);
-            file = CheckpointFile.append(currentPath, 0);
-            current = file;
-            currentHeader = null;
-            currentRecords = 0;
+            file = CheckpointFile.openForAppend(currentPath, 0);
+            currentFile = file;
+            currentGeneration = null;
+            currentRecordCount = 0;
         }
-        if (header != null && !Opening.of(header).equals(currentHeader)) {
+        if (header != null && !GenerationKey.of(header).equals(currentGeneration)) {
             file.write(header);
-            currentHeader = Opening.of(header);
+            currentGeneration = GenerationKey.of(header);
         }
         file.write(checkpoint);
-        currentRecords++;
+        currentRecordCount++;
     }
 
     /**
@@ -175,7 +175,7 @@ final class CheckpointIndex implements AutoCloseable {
      * @param before a predicate that is true up to some checkpoint and false for all later ones
      * @param firstIndex the first entry that the log still has
      */
-    synchronized Optional<Checkpoint> last(Predicate<Checkpoint> before, long firstIndex) {
+    synchronized Optional<Checkpoint> findLast(Predicate<Checkpoint> before, long firstIndex) {
         int low = 0;
         int high = checkpoints.size();
         while (low < high) {
@@ -191,7 +191,7 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     /** Returns the first checkpoint from which a log that starts at {@code firstIndex} can be read. */
-    synchronized Optional<Checkpoint> first(long firstIndex) {
+    synchronized Optional<Checkpoint> findFirst(long firstIndex) {
         if (firstIndex <= Checkpoint.START.nextIndex()) {
             return Optional.of(Checkpoint.START);
         }
@@ -201,27 +201,27 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     /** Caches an epoch header that was read from the log. */
-    synchronized void learn(EpochHeader header) {
-        headers.putIfAbsent(Opening.of(header), header);
+    synchronized void cacheHeader(EpochHeader header) {
+        headers.putIfAbsent(GenerationKey.of(header), header);
     }
 
     /** Returns the header of the checkpoint's epoch, or null if the epoch is 0. */
     synchronized @Nullable EpochHeader header(Checkpoint checkpoint) {
-        return headers.get(Opening.of(checkpoint));
+        return headers.get(GenerationKey.of(checkpoint));
     }
 
     /** Returns the header of the latest generation of {@code epoch}. */
     synchronized Optional<EpochHeader> header(long epoch) {
         return headers.values().stream()
                 .filter(header -> header.epoch() == epoch)
-                .reduce((one, other) -> one.opening() > other.opening() ? one : other);
+                .reduce((one, other) -> one.generation() > other.generation() ? one : other);
     }
 
     /** Removes the checkpoints before {@code firstIndex}, and deletes the files that contain only such checkpoints. */
-    synchronized void dropBelow(long firstIndex) {
+    synchronized void removeBefore(long firstIndex) {
         checkpoints.removeIf(checkpoint -> checkpoint.nextIndex() < firstIndex);
         try {
-            List<Path> files = files();
+            List<Path> files = listFiles();
             for (int i = 0; i + 1 < files.size(); i++) {
                 String next = files.get(i + 1).getFileName().toString();
                 if (Long.parseLong(next, 0, next.length() - SUFFIX.length(), 10) <= firstIndex) {
@@ -238,13 +238,13 @@ final class CheckpointIndex implements AutoCloseable {
      * without waiting for the disk.
      */
     void force() {
-        Path written;
+        Path file;
         synchronized (this) {
-            written = currentPath;
+            file = currentPath;
         }
         try {
-            if (written != null) {
-                sync.sync(written);
+            if (file != null) {
+                sync.sync(file);
             }
         } catch (IOException e) {
             log.warn("cannot sync the index in {}", directory, e);
@@ -254,9 +254,9 @@ final class CheckpointIndex implements AutoCloseable {
     @Override
     public synchronized void close() {
         try {
-            if (current != null) {
-                current.close();
-                current = null;
+            if (currentFile != null) {
+                currentFile.close();
+                currentFile = null;
                 currentPath = null;
             }
             writable = false;

@@ -14,5 +14,5 @@ public interface CommitObserver {
      * @param events all events of the transaction, which must not be modified; null if it has more than one
      *     {@link Fragment}
      */
-    void committed(long seq, @Nullable ByteBuffer events);
+    void onCommitted(long seq, @Nullable ByteBuffer events);
 }

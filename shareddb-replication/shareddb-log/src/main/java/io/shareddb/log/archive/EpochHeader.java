@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * @param epoch the leader's Raft term
- * @param opening the generation: 1 when the epoch opens, and incremented each time it reopens after an engine restart
+ * @param generation the generation: 1 when the epoch opens, and incremented each time it reopens after an engine restart
  * @param timestampMillis the time of opening on the leader's clock, in milliseconds since 1970
  * @param family the name of the writing engine's family
  * @param leader the leader's node ID
@@ -24,7 +24,7 @@ import java.nio.ByteBuffer;
  */
 public record EpochHeader(
         long epoch,
-        long opening,
+        long generation,
         long timestampMillis,
         String family,
         String leader,
@@ -46,7 +46,7 @@ public record EpochHeader(
 
     void write(FieldWriter writer) {
         writer.int8(epoch)
-                .int8(opening)
+                .int8(generation)
                 .int8(timestampMillis)
                 .text(family)
                 .text(leader)
@@ -56,16 +56,16 @@ public record EpochHeader(
     }
 
     /** Returns a copy with its own format buffer, so that the header does not retain a large backing buffer. */
-    EpochHeader detached() {
+    EpochHeader detachedCopy() {
         ByteBuffer copy = ByteBuffer.allocate(format.remaining());
         copy.put(format.duplicate()).flip();
         return new EpochHeader(
-                epoch, opening, timestampMillis, family, leader, engineVersion, base, copy.asReadOnlyBuffer());
+                epoch, generation, timestampMillis, family, leader, engineVersion, base, copy.asReadOnlyBuffer());
     }
 
     @Override
     public ByteBuffer encode() {
-        FieldWriter writer = new FieldWriter(512).int1(EPOCH).int1(VERSION);
+        FieldWriter writer = new FieldWriter(512).int1(KIND_EPOCH).int1(VERSION);
         write(writer);
         return writer.finish();
     }

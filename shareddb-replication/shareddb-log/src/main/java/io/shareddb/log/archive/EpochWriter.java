@@ -43,16 +43,16 @@ public final class EpochWriter<T> implements AutoCloseable {
     private final long maxQueuedBytes;
 
     // Guarded by this. The adding thread and the log thread both form batches, which must keep the order of the queue.
-    private final Deque<Item<T>> queue = new ArrayDeque<>();
+    private final Deque<QueuedFragment<T>> queue = new ArrayDeque<>();
     private State state = State.NEW;
     private long term;
-    private long opening;
-    private long nextNumber = 1;
+    private long generation;
+    private long nextBatchNumber = 1;
     private long queuedBytes; // Includes the bytes in flight.
     private long bytesInFlight;
     private boolean full;
     private boolean sending;
-    private int inFlight;
+    private int batchesInFlight;
 
     private enum State {
         NEW,
@@ -61,14 +61,15 @@ public final class EpochWriter<T> implements AutoCloseable {
         ENDED
     }
 
-    private record Item<T>(Fragment fragment, @Nullable T ticket) {
+    private record QueuedFragment<T>(
+            Fragment fragment, @Nullable T ticket) {
         int bytes() {
             return fragment.stored().remaining();
         }
     }
 
     /** A batch that was appended but is not committed yet. */
-    private record Sent<T>(long number, long bytes, List<T> tickets, long appendedNanos) {}
+    private record InFlightBatch<T>(long number, long bytes, List<T> tickets, long appendedNanos) {}
 
     /**
      * Receives the writer's notifications. Unless stated otherwise, the methods run on the log thread. They must not
@@ -84,7 +85,7 @@ public final class EpochWriter<T> implements AutoCloseable {
         void onCommitted(List<T> tickets, long appendedNanos);
 
         /** Called when the queue has drained to half its limit, after {@link EpochWriter#add} reported it as full. */
-        void onRoom();
+        void onWritable();
 
         /**
          * Called once when the writer can commit nothing more. The outcome of transactions that were added but not
@@ -115,50 +116,51 @@ public final class EpochWriter<T> implements AutoCloseable {
     /**
      * Opens the epoch. Fragments that were added earlier are sent first once the epoch is open.
      *
-     * @param opened the epoch's parameters, whose base must be the end of the committed history
+     * @param request the epoch's parameters, whose base must be the end of the committed history
      * @return the log position of the epoch header; fails with {@link AppendException}, or with
      *     {@link IllegalStateException} if the archive rejected the header
      */
-    public CompletionStage<Position> open(EpochOpening opened) {
+    public CompletionStage<Position> open(OpenEpochRequest request) {
         EpochHeader header;
         synchronized (this) {
             if (state != State.NEW) {
                 return CompletableFuture.failedFuture(new IllegalStateException("epoch writer is " + state));
             }
             state = State.OPENING;
-            LogArchive.OpenEpoch before = archive.openEpoch();
-            term = opened.term();
-            opening = before.epoch() == term ? before.opening() + 1 : 1;
-            header = opened.header(opening);
+            LogArchive.OpenEpoch previous = archive.openEpoch();
+            term = request.term();
+            generation = previous.epoch() == term ? previous.generation() + 1 : 1;
+            header = request.toHeader(generation);
         }
-        return log.append(term, header.encode()).whenComplete((position, failure) -> endIfFails(() -> opened(failure)));
+        return log.append(term, header.encode())
+                .whenComplete((position, failure) -> runOrEndEpoch(() -> onHeaderAppended(failure)));
     }
 
     /**
      * Runs {@code step}, and ends the epoch if it throws. Futures swallow exceptions from callbacks, so commits would
      * otherwise hang.
      */
-    private void endIfFails(Runnable step) {
+    private void runOrEndEpoch(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException | Error e) {
-            end(e);
+            endEpoch(e);
             throw e;
         }
     }
 
-    private void opened(@Nullable Throwable failure) {
+    private void onHeaderAppended(@Nullable Throwable failure) {
         if (failure != null) {
-            end(failure);
+            endEpoch(failure);
             return;
         }
-        LogArchive.OpenEpoch open = archive.openEpoch();
-        if (open.epoch() != term || open.opening() != opening) {
-            IllegalStateException refused =
+        LogArchive.OpenEpoch current = archive.openEpoch();
+        if (current.epoch() != term || current.generation() != generation) {
+            IllegalStateException rejection =
                     new IllegalStateException("epoch " + term + " did not open: the transaction history is at "
-                            + archive.committed() + ", and the open epoch is " + open.epoch());
-            end(refused);
-            throw refused;
+                            + archive.committed() + ", and the open epoch is " + current.epoch());
+            endEpoch(rejection);
+            throw rejection;
         }
         synchronized (this) {
             if (state == State.OPENING) {
@@ -172,26 +174,26 @@ public final class EpochWriter<T> implements AutoCloseable {
      * Queues a fragment. The fragment is sent by the next {@link #flush}, or automatically when a batch is full.
      *
      * @param ticket for the last fragment of a transaction, the value that the listener receives when it commits
-     * @return false if the caller should pause until {@link Listener#onRoom}; a full queue still accepts this fragment
+     * @return false if the caller should pause until {@link Listener#onWritable}; a full queue still accepts this fragment
      */
     public boolean add(Fragment fragment, @Nullable T ticket) {
-        boolean enough;
-        boolean room;
+        boolean batchReady;
+        boolean writable;
         synchronized (this) {
             if (state == State.ENDED) {
                 return false;
             }
-            Item<T> item = new Item<>(fragment, ticket);
+            QueuedFragment<T> item = new QueuedFragment<>(fragment, ticket);
             queue.add(item);
             queuedBytes += item.bytes();
             full |= queuedBytes >= maxQueuedBytes;
-            room = !full;
-            enough = queuedBytes >= Batch.MAX_BYTES || queue.size() >= Batch.MAX_TRANSACTIONS;
+            writable = !full;
+            batchReady = queuedBytes >= Batch.MAX_BYTES || queue.size() >= Batch.MAX_TRANSACTIONS;
         }
-        if (enough) {
+        if (batchReady) {
             flush();
         }
-        return room;
+        return writable;
     }
 
     /** Sends the queued fragments, as far as the in-flight limits allow. */
@@ -203,8 +205,8 @@ public final class EpochWriter<T> implements AutoCloseable {
             }
             sending = true;
             try {
-                while (state == State.OPEN && !queue.isEmpty() && maySend()) {
-                    sendNext();
+                while (state == State.OPEN && !queue.isEmpty() && canSend()) {
+                    sendNextBatch();
                 }
             } catch (RuntimeException | Error e) {
                 failure = e;
@@ -213,70 +215,74 @@ public final class EpochWriter<T> implements AutoCloseable {
             }
         }
         if (failure != null) {
-            end(failure);
+            endEpoch(failure);
         }
     }
 
-    private synchronized boolean maySend() {
+    private synchronized boolean canSend() {
         boolean fullBatch = queuedBytes - bytesInFlight >= Batch.MAX_BYTES;
-        return inFlight < maxInFlight || (fullBatch && bytesInFlight + Batch.MAX_BYTES <= MAX_BYTES_IN_FLIGHT);
+        return batchesInFlight < maxInFlight || (fullBatch && bytesInFlight + Batch.MAX_BYTES <= MAX_BYTES_IN_FLIGHT);
     }
 
-    private synchronized void sendNext() {
+    private synchronized void sendNextBatch() {
         List<Fragment> fragments = new ArrayList<>();
         List<T> tickets = new ArrayList<>();
         long bytes = 0;
         while (!queue.isEmpty() && (fragments.isEmpty() || fits(queue.element(), bytes, tickets.size()))) {
-            Item<T> item = queue.remove();
+            QueuedFragment<T> item = queue.remove();
             fragments.add(item.fragment());
             bytes += item.bytes();
             if (item.ticket() != null) {
                 tickets.add(item.ticket());
             }
         }
-        Sent<T> sent = new Sent<>(nextNumber++, bytes, tickets, System.nanoTime());
-        ByteBuffer payload = new Batch(term, opening, sent.number(), fragments).encode();
-        inFlight++;
+        InFlightBatch<T> batch = new InFlightBatch<>(nextBatchNumber++, bytes, tickets, System.nanoTime());
+        ByteBuffer payload = new Batch(term, generation, batch.number(), fragments).encode();
+        batchesInFlight++;
         bytesInFlight += bytes;
-        log.append(term, payload).whenComplete((position, failure) -> endIfFails(() -> completed(sent, failure)));
+        log.append(term, payload)
+                .whenComplete((position, failure) -> runOrEndEpoch(() -> onBatchAppended(batch, failure)));
     }
 
-    private static boolean fits(Item<?> item, long bytes, int transactions) {
+    private static boolean fits(QueuedFragment<?> item, long bytes, int transactions) {
         return transactions < Batch.MAX_TRANSACTIONS && bytes + item.bytes() <= Batch.MAX_BYTES;
     }
 
-    private void completed(Sent<T> sent, @Nullable Throwable failure) {
+    private void onBatchAppended(InFlightBatch<T> batch, @Nullable Throwable failure) {
         if (failure != null) {
-            end(failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure);
+            endEpoch(
+                    failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure);
             return;
         }
-        LogArchive.OpenEpoch open = archive.openEpoch();
-        if (open.epoch() != term || open.opening() != opening || open.batches() < sent.number()) {
-            end(new IllegalStateException(
-                    "batch " + sent.number() + " of epoch " + term + " was rejected: the open epoch is " + open));
+        LogArchive.OpenEpoch current = archive.openEpoch();
+        if (current.epoch() != term || current.generation() != generation || current.batchCount() < batch.number()) {
+            endEpoch(new IllegalStateException(
+                    "batch " + batch.number() + " of epoch " + term + " was rejected: the open epoch is " + current));
             return;
         }
-        boolean room;
+        boolean writable;
         synchronized (this) {
             if (state == State.ENDED) {
                 return;
             }
-            inFlight--;
-            bytesInFlight -= sent.bytes();
-            queuedBytes -= sent.bytes();
-            room = full && queuedBytes <= maxQueuedBytes / 2;
-            full &= !room;
+            batchesInFlight--;
+            bytesInFlight -= batch.bytes();
+            queuedBytes -= batch.bytes();
+            writable = full && queuedBytes <= maxQueuedBytes / 2;
+            full &= !writable;
         }
-        if (!sent.tickets().isEmpty()) {
-            listener.onCommitted(sent.tickets(), sent.appendedNanos());
+        if (!batch.tickets().isEmpty()) {
+            listener.onCommitted(batch.tickets(), batch.appendedNanos());
         }
         flush();
-        if (room) {
-            listener.onRoom();
+        if (writable) {
+            listener.onWritable();
         }
     }
 
-    private void end(Throwable cause) {
+    private void endEpoch(Throwable cause) {
         synchronized (this) {
             if (state == State.ENDED) {
                 return;
@@ -289,15 +295,15 @@ public final class EpochWriter<T> implements AutoCloseable {
 
     /**
      * Returns whether the caller may add more fragments. Check this after pausing reads, because
-     * {@link Listener#onRoom} may have been called before the pause.
+     * {@link Listener#onWritable} may have been called before the pause.
      */
-    public synchronized boolean hasRoom() {
+    public synchronized boolean isWritable() {
         return state != State.ENDED && !full;
     }
 
     /** Returns whether all added fragments are committed. */
     public synchronized boolean isIdle() {
-        return queue.isEmpty() && inFlight == 0;
+        return queue.isEmpty() && batchesInFlight == 0;
     }
 
     /** Stops sending and notifying the listener. Batches in flight may still commit. */

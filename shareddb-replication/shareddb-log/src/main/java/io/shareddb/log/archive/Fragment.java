@@ -23,7 +23,7 @@ public record Fragment(
     public static final int MAX_BYTES = 256 << 10;
 
     /** Compressing less than this saves little space and would add latency to small commits. */
-    private static final int MIN_COMPRESSED_BYTES = 16 << 10;
+    private static final int COMPRESSION_THRESHOLD_BYTES = 16 << 10;
 
     /**
      * Creates an uncompressed fragment.
@@ -37,11 +37,11 @@ public record Fragment(
 
     /** Returns a compressed copy, or this fragment if it is small, already compressed or incompressible. */
     public Fragment compressed() {
-        if (isCompressed() || eventBytes < MIN_COMPRESSED_BYTES) {
+        if (isCompressed() || eventBytes < COMPRESSION_THRESHOLD_BYTES) {
             return this;
         }
         return EventCompression.compress(stored)
-                .map(shorter -> new Fragment(first, last, gtid, timestampMillis, shorter, eventBytes))
+                .map(compressedEvents -> new Fragment(first, last, gtid, timestampMillis, compressedEvents, eventBytes))
                 .orElse(this);
     }
 

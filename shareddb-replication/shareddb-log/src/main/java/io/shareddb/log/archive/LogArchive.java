@@ -8,10 +8,10 @@ import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.encoding.EventCompression;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Families;
-import io.shareddb.log.position.Gtid;
 import io.shareddb.log.position.InitialPosition;
 import io.shareddb.log.position.PositionCodec;
+import io.shareddb.log.position.PositionCodecs;
+import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,28 +36,29 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogArchive implements TransactionArchive, LogListener, AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LogArchive.class);
-    private static final int CHECKPOINT_TRANSACTIONS = 512;
-    private static final long CHECKPOINT_BYTES = 2 << 20;
+    private static final int CHECKPOINT_INTERVAL_TRANSACTIONS = 512;
+    private static final long CHECKPOINT_INTERVAL_BYTES = 2 << 20;
 
     private final ReplicatedLog log;
     private final LeadershipListener listener;
-    private final Families families;
+    private final PositionCodecs codecs;
     private final CheckpointIndex index;
-    private final Lookup lookup;
-    private final CommitWaiters commits = new CommitWaiters();
-    private final ThresholdWaiters seqs = new ThresholdWaiters();
-    private final ThresholdWaiters indexes = new ThresholdWaiters();
+    private final ArchiveLookup lookup;
+    private final CommitWaiters commitWaiters = new CommitWaiters();
+    private final ThresholdWaiters seqWaiters = new ThresholdWaiters();
+    private final ThresholdWaiters indexWaiters = new ThresholdWaiters();
 
     /** Accessed only by the log thread. */
-    private History history;
+    private TransactionSequencer sequencer;
 
-    private final List<Gtid> inEntry = new ArrayList<>(); // The transactions of the entry that is being applied.
+    private final List<TransactionId> entryGtids =
+            new ArrayList<>(); // The transactions of the entry that is being applied.
     private long transactionsSinceCheckpoint;
     private long bytesSinceCheckpoint;
 
     private final List<CommitObserver> observers = new CopyOnWriteArrayList<>();
 
-    private volatile Committed committed;
+    private volatile CommitPoint committed;
 
     private volatile OpenEpoch openEpoch = OpenEpoch.NONE;
     private volatile boolean leading;
@@ -67,40 +68,40 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * The state of the open epoch.
      *
      * @param epoch the open epoch, or 0 if there is none
-     * @param opening the generation of that epoch
-     * @param batches the number of batches that were accepted in this generation
+     * @param generation the generation of that epoch
+     * @param batchCount the number of batches that were accepted in this generation
      * @param base the position at which the epoch opened
      */
-    record OpenEpoch(long epoch, long opening, long batches, EnginePosition base) {
+    record OpenEpoch(long epoch, long generation, long batchCount, EnginePosition base) {
         static final OpenEpoch NONE = new OpenEpoch(0, 0, 0, InitialPosition.POSITION);
     }
 
     /**
      * Opens or creates the index in {@code directory}.
      *
-     * @param families the codecs of the engine families that may write in this cluster
+     * @param codecs the codecs of the engine families that may write in this cluster
      * @param log the log, which must not be started yet
      */
     public LogArchive(
             Path directory,
-            Collection<? extends PositionCodec> families,
+            Collection<? extends PositionCodec> codecs,
             ReplicatedLog log,
             LeadershipListener listener) {
         EventCompression.load();
         this.log = log;
         this.listener = listener;
-        this.families = new Families(families);
+        this.codecs = new PositionCodecs(codecs);
         this.index = CheckpointIndex.open(directory);
-        this.lookup = new Lookup(log, index, this.families);
-        this.history = new History(this.families);
-        this.committed = history.committed();
+        this.lookup = new ArchiveLookup(log, index, this.codecs);
+        this.sequencer = new TransactionSequencer(this.codecs);
+        this.committed = sequencer.commitPoint();
     }
 
     // ---- Log thread
 
     @Override
     public void onCommitted(LogEntry entry) {
-        if (failed || entry.position().index() < history.nextIndex()) {
+        if (failed || entry.position().index() < sequencer.nextIndex()) {
             return;
         }
         try {
@@ -111,54 +112,55 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     private void apply(LogEntry entry) {
-        long epochBefore = history.epoch();
-        long openingBefore = history.opening();
-        history.apply(entry, transaction -> {
+        long epochBefore = sequencer.epoch();
+        long generationBefore = sequencer.generation();
+        sequencer.apply(entry, transaction -> {
             transactionsSinceCheckpoint++;
             bytesSinceCheckpoint += transaction.eventBytes();
-            inEntry.add(transaction.gtid());
+            entryGtids.add(transaction.gtid());
             notifyObservers(transaction);
         });
-        boolean opened = history.epoch() != epochBefore || history.opening() != openingBefore;
-        publish(opened);
-        long seq = history.seq() - inEntry.size();
-        for (Gtid gtid : inEntry) {
-            commits.committed(gtid, ++seq); // Notify waiters only after publishing, so that they can see their commit.
+        boolean epochOpened = sequencer.epoch() != epochBefore || sequencer.generation() != generationBefore;
+        publish(epochOpened);
+        long seq = sequencer.seq() - entryGtids.size();
+        for (TransactionId gtid : entryGtids) {
+            commitWaiters.onCommitted(
+                    gtid, ++seq); // Notify waiters only after publishing, so that they can see their commit.
         }
-        inEntry.clear();
-        if (opened
-                || transactionsSinceCheckpoint >= CHECKPOINT_TRANSACTIONS
-                || bytesSinceCheckpoint >= CHECKPOINT_BYTES) {
-            checkpoint();
+        entryGtids.clear();
+        if (epochOpened
+                || transactionsSinceCheckpoint >= CHECKPOINT_INTERVAL_TRANSACTIONS
+                || bytesSinceCheckpoint >= CHECKPOINT_INTERVAL_BYTES) {
+            writeCheckpoint();
         }
-        if (opened && history.epoch() != epochBefore) {
-            commits.end();
+        if (epochOpened && sequencer.epoch() != epochBefore) {
+            commitWaiters.abortAll();
         }
     }
 
     private void notifyObservers(LoggedTransaction transaction) {
-        Fragment whole = transaction.whole();
-        ByteBuffer events = whole == null ? null : whole.events(); // This call decompresses the events.
+        Fragment onlyFragment = transaction.onlyFragment();
+        ByteBuffer events = onlyFragment == null ? null : onlyFragment.events(); // This call decompresses the events.
         for (CommitObserver observer : observers) {
-            observer.committed(transaction.seq(), events == null ? null : events.duplicate());
+            observer.onCommitted(transaction.seq(), events == null ? null : events.duplicate());
         }
     }
 
-    private void publish(boolean opened) {
-        EnginePosition base = opened ? history.position() : openEpoch.base();
-        EpochHeader header = history.header();
-        if (opened && header != null) {
-            learn(header); // Cache the header now, because a checkpoint may not be possible at this entry.
+    private void publish(boolean epochOpened) {
+        EnginePosition base = epochOpened ? sequencer.position() : openEpoch.base();
+        EpochHeader header = sequencer.header();
+        if (epochOpened && header != null) {
+            cacheHeader(header); // Cache the header now, because a checkpoint may not be possible at this entry.
         }
-        openEpoch = new OpenEpoch(history.epoch(), history.opening(), history.nextBatch() - 1, base);
-        committed = history.committed();
-        seqs.reached(history.seq());
-        indexes.reached(history.nextIndex() - 1);
+        openEpoch = new OpenEpoch(sequencer.epoch(), sequencer.generation(), sequencer.nextBatch() - 1, base);
+        committed = sequencer.commitPoint();
+        seqWaiters.advanceTo(sequencer.seq());
+        indexWaiters.advanceTo(sequencer.nextIndex() - 1);
     }
 
-    private void checkpoint() {
-        if (history.unfinished() == null) {
-            index.add(history.checkpoint(), history.header());
+    private void writeCheckpoint() {
+        if (sequencer.partialTransaction() == null) {
+            index.add(sequencer.checkpoint(), sequencer.header());
             transactionsSinceCheckpoint = 0;
             bytesSinceCheckpoint = 0;
         }
@@ -166,35 +168,35 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
 
     private void fail(RuntimeException cause) {
         failed = true;
-        logger.error("archive stopped before log entry {}", history.nextIndex(), cause);
-        commits.end();
+        logger.error("archive stopped before log entry {}", sequencer.nextIndex(), cause);
+        commitWaiters.abortAll();
         // The entry was read intact from disk, so the log of any other node would contain the same bytes.
         listener.onFatal(new IllegalStateException(
-                "log entry " + history.nextIndex() + " cannot be applied: " + cause.getMessage(), cause));
+                "log entry " + sequencer.nextIndex() + " cannot be applied: " + cause.getMessage(), cause));
     }
 
     @Override
-    public ByteBuffer takeMarker() {
+    public ByteBuffer takeSnapshot() {
         if (failed) {
-            throw new IllegalStateException("archive stopped before log entry " + history.nextIndex());
+            throw new IllegalStateException("archive stopped before log entry " + sequencer.nextIndex());
         }
-        return Marker.write(history);
+        return SnapshotMetadata.write(sequencer);
     }
 
     @Override
-    public void onMarker(Position position, ByteBuffer marker, long firstIndex) {
-        History restored = Marker.read(marker, families);
+    public void onSnapshot(Position position, ByteBuffer metadata, long firstIndex) {
+        TransactionSequencer restored = SnapshotMetadata.read(metadata, codecs);
         if (restored.nextIndex() != position.index() + 1) {
             throw new IllegalArgumentException(
                     "marker of log entry " + (restored.nextIndex() - 1) + " (expected: " + position.index() + ")");
         }
-        history = restored;
-        if (history.unfinished() != null) {
+        sequencer = restored;
+        if (sequencer.partialTransaction() != null) {
             // A reader cannot start within a transaction. Force a checkpoint as soon as it ends.
-            transactionsSinceCheckpoint = CHECKPOINT_TRANSACTIONS;
+            transactionsSinceCheckpoint = CHECKPOINT_INTERVAL_TRANSACTIONS;
         }
-        checkpoint();
-        index.dropBelow(firstIndex);
+        writeCheckpoint();
+        index.removeBefore(firstIndex);
         index.force();
         publish(true);
     }
@@ -208,7 +210,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     @Override
     public void onNotLeader(long term) {
         leading = false;
-        commits.end();
+        commitWaiters.abortAll();
         listener.onNotLeader(term);
     }
 
@@ -230,7 +232,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     @Override
     public void onFatal(Throwable cause) {
         failed = true;
-        commits.end();
+        commitWaiters.abortAll();
         listener.onFatal(cause);
     }
 
@@ -240,20 +242,20 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * Returns the latest position that is known to be committed. Before the log has started, this is the position of
      * the last checkpoint. Does not read files.
      *
-     * @param family the codec of this node's engine
+     * @param codec the codec of this node's engine
      */
-    public EnginePosition knownPosition(PositionCodec family) {
-        Committed now = committed;
-        if (now.epoch() != 0) {
-            return family.position(now.position().text());
+    public EnginePosition knownPosition(PositionCodec codec) {
+        CommitPoint current = committed;
+        if (current.epoch() != 0) {
+            return codec.parsePosition(current.position().text());
         }
-        return index.last(checkpoint -> checkpoint.epoch() != 0, 0)
-                .map(checkpoint -> family.position(checkpoint.position()))
-                .orElseGet(() -> family.position(""));
+        return index.findLast(checkpoint -> checkpoint.epoch() != 0, 0)
+                .map(checkpoint -> codec.parsePosition(checkpoint.position()))
+                .orElseGet(() -> codec.parsePosition(""));
     }
 
     @Override
-    public Committed committed() {
+    public CommitPoint committed() {
         return committed;
     }
 
@@ -266,16 +268,16 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * Returns the sequence number of {@code gtid} if it is one of the last 65,536 transactions, or else 0. Does not
      * block.
      */
-    public long recentSeq(Gtid gtid) {
-        return commits.seqOf(gtid);
+    public long recentSeq(TransactionId gtid) {
+        return commitWaiters.seqOf(gtid);
     }
 
     /**
      * Returns the generation of the open epoch. An epoch reopens with a new generation when its leader's engine
      * restarts.
      */
-    public long opening() {
-        return openEpoch.opening();
+    public long generation() {
+        return openEpoch.generation();
     }
 
     /** Returns the current state of the open epoch. */
@@ -290,11 +292,11 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * the base of the open epoch.
      */
     @Override
-    public boolean isCommitted(Gtid gtid) {
-        if (commits.isRecent(gtid)) {
+    public boolean isCommitted(TransactionId gtid) {
+        if (commitWaiters.isRecent(gtid)) {
             return true;
         }
-        Optional<Gtid> oldest = commits.oldest();
+        Optional<TransactionId> oldest = commitWaiters.oldest();
         EnginePosition base = openEpoch.base();
         return oldest.isPresent()
                 && base != InitialPosition.POSITION
@@ -303,25 +305,25 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(Gtid gtid) {
+    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
         if (isCommitted(gtid)) {
             return CompletableFuture.completedFuture(true);
         }
         if (!leading || failed) {
             return CompletableFuture.completedFuture(false);
         }
-        CompletableFuture<Boolean> future = commits.waitFor(gtid);
+        CompletableFuture<Boolean> future = commitWaiters.whenCommitted(gtid);
         if (isCommitted(gtid)) {
-            commits.answer(gtid, true);
+            commitWaiters.complete(gtid, true);
         } else if (!leading || failed) {
-            commits.answer(gtid, false);
+            commitWaiters.complete(gtid, false);
         }
         return future;
     }
 
     @Override
     public CompletionStage<Void> whenSeq(long seq) {
-        return committed.seq() >= seq ? CompletableFuture.completedFuture(null) : seqs.whenReached(seq);
+        return committed.seq() >= seq ? CompletableFuture.completedFuture(null) : seqWaiters.whenReached(seq);
     }
 
     /**
@@ -330,16 +332,16 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     public CompletionStage<Void> whenApplied(long logIndex) {
         return committed.logIndex() >= logIndex
                 ? CompletableFuture.completedFuture(null)
-                : indexes.whenReached(logIndex);
+                : indexWaiters.whenReached(logIndex);
     }
 
     @Override
-    public Resolution resolve(EnginePosition position) {
+    public PositionResolution resolve(EnginePosition position) {
         return lookup.resolve(position, committed);
     }
 
     @Override
-    public OptionalLong seqOf(Gtid gtid) {
+    public OptionalLong seqOf(TransactionId gtid) {
         return lookup.seqOf(gtid, committed);
     }
 
@@ -369,7 +371,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
 
     @Override
     public TransactionCursor read(long fromSeq) {
-        return new ArchiveCursor(this, log, lookup.historyBefore(checkpoint -> checkpoint.seq() < fromSeq), fromSeq);
+        return new ArchiveCursor(this, log, lookup.sequencerBefore(checkpoint -> checkpoint.seq() < fromSeq), fromSeq);
     }
 
     /**
@@ -378,13 +380,13 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      *
      * @throws IllegalStateException if retention has dropped the transaction
      */
-    public ArchiveMarker markerAt(long seq) {
-        return lookup.markerAt(seq);
+    public ArchiveSnapshot snapshotAt(long seq) {
+        return lookup.snapshotAt(seq);
     }
 
     /** Returns the sequence number of the oldest transaction that can still be read. */
     public long firstSeq() {
-        return index.first(log.state().firstIndex())
+        return index.findFirst(log.state().firstIndex())
                 .map(checkpoint -> checkpoint.seq() + 1)
                 .orElse(committed.seq() + 1);
     }
@@ -394,12 +396,12 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * {@code millis} since 1970. The result is at least one less than {@link #firstSeq}.
      */
     public long seqBefore(long millis) {
-        long known = index.last(
+        long checkpointSeq = index.findLast(
                         checkpoint -> checkpoint.timestampMillis() < millis,
                         log.state().firstIndex())
                 .map(Checkpoint::seq)
                 .orElse(0L);
-        return Math.max(known, firstSeq() - 1);
+        return Math.max(checkpointSeq, firstSeq() - 1);
     }
 
     /**
@@ -407,7 +409,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * is none.
      */
     public long indexBefore(long millis) {
-        return index.last(
+        return index.findLast(
                         checkpoint -> checkpoint.timestampMillis() < millis,
                         log.state().firstIndex())
                 .map(checkpoint -> checkpoint.nextIndex() - 1)
@@ -420,14 +422,15 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * @param seq the last transaction that may be deleted
      * @param lastIndex the last log entry that may be deleted
      */
-    public void release(long seq, long lastIndex) {
-        Predicate<Checkpoint> released =
+    public void compact(long seq, long lastIndex) {
+        Predicate<Checkpoint> deletable =
                 checkpoint -> checkpoint.seq() <= seq && checkpoint.nextIndex() - 1 <= lastIndex;
-        Optional<Checkpoint> keep = index.last(released, log.state().firstIndex());
-        if (keep.isPresent()) {
+        Optional<Checkpoint> firstRetained =
+                index.findLast(deletable, log.state().firstIndex());
+        if (firstRetained.isPresent()) {
             index.force();
-            log.releaseUpTo(keep.get().nextIndex() - 1);
-            index.dropBelow(log.state().firstIndex());
+            log.compact(firstRetained.get().nextIndex() - 1);
+            index.removeBefore(log.state().firstIndex());
         }
     }
 
@@ -437,9 +440,9 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      */
     @Override
     public void close() {
-        commits.end();
+        commitWaiters.abortAll();
         if (!failed) {
-            checkpoint();
+            writeCheckpoint();
         }
         index.close();
     }
@@ -447,7 +450,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     /**
      * Caches an epoch header that was read from the log, so that its format is available even if the index has lost it.
      */
-    void learn(EpochHeader header) {
-        index.learn(header);
+    void cacheHeader(EpochHeader header) {
+        index.cacheHeader(header);
     }
 }

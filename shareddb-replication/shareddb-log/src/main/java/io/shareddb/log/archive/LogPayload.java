@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
  * {@code int<4>}.
  */
 sealed interface LogPayload permits EpochHeader, Batch {
-    int EPOCH = 1;
-    int BATCH = 2;
+    int KIND_EPOCH = 1;
+    int KIND_BATCH = 2;
     int VERSION = 1;
 
     /**
@@ -28,12 +28,12 @@ sealed interface LogPayload permits EpochHeader, Batch {
         FieldReader reader = new FieldReader(payload);
         int kind = reader.int1();
         int version = reader.int1();
-        if (version != VERSION || (kind != EPOCH && kind != BATCH)) {
+        if (version != VERSION || (kind != KIND_EPOCH && kind != KIND_BATCH)) {
             throw new LogCorruptException(
                     "log entry of kind " + kind + " and version " + version + " (expected: kind 1 or 2, version 1)");
         }
-        LogPayload result = kind == EPOCH ? EpochHeader.read(reader) : Batch.read(reader);
-        reader.end();
+        LogPayload result = kind == KIND_EPOCH ? EpochHeader.read(reader) : Batch.read(reader);
+        reader.requireEnd();
         return result;
     }
 

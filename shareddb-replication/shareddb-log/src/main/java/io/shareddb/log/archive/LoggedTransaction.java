@@ -1,39 +1,39 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction that {@link History} has found in the log. Immutable. */
+/** A transaction that {@link TransactionSequencer} has found in the log. Immutable. */
 final class LoggedTransaction {
     private final long seq;
     private final long epoch;
-    private final Gtid gtid;
+    private final TransactionId gtid;
     private final long timestampMillis;
     private final long eventBytes;
-    private final long[] entries;
-    private final @Nullable Fragment whole;
+    private final long[] entryIndexes;
+    private final @Nullable Fragment onlyFragment;
 
     /**
      * Creates a transaction.
      *
-     * @param entries the indexes of the log entries that contain its fragments, ascending; owned by this object
-     * @param whole the only fragment, or null if the transaction has several
+     * @param entryIndexes the indexes of the log entries that contain its fragments, ascending; owned by this object
+     * @param onlyFragment the only fragment, or null if the transaction has several
      */
     LoggedTransaction(
             long seq,
             long epoch,
-            Gtid gtid,
+            TransactionId gtid,
             long timestampMillis,
             long eventBytes,
-            long[] entries,
-            @Nullable Fragment whole) {
+            long[] entryIndexes,
+            @Nullable Fragment onlyFragment) {
         this.seq = seq;
         this.epoch = epoch;
         this.gtid = gtid;
         this.timestampMillis = timestampMillis;
         this.eventBytes = eventBytes;
-        this.entries = entries;
-        this.whole = whole;
+        this.entryIndexes = entryIndexes;
+        this.onlyFragment = onlyFragment;
     }
 
     long seq() {
@@ -44,7 +44,7 @@ final class LoggedTransaction {
         return epoch;
     }
 
-    Gtid gtid() {
+    TransactionId gtid() {
         return gtid;
     }
 
@@ -57,15 +57,15 @@ final class LoggedTransaction {
     }
 
     int entryCount() {
-        return entries.length;
+        return entryIndexes.length;
     }
 
-    long entry(int number) {
-        return entries[number];
+    long entryIndex(int number) {
+        return entryIndexes[number];
     }
 
     @Nullable
-    Fragment whole() {
-        return whole;
+    Fragment onlyFragment() {
+        return onlyFragment;
     }
 }

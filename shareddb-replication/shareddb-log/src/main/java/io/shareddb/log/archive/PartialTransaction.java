@@ -1,39 +1,39 @@
 package io.shareddb.log.archive;
 
 import io.shareddb.log.archive.encoding.FieldWriter;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.util.Arrays;
 
 /** A transaction whose last fragment has not arrived yet. Not thread-safe. */
 final class PartialTransaction {
-    private final Gtid gtid;
+    private final TransactionId gtid;
     private final long timestampMillis;
     private long eventBytes;
-    private long[] entries = new long[1];
-    private int count;
+    private long[] entryIndexes = new long[1];
+    private int entryCount;
 
-    PartialTransaction(Gtid gtid, long timestampMillis) {
+    PartialTransaction(TransactionId gtid, long timestampMillis) {
         this.gtid = gtid;
         this.timestampMillis = timestampMillis;
     }
 
-    /** Restores a transaction from snapshot metadata. Its {@link #entries} lack the entries before the snapshot. */
-    PartialTransaction(Gtid gtid, long timestampMillis, long eventBytes) {
+    /** Restores a transaction from snapshot metadata. Its {@link #entryIndexes} lack the entries before the snapshot. */
+    PartialTransaction(TransactionId gtid, long timestampMillis, long eventBytes) {
         this(gtid, timestampMillis);
         this.eventBytes = eventBytes;
     }
 
-    void add(long index, int bytes) {
-        if (count == 0 || entries[count - 1] != index) {
-            if (count == entries.length) {
-                entries = Arrays.copyOf(entries, 2 * count);
+    void addFragment(long index, int bytes) {
+        if (entryCount == 0 || entryIndexes[entryCount - 1] != index) {
+            if (entryCount == entryIndexes.length) {
+                entryIndexes = Arrays.copyOf(entryIndexes, 2 * entryCount);
             }
-            entries[count++] = index;
+            entryIndexes[entryCount++] = index;
         }
         eventBytes += bytes;
     }
 
-    Gtid gtid() {
+    TransactionId gtid() {
         return gtid;
     }
 
@@ -46,8 +46,8 @@ final class PartialTransaction {
     }
 
     /** Returns the indexes of the log entries that contain the fragments so far, in ascending order. */
-    long[] entries() {
-        return Arrays.copyOf(entries, count);
+    long[] entryIndexes() {
+        return Arrays.copyOf(entryIndexes, entryCount);
     }
 
     void write(FieldWriter writer) {

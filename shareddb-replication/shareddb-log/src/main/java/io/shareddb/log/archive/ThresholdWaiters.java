@@ -7,17 +7,17 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A set of futures that complete when an increasing value reaches their thresholds. Thread-safe, but only one thread
- * may call {@link #reached}.
+ * may call {@link #advanceTo}.
  */
 final class ThresholdWaiters {
-    private record Waiter(long threshold, long number, CompletableFuture<Void> future) {}
+    private record Waiter(long threshold, long id, CompletableFuture<Void> future) {}
 
-    /** Guarded by this. {@link #lowest} allows a lock-free check for whether any waiter is due. */
+    /** Guarded by this. {@link #lowestThreshold} allows a lock-free check for whether any waiter is due. */
     private final TreeSet<Waiter> waiters =
-            new TreeSet<>(Comparator.comparingLong(Waiter::threshold).thenComparingLong(Waiter::number));
+            new TreeSet<>(Comparator.comparingLong(Waiter::threshold).thenComparingLong(Waiter::id));
 
-    private long added; // Guarded by this.
-    private volatile long lowest = Long.MAX_VALUE;
+    private long nextWaiterId; // Guarded by this.
+    private volatile long lowestThreshold = Long.MAX_VALUE;
     private volatile long value;
 
     /**
@@ -35,25 +35,25 @@ final class ThresholdWaiters {
     }
 
     private synchronized Waiter add(long threshold, CompletableFuture<Void> future) {
-        Waiter waiter = new Waiter(threshold, added++, future);
+        Waiter waiter = new Waiter(threshold, nextWaiterId++, future);
         waiters.add(waiter);
-        lowest = Math.min(lowest, threshold);
+        lowestThreshold = Math.min(lowestThreshold, threshold);
         return waiter;
     }
 
     private synchronized void remove(Waiter waiter) {
         waiters.remove(waiter);
-        lowest = waiters.isEmpty() ? Long.MAX_VALUE : waiters.first().threshold();
+        lowestThreshold = waiters.isEmpty() ? Long.MAX_VALUE : waiters.first().threshold();
     }
 
-    void reached(long newValue) {
+    void advanceTo(long newValue) {
         value = newValue;
-        while (lowest <= newValue) {
-            takeDue(newValue).ifPresent(waiter -> waiter.future().complete(null));
+        while (lowestThreshold <= newValue) {
+            pollDue(newValue).ifPresent(waiter -> waiter.future().complete(null));
         }
     }
 
-    private synchronized Optional<Waiter> takeDue(long limit) {
+    private synchronized Optional<Waiter> pollDue(long limit) {
         Optional<Waiter> due = waiters.stream().findFirst().filter(first -> first.threshold() <= limit);
         due.ifPresent(this::remove);
         return due;

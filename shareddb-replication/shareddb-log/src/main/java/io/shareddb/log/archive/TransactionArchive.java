@@ -2,7 +2,7 @@ package io.shareddb.log.archive;
 
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -11,32 +11,32 @@ import java.util.concurrent.CompletionStage;
 /** The committed transaction history. Each transaction has the same sequence number on every node. Thread-safe. */
 public interface TransactionArchive {
     /** Returns the current end of the committed history. */
-    Committed committed();
+    CommitPoint committed();
 
     /**
      * Returns whether {@code gtid}, which this node's engine reported in the open epoch, is durable on a quorum. Never
      * blocks.
      */
-    boolean isCommitted(Gtid gtid);
+    boolean isCommitted(TransactionId gtid);
 
     /**
      * Returns a stage that completes with true once {@link #isCommitted} is true. It completes with false if the epoch
      * ends first, in which case the outcome is not known yet. The stage completes on the log thread, so callbacks must
      * not block.
      */
-    CompletionStage<Boolean> whenCommitted(Gtid gtid);
+    CompletionStage<Boolean> whenCommitted(TransactionId gtid);
 
     /** Returns a stage that completes on the log thread when {@link #committed} has reached {@code seq}. */
     CompletionStage<Void> whenSeq(long seq);
 
     /** Locates {@code position} in the history. Reads files. */
-    Resolution resolve(EnginePosition position);
+    PositionResolution resolve(EnginePosition position);
 
     /**
      * Returns the sequence number of the transaction with exactly this GTID, or empty if the history lacks it. Reads
      * files.
      */
-    OptionalLong seqOf(Gtid gtid);
+    OptionalLong seqOf(TransactionId gtid);
 
     /** Returns the position of an engine that has applied all transactions up to {@code seq}. Reads files. */
     EnginePosition positionAt(long seq);

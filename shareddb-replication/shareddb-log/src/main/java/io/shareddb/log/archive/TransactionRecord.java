@@ -1,6 +1,6 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 
@@ -14,7 +14,7 @@ public interface TransactionRecord {
 
     long epoch();
 
-    Gtid gtid();
+    TransactionId gtid();
 
     /** Returns the time at which the leader captured the transaction, in milliseconds since 1970. */
     long timestampMillis();

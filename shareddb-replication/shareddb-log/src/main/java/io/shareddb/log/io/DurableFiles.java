@@ -23,30 +23,30 @@ public final class DurableFiles {
     /** Modifies the temporary file before it is renamed, for example to change its owner or widen its permissions. */
     @FunctionalInterface
     public interface Preparation {
-        void apply(Path draft) throws IOException;
+        void apply(Path tempFile) throws IOException;
     }
 
     /** Replaces {@code file} by {@code text} in UTF-8. Only the owner may read the file. */
     public static void write(Path file, String text) throws IOException {
-        write(file, text.getBytes(StandardCharsets.UTF_8), draft -> {});
+        write(file, text.getBytes(StandardCharsets.UTF_8), tempFile -> {});
     }
 
     /**
      * Replaces {@code file} by {@code content}. Only the owner may read the file, unless {@code prepare} changes that.
      */
     public static void write(Path file, byte[] content, Preparation prepare) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(draft);
+        Path tempFile = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(tempFile);
         try (FileChannel channel = FileChannel.open(
-                draft,
+                tempFile,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
-                channel.write(rest);
+            for (ByteBuffer remaining = ByteBuffer.wrap(content); remaining.hasRemaining(); ) {
+                channel.write(remaining);
             }
         }
-        prepare.apply(draft);
-        move(draft, file);
+        prepare.apply(tempFile);
+        move(tempFile, file);
     }
 
     /** Syncs the complete file {@code from}, and renames it to {@code to} on the same file system. */

@@ -14,7 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 public final class FolderCopy {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    private final Path from;
+    private final Path source;
     private final Filter filter;
 
     /** Selects the files to copy. */
@@ -26,7 +26,7 @@ public final class FolderCopy {
          * @param relative the file's path relative to the source directory
          * @throws IOException if the file is not allowed in the source directory
          */
-        boolean copies(Path relative) throws IOException;
+        boolean accept(Path relative) throws IOException;
     }
 
     /** Receives progress updates during a copy. */
@@ -35,25 +35,25 @@ public final class FolderCopy {
         /**
          * Reports the progress after each chunk.
          *
-         * @param done the number of bytes copied so far
-         * @param all the size of the source directory in bytes when the copy started
+         * @param copiedBytes the number of bytes copied so far
+         * @param totalBytes the size of the source directory in bytes when the copy started
          */
-        void at(long done, long all);
+        void onProgress(long copiedBytes, long totalBytes);
     }
 
-    /** Prepares a copy of the directory {@code from}, without reading it yet. */
-    public FolderCopy(Path from, Filter filter) {
-        this.from = from;
+    /** Prepares a copy of the directory {@code source}, without reading it yet. */
+    public FolderCopy(Path source, Filter filter) {
+        this.source = source;
         this.filter = filter;
     }
 
     /**
-     * Returns the total size in bytes of the files in {@code folder}, or 0 if it does not exist. Files may be created,
+     * Returns the total size in bytes of the files in {@code directory}, or 0 if it does not exist. Files may be created,
      * written and deleted concurrently.
      */
-    public static long bytes(Path folder) throws IOException {
+    public static long totalBytes(Path directory) throws IOException {
         long[] bytes = new long[1];
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 bytes[0] += attributes.size();
@@ -61,7 +61,7 @@ public final class FolderCopy {
             }
 
             @Override
-            public FileVisitResult visitFileFailed(Path file, IOException gone) {
+            public FileVisitResult visitFileFailed(Path file, IOException failure) {
                 return FileVisitResult.CONTINUE;
             }
         });
@@ -69,22 +69,23 @@ public final class FolderCopy {
     }
 
     /** Copies the directory to {@code target}, which must not exist. The copy is not synced to disk. */
-    public void to(Path target, Progress progress) throws IOException {
-        long all = bytes(from);
+    public void copyTo(Path target, Progress progress) throws IOException {
+        long totalBytes = totalBytes(source);
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
-        Files.walkFileTree(from, new SimpleFileVisitor<>() {
+        Files.walkFileTree(source, new SimpleFileVisitor<>() {
             private long done;
 
             @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
-                Files.createDirectory(target.resolve(from.relativize(folder)));
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
+                    throws IOException {
+                Files.createDirectory(target.resolve(source.relativize(directory)));
                 return FileVisitResult.CONTINUE;
             }
 
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Path relative = from.relativize(file);
-                if (!filter.copies(relative)) {
+                Path relative = source.relativize(file);
+                if (!filter.accept(relative)) {
                     return FileVisitResult.CONTINUE;
                 }
                 if (!attributes.isRegularFile()) {
@@ -100,7 +101,7 @@ public final class FolderCopy {
                         while (chunk.hasRemaining()) {
                             out.write(chunk);
                         }
-                        progress.at(done, all);
+                        progress.onProgress(done, totalBytes);
                     }
                 }
                 return FileVisitResult.CONTINUE;

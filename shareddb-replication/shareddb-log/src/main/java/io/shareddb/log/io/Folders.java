@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Folders {
     /** Excludes other threads of this process, because file locks only exclude other processes. */
-    private static final ReentrantLock BUILDING = new ReentrantLock();
+    private static final ReentrantLock BUILD_LOCK = new ReentrantLock();
 
     private Folders() {}
 
     /** Creates the content of a directory. */
     public interface Builder {
-        /** Fills {@code folder}, which is new and empty. */
-        void fill(Path folder) throws IOException;
+        /** Fills {@code directory}, which is new and empty. */
+        void fill(Path directory) throws IOException;
     }
 
     /**
@@ -39,34 +39,34 @@ public final class Folders {
             return;
         }
         Path parent = Files.createDirectories(target.toAbsolutePath().getParent());
-        BUILDING.lock();
+        BUILD_LOCK.lock();
         try (FileChannel lock = FileChannel.open(
                         parent.resolve("." + target.getFileName() + ".lock"),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
-                var held = lock.lock()) {
-            if (held.isValid() && !Files.isDirectory(target)) {
-                Path building = building(target);
-                delete(building); // Only a killed process can have left this behind, because we hold the lock.
+                var fileLock = lock.lock()) {
+            if (fileLock.isValid() && !Files.isDirectory(target)) {
+                Path staging = stagingPath(target);
+                delete(staging); // Only a killed process can have left this behind, because we hold the lock.
                 Files.createDirectory(
-                        building, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                builder.fill(building);
-                writeThrough(building);
-                Files.move(building, target, StandardCopyOption.ATOMIC_MOVE);
+                        staging, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                builder.fill(staging);
+                forceRecursively(staging);
+                Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
                 force(parent);
             }
         } finally {
-            BUILDING.unlock();
+            BUILD_LOCK.unlock();
         }
     }
 
-    private static Path building(Path target) {
+    private static Path stagingPath(Path target) {
         return target.resolveSibling("." + target.getFileName() + ".building");
     }
 
     /** Deletes the complete or partial result of {@link #buildOnce}. No build of {@code target} may be in progress. */
     public static void deleteBuilt(Path target) throws IOException {
-        delete(building(target));
+        delete(stagingPath(target));
         delete(target);
     }
 
@@ -74,8 +74,9 @@ public final class Folders {
     public static void copy(Path from, Path to) throws IOException {
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
             @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
-                Files.createDirectories(to.resolve(from.relativize(folder)));
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
+                    throws IOException {
+                Files.createDirectories(to.resolve(from.relativize(directory)));
                 return FileVisitResult.CONTINUE;
             }
 
@@ -88,9 +89,9 @@ public final class Folders {
     }
 
     /** Deletes a directory recursively. Does nothing if it does not exist. */
-    public static void delete(Path folder) throws IOException {
+    public static void delete(Path directory) throws IOException {
         try {
-            Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                     Files.deleteIfExists(file);
@@ -98,16 +99,17 @@ public final class Folders {
                 }
 
                 @Override
-                public FileVisitResult postVisitDirectory(Path done, @Nullable IOException failure) throws IOException {
+                public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
+                        throws IOException {
                     if (failure != null) {
                         throw failure;
                     }
-                    Files.deleteIfExists(done);
+                    Files.deleteIfExists(visited);
                     return FileVisitResult.CONTINUE;
                 }
             });
         } catch (NoSuchFileException e) {
-            if (Files.exists(folder)) {
+            if (Files.exists(directory)) {
                 throw e;
             }
         }
@@ -117,29 +119,29 @@ public final class Folders {
      * Renames a directory and then deletes it, so that a crash cannot leave partial content under the original name.
      * Does nothing if the directory does not exist.
      */
-    public static void wipe(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    public static void deleteAtomically(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        Path doomed = folder.resolveSibling("." + folder.getFileName() + ".doomed");
-        delete(doomed);
-        Files.move(folder, doomed, StandardCopyOption.ATOMIC_MOVE);
-        delete(doomed);
+        Path trash = directory.resolveSibling("." + directory.getFileName() + ".doomed");
+        delete(trash);
+        Files.move(directory, trash, StandardCopyOption.ATOMIC_MOVE);
+        delete(trash);
     }
 
     /**
-     * Replaces {@code folder} with {@code by}, which must be on the same file system. A crash leaves the old directory,
+     * Replaces {@code directory} with {@code replacement}, which must be on the same file system. A crash leaves the old directory,
      * the new one or neither, but never a mixture.
      */
-    public static void replace(Path folder, Path by) throws IOException {
-        wipe(folder);
-        Files.move(by, folder, StandardCopyOption.ATOMIC_MOVE);
-        force(folder.resolveSibling(""));
+    public static void replace(Path directory, Path replacement) throws IOException {
+        deleteAtomically(directory);
+        Files.move(replacement, directory, StandardCopyOption.ATOMIC_MOVE);
+        force(directory.resolveSibling(""));
     }
 
     /** Syncs a directory and all its content to disk. Files may be created, written and deleted concurrently. */
-    public static void writeThrough(Path folder) throws IOException {
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+    public static void forceRecursively(Path directory) throws IOException {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 if (attributes.isRegularFile()) {
@@ -150,18 +152,18 @@ public final class Folders {
 
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                if (failure instanceof NoSuchFileException && !file.equals(folder)) {
+                if (failure instanceof NoSuchFileException && !file.equals(directory)) {
                     return FileVisitResult.CONTINUE;
                 }
                 throw failure;
             }
 
             @Override
-            public FileVisitResult postVisitDirectory(Path done, @Nullable IOException failure) throws IOException {
+            public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure) throws IOException {
                 if (failure != null) {
                     throw failure;
                 }
-                force(done);
+                force(visited);
                 return FileVisitResult.CONTINUE;
             }
         });

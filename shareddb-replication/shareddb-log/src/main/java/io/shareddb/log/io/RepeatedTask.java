@@ -29,14 +29,14 @@ public final class RepeatedTask {
     }
 
     /**
-     * Runs {@code work} repeatedly, with a delay of {@code pause} before each run, until {@code executor} is shut down.
+     * Runs {@code work} repeatedly, with a delay of {@code delay} before each run, until {@code executor} is shut down.
      *
      * @param purpose the words that follow "cannot" in the warning about a failure
      */
-    public static void schedule(ScheduledExecutorService executor, Duration pause, String purpose, Work work) {
+    public static void schedule(ScheduledExecutorService executor, Duration delay, String purpose, Work work) {
         RepeatedTask task = new RepeatedTask(executor, purpose, work);
         var unused =
-                executor.scheduleWithFixedDelay(task::attempt, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+                executor.scheduleWithFixedDelay(task::attempt, delay.toNanos(), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void attempt() {

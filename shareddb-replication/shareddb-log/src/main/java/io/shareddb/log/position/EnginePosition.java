@@ -6,14 +6,14 @@ package io.shareddb.log.position;
  */
 public interface EnginePosition {
     /**
-     * Returns the text form, which {@link PositionCodec#position} parses. The text is empty before the first
+     * Returns the text form, which {@link PositionCodec#parsePosition} parses. The text is empty before the first
      * transaction.
      */
     String text();
 
     /** Returns whether an engine at this position has applied {@code gtid}. Both must belong to the same history. */
-    boolean contains(Gtid gtid);
+    boolean contains(TransactionId gtid);
 
     /** Returns the position after applying {@code gtid}, which must be the next transaction of the history. */
-    EnginePosition plus(Gtid gtid);
+    EnginePosition plus(TransactionId gtid);
 }

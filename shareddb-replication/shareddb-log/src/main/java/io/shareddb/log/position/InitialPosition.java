@@ -10,12 +10,12 @@ public enum InitialPosition implements EnginePosition {
     }
 
     @Override
-    public boolean contains(Gtid gtid) {
+    public boolean contains(TransactionId gtid) {
         return false;
     }
 
     @Override
-    public EnginePosition plus(Gtid gtid) {
+    public EnginePosition plus(TransactionId gtid) {
         throw new IllegalStateException("transaction " + gtid.text() + " before any epoch was opened");
     }
 }

@@ -6,16 +6,16 @@ public interface PositionCodec {
     String name();
 
     /**
-     * Parses the result of {@link Gtid#text}.
+     * Parses the result of {@link TransactionId#text}.
      *
      * @throws IllegalArgumentException if the text is malformed
      */
-    Gtid gtid(String text);
+    TransactionId parseTransactionId(String text);
 
     /**
      * Parses the result of {@link EnginePosition#text}. The empty text is the position before the first transaction.
      *
      * @throws IllegalArgumentException if the text is malformed
      */
-    EnginePosition position(String text);
+    EnginePosition parsePosition(String text);
 }

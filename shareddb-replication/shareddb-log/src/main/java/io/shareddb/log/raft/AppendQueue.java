@@ -23,8 +23,8 @@ final class AppendQueue {
 
     private final LogThread thread;
     private final long maxPendingBytes;
-    private final ConcurrentLinkedQueue<Append> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean draining = new AtomicBoolean();
+    private final ConcurrentLinkedQueue<PendingAppend> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final AtomicLong pendingBytes = new AtomicLong();
 
     AppendQueue(LogThread thread, long maxPendingBytes) {
@@ -43,8 +43,8 @@ final class AppendQueue {
             throw new IllegalArgumentException(
                     "payload: " + length + " bytes (expected: 1 to " + MAX_PAYLOAD_BYTES + ")");
         }
-        Append append =
-                new Append(term, new EntryData(EntryKind.APPLICATION, payload.asReadOnlyBuffer()), thread.nanoTime());
+        PendingAppend append = new PendingAppend(
+                term, new EntryData(EntryKind.APPLICATION, payload.asReadOnlyBuffer()), thread.nanoTime());
         if (core == null) {
             append.fail(Reason.CLOSED, "the Raft log is not open");
             return append.future;
@@ -56,17 +56,17 @@ final class AppendQueue {
         }
         CompletableFuture<Position> result =
                 append.future.whenComplete((position, failure) -> pendingBytes.addAndGet(-length));
-        waiting.add(append);
-        if (draining.compareAndSet(false, true)) {
+        queue.add(append);
+        if (drainScheduled.compareAndSet(false, true)) {
             thread.execute(() -> drain(core));
         }
         return result;
     }
 
     private void drain(RaftCore core) {
-        draining.set(false);
+        drainScheduled.set(false);
         try {
-            for (Append append = waiting.poll(); append != null; append = waiting.poll()) {
+            for (PendingAppend append = queue.poll(); append != null; append = queue.poll()) {
                 append(append, core);
             }
             core.afterTask();
@@ -75,7 +75,7 @@ final class AppendQueue {
         }
     }
 
-    private static void append(Append append, RaftCore core) {
+    private static void append(PendingAppend append, RaftCore core) {
         try {
             core.append(append);
         } catch (RuntimeException | Error e) {
@@ -85,8 +85,8 @@ final class AppendQueue {
     }
 
     /** Fails all queued appends. */
-    void fail(AppendException cause) {
-        for (Append append = waiting.poll(); append != null; append = waiting.poll()) {
+    void failAll(AppendException cause) {
+        for (PendingAppend append = queue.poll(); append != null; append = queue.poll()) {
             append.future.completeExceptionally(cause);
         }
     }

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 final class CatchUp {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
-    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final RaftNodeImpl node;
     private final LogTransport transport;
@@ -33,31 +33,31 @@ final class CatchUp {
     private final int maxEntries;
     private final Consumer<AppendEntriesRequest> appender;
     private final LongConsumer onReseedRequired;
-    private @Nullable Run run;
-    private long requests;
-    private long reseedUntilNanos;
-    private boolean reseed;
+    private @Nullable Attempt attempt;
+    private long lastRequestId;
+    private long retryAfterNanos;
+    private boolean reseedRequired;
 
     /** One attempt to catch up, under one leader. */
-    private static final class Run {
+    private static final class Attempt {
         final NodeId leader;
         final int term;
         final List<NodeId> sources = new ArrayList<>();
-        long target;
-        long next;
+        long targetIndex;
+        long nextIndex;
         int previousTerm;
-        int source;
-        int fruitless;
-        boolean skips; // The next fetched entry must match the local entry at its index.
+        int sourceIndex;
+        int emptyResponses;
+        boolean verifyingSkip; // The next fetched entry must match the local entry at its index.
         boolean skipped;
         long firstAvailable = Long.MAX_VALUE;
-        long request;
-        long askedNanos;
+        long requestId;
+        long requestedNanos;
 
-        Run(NodeId leader, int term, long target) {
+        Attempt(NodeId leader, int term, long targetIndex) {
             this.leader = leader;
             this.term = term;
-            this.target = target;
+            this.targetIndex = targetIndex;
         }
     }
 
@@ -85,18 +85,19 @@ final class CatchUp {
      * Handles the leader's notice that it cannot send the next entry. The entries up to {@code committedIndex} must be
      * fetched from segment files.
      */
-    void behind(NodeId leader, int term, long committedIndex) {
-        Run current = run;
+    void onBehind(NodeId leader, int term, long committedIndex) {
+        Attempt current = attempt;
         if (current != null && current.term == term) {
-            current.target = Math.max(current.target, committedIndex);
+            current.targetIndex = Math.max(current.targetIndex, committedIndex);
             return;
         }
         long commitIndex = node.state().commitIndex();
-        if (committedIndex <= commitIndex || (reseed && transport.thread().nanoTime() - reseedUntilNanos < 0)) {
+        if (committedIndex <= commitIndex
+                || (reseedRequired && transport.thread().nanoTime() - retryAfterNanos < 0)) {
             return;
         }
-        Run started = new Run(leader, term, committedIndex);
-        begin(started);
+        Attempt started = new Attempt(leader, term, committedIndex);
+        rewindToCommitIndex(started);
         started.sources.add(leader);
         for (var member : node.state().members()) {
             NodeId id = Endpoint.id(member);
@@ -107,18 +108,18 @@ final class CatchUp {
         log.info(
                 "{} is fetching entries {} to {}: the leader {} has them on disk only",
                 node.getLocalEndpoint(),
-                started.next,
+                started.nextIndex,
                 committedIndex,
                 leader);
-        run = started;
-        ask(started);
+        attempt = started;
+        sendFetch(started);
     }
 
-    private void begin(Run fetching) {
+    private void rewindToCommitIndex(Attempt current) {
         long commitIndex = node.state().commitIndex();
-        fetching.next = commitIndex + 1;
-        fetching.previousTerm = termOf(commitIndex);
-        fetching.skips = false;
+        current.nextIndex = commitIndex + 1;
+        current.previousTerm = termOf(commitIndex);
+        current.verifyingSkip = false;
     }
 
     /**
@@ -126,118 +127,119 @@ final class CatchUp {
      * committed, for example after a restart. If the source's first entry matches the local entry, all earlier entries
      * match as well.
      */
-    private boolean skip(Run current, long firstAvailable) {
-        boolean isHere = firstAvailable > current.next
-                && firstAvailable <= current.target
+    private boolean trySkip(Attempt current, long firstAvailable) {
+        boolean existsLocally = firstAvailable > current.nextIndex
+                && firstAvailable <= current.targetIndex
                 && firstAvailable <= node.state().log().lastLogOrSnapshotIndex();
-        if (!isHere || current.skipped) {
+        if (!existsLocally || current.skipped) {
             return false;
         }
-        current.next = firstAvailable;
+        current.nextIndex = firstAvailable;
         current.previousTerm = termOf(firstAvailable - 1);
-        current.skips = true;
+        current.verifyingSkip = true;
         current.skipped = true;
         return true;
     }
 
     private int termOf(long index) {
-        return PresentStart.termOf(node.state().log(), index);
+        return CurrentSnapshot.termOf(node.state().log(), index);
     }
 
-    private void ask(Run current) {
-        current.request = ++requests;
-        current.askedNanos = transport.thread().nanoTime();
-        ByteBuf frame = transport.frame(32);
-        codec.writeFetch(frame, new Inbound.Fetch(current.request, current.next, current.target));
-        transport.send(current.sources.get(current.source), frame);
+    private void sendFetch(Attempt current) {
+        current.requestId = ++lastRequestId;
+        current.requestedNanos = transport.thread().nanoTime();
+        ByteBuf frame = transport.allocateFrame(32);
+        codec.writeFetchRequest(
+                frame, new InboundMessage.FetchRequest(current.requestId, current.nextIndex, current.targetIndex));
+        transport.send(current.sources.get(current.sourceIndex), frame);
         transport.flush();
     }
 
-    void fetched(Inbound.Fetched answer) {
-        Run current = run;
-        if (current == null || answer.request() != current.request) {
+    void onFetched(InboundMessage.FetchResponse response) {
+        Attempt current = attempt;
+        if (current == null || response.requestId() != current.requestId) {
             return;
         }
         if (current.term != node.state().term()) {
-            run = null; // The new leader will report whether this node is still behind.
+            attempt = null; // The new leader will report whether this node is still behind.
             return;
         }
-        if (answer.entries().isEmpty() || answer.entries().get(0).getIndex() != current.next) {
-            current.firstAvailable = Math.min(current.firstAvailable, Math.max(answer.firstIndex(), 1));
-            if (skip(current, answer.firstIndex())) {
-                ask(current);
+        if (response.entries().isEmpty() || response.entries().get(0).getIndex() != current.nextIndex) {
+            current.firstAvailable = Math.min(current.firstAvailable, Math.max(response.firstIndex(), 1));
+            if (trySkip(current, response.firstIndex())) {
+                sendFetch(current);
             } else {
-                askNext(current, true);
+                tryNextSource(current, true);
             }
             return;
         }
-        List<RaftEntry> entries = answer.entries();
-        if (current.skips && entries.get(0).getTerm() != termOf(current.next)) {
-            begin(current); // The entry conflicts, so the skipped entries may conflict too.
-            askNext(current, true);
+        List<RaftEntry> entries = response.entries();
+        if (current.verifyingSkip && entries.get(0).getTerm() != termOf(current.nextIndex)) {
+            rewindToCommitIndex(current); // The entry conflicts, so the skipped entries may conflict too.
+            tryNextSource(current, true);
             return;
         }
-        current.skips = false;
+        current.verifyingSkip = false;
         for (int from = 0; from < entries.size(); from += maxEntries) {
             if (!append(current, entries.subList(from, Math.min(entries.size(), from + maxEntries)))) {
-                run = null; // The entries were rejected. The leader's next message resumes replication.
+                attempt = null; // The entries were rejected. The leader's next message resumes replication.
                 return;
             }
         }
-        current.fruitless = 0;
-        if (current.next > current.target) {
-            log.info("{} has caught up to entry {}", node.getLocalEndpoint(), current.target);
-            reseed = false;
-            run = null;
+        current.emptyResponses = 0;
+        if (current.nextIndex > current.targetIndex) {
+            log.info("{} has caught up to entry {}", node.getLocalEndpoint(), current.targetIndex);
+            reseedRequired = false;
+            attempt = null;
         } else {
-            ask(current);
+            sendFetch(current);
         }
     }
 
-    private boolean append(Run current, List<RaftEntry> entries) {
+    private boolean append(Attempt current, List<RaftEntry> entries) {
         RaftEntry last = entries.get(entries.size() - 1);
         appender.accept(codec.append(
                 new Endpoint(current.leader),
                 current.term,
                 current.previousTerm,
-                current.next - 1,
-                Math.min(last.getIndex(), current.target),
+                current.nextIndex - 1,
+                Math.min(last.getIndex(), current.targetIndex),
                 0,
                 0,
                 entries));
-        current.next = last.getIndex() + 1;
+        current.nextIndex = last.getIndex() + 1;
         current.previousTerm = last.getTerm();
         return node.state().term() == current.term && node.state().log().lastLogOrSnapshotIndex() >= last.getIndex();
     }
 
-    private void askNext(Run current, boolean lacks) {
-        current.source = (current.source + 1) % current.sources.size();
-        current.fruitless += lacks ? 1 : 0;
-        if (current.fruitless < current.sources.size()) {
-            ask(current);
+    private void tryNextSource(Attempt current, boolean sourceLacksEntry) {
+        current.sourceIndex = (current.sourceIndex + 1) % current.sources.size();
+        current.emptyResponses += sourceLacksEntry ? 1 : 0;
+        if (current.emptyResponses < current.sources.size()) {
+            sendFetch(current);
             return;
         }
-        run = null;
-        reseed = true;
-        reseedUntilNanos = transport.thread().nanoTime() + RETRY_NANOS;
+        attempt = null;
+        reseedRequired = true;
+        retryAfterNanos = transport.thread().nanoTime() + RETRY_DELAY_NANOS;
         log.warn(
                 "{} needs entry {}, which no node retains: the oldest available entry is {}",
                 node.getLocalEndpoint(),
-                current.next,
+                current.nextIndex,
                 current.firstAvailable);
         onReseedRequired.accept(current.firstAvailable);
     }
 
     /** Switches to the next source if the current request has timed out. Must be called periodically. */
     void tick() {
-        Run current = run;
+        Attempt current = attempt;
         if (current == null) {
             return;
         }
         if (current.term != node.state().term()) {
-            run = null;
-        } else if (transport.thread().nanoTime() - current.askedNanos > ANSWER_NANOS) {
-            askNext(current, false);
+            attempt = null;
+        } else if (transport.thread().nanoTime() - current.requestedNanos > RESPONSE_TIMEOUT_NANOS) {
+            tryNextSource(current, false);
         }
     }
 }

@@ -24,7 +24,7 @@ final class Elections {
      * The number of heartbeats that a candidate with this node's vote has to announce its leadership. After that,
      * MicroRaft retries by itself.
      */
-    private static final int HEARTBEATS_FOR_A_VOTE = 2;
+    private static final int VOTE_TIMEOUT_HEARTBEATS = 2;
 
     private final RaftNodeImpl node;
     private final ScaledClock clock;
@@ -63,18 +63,18 @@ final class Elections {
             return;
         }
         log.info("{} considers the leader {} dead: its host refuses connections", node.getLocalEndpoint(), peer);
-        clock.putForward(settings.leaderTimeout());
+        clock.advance(settings.leaderTimeout());
         int term = state.term();
         Duration delay = Duration.ofMillis(random.nextInt(MAX_HINT_DELAY_MILLIS));
         thread.schedule(() -> startElection(peer, term), delay);
     }
 
-    private void startElection(NodeId lost, int term) {
+    private void startElection(NodeId lostLeader, int term) {
         RaftState state = node.state();
         if (!stopped.getAsBoolean()
                 && state.role() == FOLLOWER
                 && state.term() == term
-                && new Endpoint(lost).equals(state.leader())
+                && new Endpoint(lostLeader).equals(state.leader())
                 && node.isLeaderHeartbeatTimeoutElapsed()) {
             node.toFollower(term); // Clears the known leader.
             node.runPreVote();
@@ -88,10 +88,10 @@ final class Elections {
     }
 
     /** Records the time of this node's vote. Called after a vote request has been handled. */
-    void voted() {
+    void recordVote() {
         RaftState state = node.state();
-        RaftEndpoint elect = state.votedEndpoint();
-        if (state.term() != votedTerm && elect != null && !elect.equals(node.getLocalEndpoint())) {
+        RaftEndpoint votedFor = state.votedEndpoint();
+        if (state.term() != votedTerm && votedFor != null && !votedFor.equals(node.getLocalEndpoint())) {
             votedTerm = state.term();
             votedNanos = thread.nanoTime();
         }
@@ -100,11 +100,11 @@ final class Elections {
     /**
      * Returns whether this node has just voted for another node and is still waiting for the result of that election.
      */
-    boolean voteUnderWay() {
-        Duration since = Duration.ofNanos(thread.nanoTime() - votedNanos);
+    boolean isAwaitingElectionResult() {
+        Duration sinceVote = Duration.ofNanos(thread.nanoTime() - votedNanos);
         return node.state().term() == votedTerm
                 && !hasLeader()
-                && since.compareTo(settings.heartbeat().multipliedBy(HEARTBEATS_FOR_A_VOTE)) < 0;
+                && sinceVote.compareTo(settings.heartbeat().multipliedBy(VOTE_TIMEOUT_HEARTBEATS)) < 0;
     }
 
     /**
@@ -119,25 +119,26 @@ final class Elections {
             // Clears the leader and the pre-vote, so the next heartbeat starts a new one.
             node.toFollower(state.term());
         }
-        stepDownWithoutVoters();
+        stepDownIfQuorumLost();
     }
 
-    private void stepDownWithoutVoters() {
+    private void stepDownIfQuorumLost() {
         RaftState state = node.state();
         LeaderState leaderState = state.leaderState();
         if (leaderState == null || state.memberCount() == state.votingMemberCount()) {
             return;
         }
-        long[] heard = state.remoteVotingMembers().stream()
+        long[] responseTimestamps = state.remoteVotingMembers().stream()
                 .mapToLong(voter -> leaderState.getFollowerState(voter).responseTimestamp())
                 .sorted()
                 .toArray();
-        int others = state.logReplicationQuorumSize() - (node.state().isVotingMember(node.getLocalEndpoint()) ? 1 : 0);
-        if (others <= 0 || others > heard.length) {
+        int requiredFollowers =
+                state.logReplicationQuorumSize() - (node.state().isVotingMember(node.getLocalEndpoint()) ? 1 : 0);
+        if (requiredFollowers <= 0 || requiredFollowers > responseTimestamps.length) {
             return;
         }
-        long silence = clock.millis() - heard[heard.length - others];
-        if (silence >= SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs())) {
+        long silenceMillis = clock.millis() - responseTimestamps[responseTimestamps.length - requiredFollowers];
+        if (silenceMillis >= SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs())) {
             log.info(
                     "{} lost contact with a quorum of the voters and is no longer the leader", node.getLocalEndpoint());
             node.toFollower(state.term());

@@ -34,7 +34,7 @@ final class EntryData implements LogEntry {
         this.payload = payload;
     }
 
-    /** Creates an entry whose payload is already on disk. The caller must then call {@link #stored}. */
+    /** Creates an entry whose payload is already on disk. The caller must then call {@link #setLocation}. */
     static EntryData onDisk(int kind, int length) {
         return new EntryData(kind, length);
     }
@@ -56,14 +56,14 @@ final class EntryData implements LogEntry {
         return length;
     }
 
-    void place(long atIndex, long inTerm) {
+    void setPosition(long atIndex, long inTerm) {
         index = atIndex;
         term = inTerm;
     }
 
-    void stored(SegmentLog in, Location at) {
-        segments = in;
-        location = at;
+    void setLocation(SegmentLog segmentLog, Location storedAt) {
+        segments = segmentLog;
+        location = storedAt;
     }
 
     /** Releases the payload from memory. Later reads go to the disk. */
@@ -83,17 +83,17 @@ final class EntryData implements LogEntry {
 
     /** Returns the read-only bytes of the entry, including those of an internal entry. */
     ByteBuffer bytes() {
-        ByteBuffer fresh = payload;
-        if (fresh != null) {
-            return fresh.asReadOnlyBuffer();
+        ByteBuffer cached = payload;
+        if (cached != null) {
+            return cached.asReadOnlyBuffer();
         }
-        SegmentLog in = segments;
-        Location at = location;
-        if (in == null || at == null) {
+        SegmentLog segmentLog = segments;
+        Location storedAt = location;
+        if (segmentLog == null || storedAt == null) {
             throw new IllegalStateException("entry " + index + " is neither in memory nor on disk");
         }
         try {
-            return in.read(at, index, term);
+            return segmentLog.read(storedAt, index, term);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read entry " + index, e);
         }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 final class FetchServer {
     private final SegmentLog segments;
-    private final PublishedLogState board;
+    private final PublishedLogState publishedState;
     private final LogTransport transport;
     private final MessageCodec codec;
     private final Executor background;
@@ -31,18 +31,18 @@ final class FetchServer {
     private final Consumer<Throwable> onFailure;
 
     /** The nodes for which a read is in progress. Each node may have one at a time. */
-    private final Set<NodeId> busy = new HashSet<>();
+    private final Set<NodeId> activePeers = new HashSet<>();
 
     FetchServer(
             SegmentLog segments,
-            PublishedLogState board,
+            PublishedLogState publishedState,
             LogTransport transport,
             MessageCodec codec,
             Executor background,
             Consumer<LogCorruptException> onDamage,
             Consumer<Throwable> onFailure) {
         this.segments = segments;
-        this.board = board;
+        this.publishedState = publishedState;
         this.transport = transport;
         this.codec = codec;
         this.background = background;
@@ -50,21 +50,21 @@ final class FetchServer {
         this.onFailure = onFailure;
     }
 
-    void serve(NodeId from, Inbound.Fetch fetch) {
-        if (!busy.add(from)) {
+    void serve(NodeId from, InboundMessage.FetchRequest fetch) {
+        if (!activePeers.add(from)) {
             return;
         }
         try {
             background.execute(() -> read(from, fetch));
         } catch (RejectedExecutionException e) {
-            busy.remove(from); // The log is closing.
+            activePeers.remove(from); // The log is closing.
         }
     }
 
-    private void read(NodeId from, Inbound.Fetch fetch) {
+    private void read(NodeId from, InboundMessage.FetchRequest fetch) {
         List<LogRecord> entries = new ArrayList<>();
         try {
-            long last = Math.min(fetch.toIndex(), Math.min(board.commitIndex(), segments.writtenIndex()));
+            long last = Math.min(fetch.toIndex(), Math.min(publishedState.commitIndex(), segments.writtenIndex()));
             SegmentReader reader = segments.reader(fetch.fromIndex());
             for (long bytes = 0; reader.nextIndex() <= last && bytes < MessageCodec.BATCH_BYTES; ) {
                 LogRecord entry = reader.next();
@@ -82,13 +82,13 @@ final class FetchServer {
             transport.thread().execute(() -> onFailure.accept(e));
             return;
         }
-        transport.thread().execute(() -> answer(from, fetch, entries));
+        transport.thread().execute(() -> respond(from, fetch, entries));
     }
 
-    private void answer(NodeId to, Inbound.Fetch fetch, List<LogRecord> entries) {
-        busy.remove(to);
-        ByteBuf frame = transport.frame(64);
-        codec.writeFetched(frame, fetch.request(), segments.firstIndex(), fetch.fromIndex(), entries);
+    private void respond(NodeId to, InboundMessage.FetchRequest fetch, List<LogRecord> entries) {
+        activePeers.remove(to);
+        ByteBuf frame = transport.allocateFrame(64);
+        codec.writeFetchResponse(frame, fetch.requestId(), segments.firstIndex(), fetch.fromIndex(), entries);
         transport.send(to, frame);
         transport.flush();
     }

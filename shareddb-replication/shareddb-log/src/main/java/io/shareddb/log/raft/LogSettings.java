@@ -98,7 +98,7 @@ public record LogSettings(
     }
 
     /** Returns a copy with the given heartbeat interval and leader timeout. */
-    public LogSettings withTimes(Duration heartbeatEvery, Duration timeout) {
+    public LogSettings withTimeouts(Duration heartbeatInterval, Duration timeout) {
         return new LogSettings(
                 cluster,
                 self,
@@ -108,7 +108,7 @@ public record LogSettings(
                 maxPendingEntries,
                 maxPendingBytes,
                 cacheBytes,
-                heartbeatEvery,
+                heartbeatInterval,
                 timeout);
     }
 }

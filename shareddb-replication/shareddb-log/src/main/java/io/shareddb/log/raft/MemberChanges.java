@@ -61,13 +61,13 @@ final class MemberChanges {
         }
         Set<RaftEndpoint> all = new LinkedHashSet<>(state.members());
         Set<RaftEndpoint> voters = new LinkedHashSet<>(state.votingMembers());
-        boolean sensible =
+        boolean valid =
                 switch (change.kind()) {
                     case ADD -> all.add(endpoint);
                     case PROMOTE -> all.contains(endpoint) && voters.add(endpoint);
                     case REMOVE -> !endpoint.equals(node.getLocalEndpoint()) && all.remove(endpoint);
                 };
-        if (!sensible) {
+        if (!valid) {
             future.completeExceptionally(new IllegalArgumentException("cannot " + change.kind() + " " + change.node()
                     + ": members are " + before.all() + ", voters " + before.voters() + ", the leader "
                     + node.getLocalEndpoint()));
@@ -75,7 +75,7 @@ final class MemberChanges {
         }
         voters.retainAll(all);
         OrderedFuture<Object> replicated = new OrderedFuture<>();
-        var unused = replicated.whenComplete((done, failure) -> {
+        var unused = replicated.whenComplete((result, failure) -> {
             if (failure == null) {
                 future.complete(members(node.state().committedGroupMembers()));
             } else if (failure instanceof CannotReplicateException || failure instanceof NotLeaderException) {

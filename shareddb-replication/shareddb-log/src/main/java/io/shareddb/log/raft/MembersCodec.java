@@ -35,8 +35,8 @@ final class MembersCodec {
     private MembersCodec() {}
 
     static ByteBuffer write(UpdateRaftGroupMembersOp change) {
-        int ids = 1 + change.getMembers().size() + change.getVotingMembers().size();
-        ByteBuffer out = ByteBuffer.allocate(5 + ids * 41);
+        int idCount = 1 + change.getMembers().size() + change.getVotingMembers().size();
+        ByteBuffer out = ByteBuffer.allocate(5 + idCount * 41);
         out.put((byte) List.of(MODES).indexOf(change.getMode()));
         write(out, change.getEndpoint());
         writeAll(out, change.getMembers());

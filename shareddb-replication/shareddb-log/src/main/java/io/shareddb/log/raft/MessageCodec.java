@@ -56,7 +56,7 @@ final class MessageCodec {
 
     private final RaftModels models = new RaftModels();
 
-    static String group() {
+    static String groupId() {
         return GROUP;
     }
 
@@ -104,14 +104,14 @@ final class MessageCodec {
         }
     }
 
-    void writeFetch(ByteBuf out, Inbound.Fetch fetch) {
+    void writeFetchRequest(ByteBuf out, InboundMessage.FetchRequest fetch) {
         out.writeByte(10)
-                .writeLong(fetch.request())
+                .writeLong(fetch.requestId())
                 .writeLong(fetch.fromIndex())
                 .writeLong(fetch.toIndex());
     }
 
-    void writeFetched(ByteBuf out, long request, long firstIndex, long fromIndex, List<LogRecord> entries) {
+    void writeFetchResponse(ByteBuf out, long request, long firstIndex, long fromIndex, List<LogRecord> entries) {
         out.writeByte(11)
                 .writeLong(request)
                 .writeLong(firstIndex)
@@ -123,7 +123,7 @@ final class MessageCodec {
     }
 
     private static void writeEntries(ByteBuf out, List<LogEntry> entries) {
-        int countAt = out.writerIndex();
+        int countOffset = out.writerIndex();
         out.writeInt(0);
         int start = out.writerIndex();
         int count = 0;
@@ -134,7 +134,7 @@ final class MessageCodec {
                 break; // The receiver reports its last index, and the next request carries the rest.
             }
         }
-        out.setInt(countAt, count);
+        out.setInt(countOffset, count);
     }
 
     private static void writeEntry(ByteBuf out, int term, int kind, ByteBuffer payload) {
@@ -146,9 +146,9 @@ final class MessageCodec {
      *
      * @throws IllegalArgumentException if the message is malformed
      */
-    Inbound read(NodeId from, ByteBuf in) {
+    InboundMessage read(NodeId from, ByteBuf in) {
         try {
-            Inbound message = read(in.readByte(), new Endpoint(from), in);
+            InboundMessage message = read(in.readByte(), new Endpoint(from), in);
             if (in.isReadable()) {
                 throw new IllegalArgumentException(in.readableBytes() + " bytes too many");
             }
@@ -158,84 +158,93 @@ final class MessageCodec {
         }
     }
 
-    private Inbound read(int type, Endpoint sender, ByteBuf in) {
+    private InboundMessage read(int type, Endpoint sender, ByteBuf in) {
         return switch (type) {
             case 1 -> append(sender, in);
             case 2 ->
-                new Inbound.Plain(models.createAppendEntriesSuccessResponseBuilder()
+                new InboundMessage.Plain(models.createAppendEntriesSuccessResponseBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
-                        .setTerm(term(in))
-                        .setLastLogIndex(number(in))
-                        .setQuerySequenceNumber(number(in))
-                        .setFlowControlSequenceNumber(number(in))
+                        .setTerm(readTerm(in))
+                        .setLastLogIndex(readNonNegativeLong(in))
+                        .setQuerySequenceNumber(readNonNegativeLong(in))
+                        .setFlowControlSequenceNumber(readNonNegativeLong(in))
                         .build());
             case 3 ->
-                new Inbound.Mismatch(
+                new InboundMessage.Mismatch(
                         models.createAppendEntriesFailureResponseBuilder()
                                 .setGroupId(GROUP)
                                 .setSender(sender)
-                                .setTerm(term(in))
-                                .setExpectedNextIndex(number(in))
-                                .setQuerySequenceNumber(number(in))
-                                .setFlowControlSequenceNumber(number(in))
+                                .setTerm(readTerm(in))
+                                .setExpectedNextIndex(readNonNegativeLong(in))
+                                .setQuerySequenceNumber(readNonNegativeLong(in))
+                                .setFlowControlSequenceNumber(readNonNegativeLong(in))
                                 .build(),
-                        number(in));
+                        readNonNegativeLong(in));
             case 4 ->
-                new Inbound.Plain(models.createVoteRequestBuilder()
+                new InboundMessage.Plain(models.createVoteRequestBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
-                        .setTerm(term(in))
-                        .setLastLogTerm(term(in))
-                        .setLastLogIndex(number(in))
+                        .setTerm(readTerm(in))
+                        .setLastLogTerm(readTerm(in))
+                        .setLastLogIndex(readNonNegativeLong(in))
                         .setSticky(in.readBoolean())
                         .build());
             case 5 ->
-                new Inbound.Plain(models.createVoteResponseBuilder()
+                new InboundMessage.Plain(models.createVoteResponseBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
-                        .setTerm(term(in))
+                        .setTerm(readTerm(in))
                         .setGranted(in.readBoolean())
                         .build());
             case 6 ->
-                new Inbound.Plain(models.createPreVoteRequestBuilder()
+                new InboundMessage.Plain(models.createPreVoteRequestBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
-                        .setTerm(term(in))
-                        .setLastLogTerm(term(in))
-                        .setLastLogIndex(number(in))
+                        .setTerm(readTerm(in))
+                        .setLastLogTerm(readTerm(in))
+                        .setLastLogIndex(readNonNegativeLong(in))
                         .build());
             case 7 ->
-                new Inbound.Plain(models.createPreVoteResponseBuilder()
+                new InboundMessage.Plain(models.createPreVoteResponseBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
-                        .setTerm(term(in))
+                        .setTerm(readTerm(in))
                         .setGranted(in.readBoolean())
                         .build());
             case 8 ->
-                new Inbound.Plain(models.createTriggerLeaderElectionRequestBuilder()
+                new InboundMessage.Plain(models.createTriggerLeaderElectionRequestBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
-                        .setTerm(term(in))
-                        .setLastLogTerm(term(in))
-                        .setLastLogIndex(number(in))
+                        .setTerm(readTerm(in))
+                        .setLastLogTerm(readTerm(in))
+                        .setLastLogIndex(readNonNegativeLong(in))
                         .build());
-            case 9 -> new Inbound.Behind(term(in), number(in), number(in));
-            case 10 -> new Inbound.Fetch(number(in), number(in), number(in));
-            case 11 -> fetched(in);
+            case 9 -> new InboundMessage.Behind(readTerm(in), readNonNegativeLong(in), readNonNegativeLong(in));
+            case 10 ->
+                new InboundMessage.FetchRequest(
+                        readNonNegativeLong(in), readNonNegativeLong(in), readNonNegativeLong(in));
+            case 11 -> readFetchResponse(in);
             default -> throw new IllegalArgumentException("message type " + type + " (expected: 1 to 11)");
         };
     }
 
-    private Inbound append(Endpoint sender, ByteBuf in) {
-        int term = term(in);
-        int previousTerm = term(in);
-        long previousIndex = number(in);
-        long commitIndex = number(in);
-        long query = number(in);
-        long flow = number(in);
-        return new Inbound.Plain(append(
-                sender, term, previousTerm, previousIndex, commitIndex, query, flow, entries(in, previousIndex + 1)));
+    private InboundMessage append(Endpoint sender, ByteBuf in) {
+        int term = readTerm(in);
+        int previousTerm = readTerm(in);
+        long previousIndex = readNonNegativeLong(in);
+        long commitIndex = readNonNegativeLong(in);
+        long querySequence = readNonNegativeLong(in);
+        long flowControlSequence = readNonNegativeLong(in);
+        return new InboundMessage.Plain(append(
+                sender,
+                term,
+                previousTerm,
+                previousIndex,
+                commitIndex,
+                querySequence,
+                flowControlSequence,
+                readEntries(in, previousIndex + 1)));
     }
 
     /** Creates a request that appends {@code entries} after {@code previousIndex}. */
@@ -245,8 +254,8 @@ final class MessageCodec {
             int previousTerm,
             long previousIndex,
             long commitIndex,
-            long query,
-            long flow,
+            long querySequence,
+            long flowControlSequence,
             List<? extends LogEntry> entries) {
         return models.createAppendEntriesRequestBuilder()
                 .setGroupId(GROUP)
@@ -255,14 +264,14 @@ final class MessageCodec {
                 .setPreviousLogTerm(previousTerm)
                 .setPreviousLogIndex(previousIndex)
                 .setCommitIndex(commitIndex)
-                .setQuerySequenceNumber(query)
-                .setFlowControlSequenceNumber(flow)
+                .setQuerySequenceNumber(querySequence)
+                .setFlowControlSequenceNumber(flowControlSequence)
                 .setLogEntries(List.copyOf(entries))
                 .build();
     }
 
     /** Returns a copy of {@code success} with the given last index. */
-    AppendEntriesSuccessResponse success(AppendEntriesSuccessResponse success, long lastIndex) {
+    AppendEntriesSuccessResponse withLastIndex(AppendEntriesSuccessResponse success, long lastIndex) {
         return models.createAppendEntriesSuccessResponseBuilder()
                 .setGroupId(GROUP)
                 .setSender(success.getSender())
@@ -277,7 +286,7 @@ final class MessageCodec {
      * Returns a copy of {@code request} without leader stickiness, so that the voter need not wait for its leader to
      * time out.
      */
-    VoteRequest notSticky(VoteRequest request) {
+    VoteRequest withoutStickiness(VoteRequest request) {
         return models.createVoteRequestBuilder()
                 .setGroupId(GROUP)
                 .setSender(request.getSender())
@@ -289,31 +298,32 @@ final class MessageCodec {
     }
 
     /** Creates a response that rejects the entry at {@code expectedNextIndex}. */
-    AppendEntriesFailureResponse mismatch(Endpoint sender, int term, long expectedNextIndex, long query, long flow) {
+    AppendEntriesFailureResponse failureResponse(
+            Endpoint sender, int term, long expectedNextIndex, long querySequence, long flowControlSequence) {
         return models.createAppendEntriesFailureResponseBuilder()
                 .setGroupId(GROUP)
                 .setSender(sender)
                 .setTerm(term)
                 .setExpectedNextIndex(expectedNextIndex)
-                .setQuerySequenceNumber(query)
-                .setFlowControlSequenceNumber(flow)
+                .setQuerySequenceNumber(querySequence)
+                .setFlowControlSequenceNumber(flowControlSequence)
                 .build();
     }
 
-    private static Inbound fetched(ByteBuf in) {
-        long request = number(in);
-        long firstIndex = number(in);
-        return new Inbound.Fetched(request, firstIndex, entries(in, number(in)));
+    private static InboundMessage readFetchResponse(ByteBuf in) {
+        long request = readNonNegativeLong(in);
+        long firstIndex = readNonNegativeLong(in);
+        return new InboundMessage.FetchResponse(request, firstIndex, readEntries(in, readNonNegativeLong(in)));
     }
 
-    private static List<RaftEntry> entries(ByteBuf in, long fromIndex) {
+    private static List<RaftEntry> readEntries(ByteBuf in, long fromIndex) {
         int count = in.readInt();
         if (count < 0 || count > MAX_ENTRIES) {
             throw new IllegalArgumentException(count + " entries (expected: 0 to " + MAX_ENTRIES + ")");
         }
         List<RaftEntry> entries = new ArrayList<>(Math.min(count, in.readableBytes() / 9 + 1));
         for (int i = 0; i < count; i++) {
-            int term = term(in);
+            int term = readTerm(in);
             int kind = in.readUnsignedByte();
             int length = in.readInt();
             if (length < 0 || length > MAX_PAYLOAD_BYTES || length > in.readableBytes()) {
@@ -326,7 +336,7 @@ final class MessageCodec {
         return entries;
     }
 
-    private static int term(ByteBuf in) {
+    private static int readTerm(ByteBuf in) {
         int term = in.readInt();
         if (term < 0) {
             throw new IllegalArgumentException("term " + term);
@@ -334,7 +344,7 @@ final class MessageCodec {
         return term;
     }
 
-    private static long number(ByteBuf in) {
+    private static long readNonNegativeLong(ByteBuf in) {
         long number = in.readLong();
         if (number < 0) {
             throw new IllegalArgumentException("negative number " + number);

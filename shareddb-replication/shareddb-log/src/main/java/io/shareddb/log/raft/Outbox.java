@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 final class Outbox implements Transport {
     private record Outgoing(NodeId target, RaftMessage message) {}
 
-    private static final int MESSAGE_BYTES = 64;
+    private static final int INITIAL_FRAME_BYTES = 64;
 
     private final LogTransport transport;
     private final MessageCodec codec;
     private final SegmentLog segments;
-    private final Predicate<RaftMessage> dropped;
+    private final Predicate<RaftMessage> dropFilter;
     private final Consumer<Throwable> onFailure;
-    private final List<Outgoing> waiting = new ArrayList<>();
+    private final List<Outgoing> buffered = new ArrayList<>();
     private @Nullable RaftNodeImpl node;
     private long successOffset;
     private boolean stopped;
@@ -45,49 +45,49 @@ final class Outbox implements Transport {
     /**
      * Creates an empty outbox.
      *
-     * @param dropped matches the messages to discard; MicroRaft resends them as if they had been lost
+     * @param dropFilter matches the messages to discard; MicroRaft resends them as if they had been lost
      */
     Outbox(
             LogTransport transport,
             MessageCodec codec,
             SegmentLog segments,
-            Predicate<RaftMessage> dropped,
+            Predicate<RaftMessage> dropFilter,
             Consumer<Throwable> onFailure) {
         this.transport = transport;
         this.codec = codec;
         this.segments = segments;
-        this.dropped = dropped;
+        this.dropFilter = dropFilter;
         this.onFailure = onFailure;
     }
 
-    void node(RaftNodeImpl started) {
+    void setNode(RaftNodeImpl started) {
         node = started;
     }
 
     /** Stops sending permanently, and discards the buffered messages. */
     void stop() {
         stopped = true;
-        waiting.clear();
+        buffered.clear();
     }
 
     /**
      * Sets an offset that is added to the last index of every success response, until it is reset to 0. See
      * {@link RaftCore} for the reason.
      */
-    void successOffset(long offset) {
+    void setSuccessOffset(long offset) {
         successOffset = offset;
     }
 
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-        if (stopped || dropped.test(message)) {
+        if (stopped || dropFilter.test(message)) {
             return;
         }
         RaftMessage patched = message;
         if (successOffset > 0 && message instanceof AppendEntriesSuccessResponse success) {
-            patched = codec.success(success, success.getLastLogIndex() + successOffset);
+            patched = codec.withLastIndex(success, success.getLastLogIndex() + successOffset);
         }
-        waiting.add(new Outgoing(Endpoint.id(target), patched));
+        buffered.add(new Outgoing(Endpoint.id(target), patched));
     }
 
     @Override
@@ -97,14 +97,14 @@ final class Outbox implements Transport {
 
     /** Encodes and sends all buffered messages. */
     void flush() {
-        if (waiting.isEmpty()) {
+        if (buffered.isEmpty()) {
             return;
         }
-        for (int i = 0; i < waiting.size() && !stopped; i++) {
-            Outgoing outgoing = waiting.get(i);
-            ByteBuf frame = transport.frame(MESSAGE_BYTES);
+        for (int i = 0; i < buffered.size() && !stopped; i++) {
+            Outgoing outgoing = buffered.get(i);
+            ByteBuf frame = transport.allocateFrame(INITIAL_FRAME_BYTES);
             try {
-                codec.write(frame, complete(outgoing.target(), outgoing.message()), segments.lastIndex());
+                codec.write(frame, withLatestEntries(outgoing.target(), outgoing.message()), segments.lastIndex());
             } catch (RuntimeException | OutOfMemoryError e) {
                 frame.release(); // An entry is unreadable, or the process is out of memory and must restart.
                 onFailure.accept(e);
@@ -112,7 +112,7 @@ final class Outbox implements Transport {
             }
             transport.send(outgoing.target(), frame);
         }
-        waiting.clear();
+        buffered.clear();
         transport.flush();
     }
 
@@ -122,7 +122,7 @@ final class Outbox implements Transport {
      * <p>A request to a node that is being removed is not extended. If that node received its removal entry, it would
      * refuse to vote for nodes that lack the entry, although its vote may still be needed.
      */
-    private RaftMessage complete(NodeId target, RaftMessage message) {
+    private RaftMessage withLatestEntries(NodeId target, RaftMessage message) {
         RaftNodeImpl raft = node;
         if (!(message instanceof AppendEntriesRequest append)
                 || append.getLogEntries().isEmpty()

@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 final class PayloadCache {
     private final long maxBytes;
     private final SegmentLog segments;
-    private final ArrayDeque<EntryData> fresh = new ArrayDeque<>();
-    private long bytes;
+    private final ArrayDeque<EntryData> entries = new ArrayDeque<>();
+    private long cachedBytes;
 
     PayloadCache(long maxBytes, SegmentLog segments) {
         this.maxBytes = maxBytes;
@@ -20,15 +20,15 @@ final class PayloadCache {
      * it has been written to disk.
      */
     void add(EntryData entry) {
-        fresh.add(entry);
-        bytes += entry.length();
-        while (bytes > maxBytes) {
-            EntryData oldest = fresh.peek();
+        entries.add(entry);
+        cachedBytes += entry.length();
+        while (cachedBytes > maxBytes) {
+            EntryData oldest = entries.peek();
             if (oldest == null || oldest.position().index() > segments.writtenIndex()) {
                 return;
             }
-            fresh.remove();
-            bytes -= oldest.length();
+            entries.remove();
+            cachedBytes -= oldest.length();
             oldest.evict();
         }
     }

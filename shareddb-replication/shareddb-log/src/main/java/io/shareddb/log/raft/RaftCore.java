@@ -63,9 +63,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A re-elected leader accepts delayed responses from an earlier term, and would count entries that a follower
- *       does not have. {@link FollowerAnswers} drops such responses.
+ *       does not have. {@link AppendResponseFilter} drops such responses.
  *   <li>A follower with entries after its latest snapshot cannot verify an append whose previous entry is at or before
- *       that snapshot, so leader and follower retry forever. {@link ReceivedAppends} trims the append to start after
+ *       that snapshot, so leader and follower retry forever. {@link AppendRequestFilter} trims the append to start after
  *       the snapshot.
  *   <li>A follower keeps its entries after an installed snapshot even if they conflict, and votes based on them.
  *       Snapshots are therefore never installed; {@link CatchUp} fetches and appends the missing entries.
@@ -73,21 +73,21 @@ import org.slf4j.LoggerFactory;
  *       {@link Elections} resets the pre-vote.
  *   <li>A follower that has voted but has no message from the new leader yet requests a pre-vote at its next heartbeat.
  *       A leader that has just transferred its leadership grants it, and the resulting election deposes the new leader.
- *       Such early requests are dropped ({@link Elections#voteUnderWay}).
+ *       Such early requests are dropped ({@link Elections#isAwaitingElectionResult}).
  *   <li>A candidate that retries after a timeout is refused until the previous leader has timed out, even by nodes that
- *       voted for it. {@link #raft} ignores leader stickiness while this node knows no leader.
+ *       voted for it. {@link #onRaftMessage} ignores leader stickiness while this node knows no leader.
  *   <li>The election timeout of an earlier candidacy can fire during a later one. {@link RaftThread} ignores it.
  *   <li>A query can join a round that started before the query arrived. {@link ReadBarriers} runs one round at a time.
  *   <li>An entry appended while a heartbeat with a query is in flight waits for the next heartbeat.
- *       {@link FollowerAnswers} sends the entry when the response arrives.
+ *       {@link AppendResponseFilter} sends the entry when the response arrives.
  *   <li>A leader searches backward for the end of a follower's log, with one message per entry. Here the follower
- *       reports its last index ({@link FollowerAnswers}).
+ *       reports its last index ({@link AppendResponseFilter}).
  *   <li>A follower lowers its commit index when a reordered append has a commit index beyond the entries that it
- *       carries. {@link ReceivedAppends} ignores that commit index.
+ *       carries. {@link AppendRequestFilter} ignores that commit index.
  *   <li>A follower confuses two membership changes if it receives the second before it knows that the first is
- *       committed. The second change proves that commit, so {@link ReceivedAppends} reports it.
+ *       committed. The second change proves that commit, so {@link AppendRequestFilter} reports it.
  *   <li>A node that is not a voter in its own membership still counts its own vote, and a learner requests votes at
- *       startup. {@link #raft} drops votes for such a node.
+ *       startup. {@link #onRaftMessage} drops votes for such a node.
  *   <li>A leader counts responses from learners when it checks whether it still has a quorum. {@link Elections} counts
  *       voters only.
  *   <li>MicroRaft allows at most two learners, and allows membership changes during a leadership transfer.
@@ -95,17 +95,17 @@ import org.slf4j.LoggerFactory;
  *   <li>MicroRaft only logs exceptions from its tasks, even after a disk failure. {@link #fail} stops the log first.
  * </ul>
  */
-final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, Deliverer.Progress {
+final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, StateMachineAdapter.Progress {
     private static final Logger log = LoggerFactory.getLogger(RaftCore.class);
     private static final int BATCH_ENTRIES = 2_000;
     private static final int NEVER_SECONDS = 1_000_000;
 
     /** The dependencies of the core. */
-    record Parts(
+    record Dependencies(
             LogSettings settings,
             LogTransport transport,
             SegmentLog segments,
-            PublishedLogState board,
+            PublishedLogState publishedState,
             RecordedTimings timings,
             LogListener listener,
             Executor background,
@@ -114,10 +114,10 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     private record Transfer(NodeId to, CompletableFuture<Void> future) {}
 
-    private final Parts parts;
+    private final Dependencies dependencies;
     private final LogTransport transport;
     private final LogListener listener;
-    private final PublishedLogState board;
+    private final PublishedLogState publishedState;
     private final MessageCodec codec = new MessageCodec();
     private final RaftThread raftThread;
     private final ScaledClock clock;
@@ -125,38 +125,44 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private final ReadBarriers barriers;
     private final FetchServer fetchServer;
     private final RaftNodeImpl node;
-    private final FollowerAnswers answers;
-    private final ReceivedAppends appends;
+    private final AppendResponseFilter responseFilter;
+    private final AppendRequestFilter requestFilter;
     private final MemberChanges memberChanges;
     private final CatchUp catchUp;
     private final Elections elections;
-    private final List<Append> unwritten = new ArrayList<>();
-    private final ArrayDeque<Append> pending = new ArrayDeque<>();
+    private final List<PendingAppend> unwritten = new ArrayList<>();
+    private final ArrayDeque<PendingAppend> pending = new ArrayDeque<>();
     private final List<Transfer> transfers = new ArrayList<>();
     private boolean stopped;
     private boolean ready;
     private long announcedTerm;
-    private long knownTerm = -1;
-    private @Nullable NodeId knownLeader;
-    private boolean knownLeads;
-    private @Nullable Object knownMembers;
-    private @Nullable Object knownCommittedMembers;
+    private long publishedTerm = -1;
+    private @Nullable NodeId publishedLeader;
+    private boolean wasLeader;
+    private @Nullable Object publishedMembers;
+    private @Nullable Object publishedCommittedMembers;
     private boolean closing;
     private long writtenNanos;
-    private long busyNanos; // The time at which the latest write started.
+    private long writeStartNanos; // The time at which the latest write started.
 
-    RaftCore(Parts parts, SegmentRaftStore store, RestoredRaftState restored) {
-        this.parts = parts;
-        this.transport = parts.transport();
-        this.listener = parts.listener();
-        this.board = parts.board();
-        LogSettings settings = parts.settings();
+    RaftCore(Dependencies dependencies, SegmentRaftStore store, RestoredRaftState restored) {
+        this.dependencies = dependencies;
+        this.transport = dependencies.transport();
+        this.listener = dependencies.listener();
+        this.publishedState = dependencies.publishedState();
+        LogSettings settings = dependencies.settings();
         this.raftThread = new RaftThread(transport.thread(), settings.heartbeat(), this::term, this::afterTask);
         this.clock = new ScaledClock(transport.thread(), settings.heartbeat());
-        this.outbox = new Outbox(transport, codec, parts.segments(), this::comesTooSoon, this::fail);
+        this.outbox = new Outbox(transport, codec, dependencies.segments(), this::isPrematurePreVote, this::fail);
         this.fetchServer = new FetchServer(
-                parts.segments(), board, transport, codec, parts.background(), this::damaged, this::fail);
-        int recovered = restored.getLogEntries().size();
+                dependencies.segments(),
+                publishedState,
+                transport,
+                codec,
+                dependencies.background(),
+                this::onDamaged,
+                this::fail);
+        int recoveredEntries = restored.getLogEntries().size();
         RaftConfig config = RaftConfig.newBuilder()
                 .setLeaderHeartbeatPeriodSecs(1)
                 .setLeaderHeartbeatTimeoutSecs(settings.leaderTimeout().toMillis()
@@ -164,43 +170,48 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 .setLeaderElectionTimeoutMillis(1_000)
                 .setAppendEntriesRequestBatchSize(BATCH_ENTRIES)
                 .setCommitCountToTakeSnapshot(settings.markerEvery())
-                .setMaxPendingLogEntryCount(Math.max(settings.maxPendingEntries(), recovered))
+                .setMaxPendingLogEntryCount(Math.max(settings.maxPendingEntries(), recoveredEntries))
                 .setTransferSnapshotsFromFollowersEnabled(false)
                 .setRaftNodeReportPublishPeriodSecs(NEVER_SECONDS)
                 .build();
         this.node = (RaftNodeImpl) RaftNode.newBuilder()
-                .setGroupId(MessageCodec.group())
+                .setGroupId(MessageCodec.groupId())
                 .setRestoredState(restored)
                 .setConfig(config)
                 .setExecutor(raftThread)
                 .setTransport(outbox)
-                .setStateMachine(new Deliverer(listener, this))
+                .setStateMachine(new StateMachineAdapter(listener, this))
                 .setModelFactory(new RaftModels())
                 .setStore(store)
-                .setRandom(new ElectionJitter(parts.random()))
+                .setRandom(new ElectionJitter(dependencies.random()))
                 .setClock(clock)
                 .build();
-        outbox.node(node);
-        this.answers = new FollowerAnswers(node, codec, this::handle);
-        this.appends = new ReceivedAppends(node, codec, outbox, this::handle, this::isStopped, this::fail);
+        outbox.setNode(node);
+        this.responseFilter = new AppendResponseFilter(node, codec, this::handle);
+        this.requestFilter = new AppendRequestFilter(node, codec, outbox, this::handle, this::isStopped, this::fail);
         this.memberChanges = new MemberChanges(node);
         this.catchUp = new CatchUp(
-                node, transport, codec, settings.maxPendingEntries(), appends::append, listener::onReseedRequired);
+                node,
+                transport,
+                codec,
+                settings.maxPendingEntries(),
+                requestFilter::append,
+                listener::onReseedRequired);
         this.elections = new Elections(
-                node, clock, settings, parts.random(), transport.thread(), this::isStopped, this::afterTask);
+                node, clock, settings, dependencies.random(), transport.thread(), this::isStopped, this::afterTask);
         this.barriers = new ReadBarriers(transport.thread(), this::query);
     }
 
     private CompletableFuture<Ordered<Object>> query() {
-        CompletableFuture<Ordered<Object>> asked = inlineCall(
-                () -> node.query(Deliverer.BARRIER, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty()));
+        CompletableFuture<Ordered<Object>> result = inlineCall(() ->
+                node.query(StateMachineAdapter.BARRIER, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty()));
         outbox.flush();
-        return asked;
+        return result;
     }
 
     private <T> CompletableFuture<Ordered<T>> inlineCall(
             java.util.function.Supplier<CompletableFuture<Ordered<T>>> call) {
-        return raftThread.inline(call);
+        return raftThread.runInline(call);
     }
 
     /** Starts the MicroRaft node. The core accepts messages and calls from then on. */
@@ -208,18 +219,18 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         CompletableFuture<Ordered<Object>> started = inlineCall(node::start);
         if (started.isCompletedExceptionally()) {
             throw new IllegalStateException(
-                    "the Raft log of " + parts.settings().self() + " could not start", cause(started));
+                    "the Raft log of " + dependencies.settings().self() + " could not start", cause(started));
         }
         if (node.state().role() == LEARNER) {
             node.toFollower(node.state().term()); // Cancels the pre-vote that the learner has started.
         }
         publishMembers();
         afterTask();
-        transport.thread().schedule(this::watch, parts.settings().heartbeat());
+        transport.thread().schedule(this::tick, dependencies.settings().heartbeat());
     }
 
     private static Throwable cause(CompletableFuture<?> failed) {
-        Throwable failure = failed.handle((done, thrown) -> thrown).join();
+        Throwable failure = failed.handle((value, thrown) -> thrown).join();
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
@@ -230,45 +241,45 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         if (stopped) {
             return;
         }
-        Inbound inbound = codec.read(from, frame);
-        if (inbound instanceof Inbound.Plain plain) {
-            raft(plain.message());
-        } else if (inbound instanceof Inbound.Mismatch mismatch) {
-            answers.mismatch(mismatch.message(), mismatch.lastIndex());
-        } else if (inbound instanceof Inbound.Behind behind) {
-            behind(from, behind);
-        } else if (inbound instanceof Inbound.Fetch fetch) {
+        InboundMessage inbound = codec.read(from, frame);
+        if (inbound instanceof InboundMessage.Plain plain) {
+            onRaftMessage(plain.message());
+        } else if (inbound instanceof InboundMessage.Mismatch mismatch) {
+            responseFilter.onMismatch(mismatch.message(), mismatch.lastIndex());
+        } else if (inbound instanceof InboundMessage.Behind behind) {
+            onBehind(from, behind);
+        } else if (inbound instanceof InboundMessage.FetchRequest fetch) {
             fetchServer.serve(from, fetch);
-        } else if (inbound instanceof Inbound.Fetched fetched) {
-            catchUp.fetched(fetched);
+        } else if (inbound instanceof InboundMessage.FetchResponse fetched) {
+            catchUp.onFetched(fetched);
         }
-        observe();
+        publishChanges();
     }
 
     @Override
     public void onBatchEnd() {
         if (!stopped) {
-            publishMatches();
+            publishMatchIndexes();
             outbox.flush();
         }
     }
 
     private void handle(RaftMessage message) {
-        raftThread.inline(() -> {
+        raftThread.runInline(() -> {
             node.handle(message);
             return message;
         });
     }
 
-    private void raft(RaftMessage message) {
+    private void onRaftMessage(RaftMessage message) {
         if (message instanceof AppendEntriesRequest request) {
-            appends.append(request);
+            requestFilter.append(request);
         } else if (message instanceof AppendEntriesSuccessResponse response) {
-            answers.success(response);
+            responseFilter.onSuccess(response);
         } else if (message instanceof VoteRequest request) {
-            handle(elections.hasLeader() ? request : codec.notSticky(request));
-            elections.voted();
-        } else if (votes() || !(message instanceof VoteResponse || message instanceof PreVoteResponse)) {
+            handle(elections.hasLeader() ? request : codec.withoutStickiness(request));
+            elections.recordVote();
+        } else if (isVoter() || !(message instanceof VoteResponse || message instanceof PreVoteResponse)) {
             handle(message);
         }
     }
@@ -277,12 +288,12 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         return node.state().term();
     }
 
-    private boolean comesTooSoon(RaftMessage message) {
-        return message instanceof PreVoteRequest && elections.voteUnderWay();
+    private boolean isPrematurePreVote(RaftMessage message) {
+        return message instanceof PreVoteRequest && elections.isAwaitingElectionResult();
     }
 
     /** Returns whether this node is a voter in the latest membership in its log. */
-    private boolean votes() {
+    private boolean isVoter() {
         return node.state().isVotingMember(node.getLocalEndpoint());
     }
 
@@ -290,14 +301,14 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
      * Responds as to a heartbeat, so that the leader learns that this node is alive and how far its log extends. Then
      * starts to fetch the missing entries.
      */
-    private void behind(NodeId from, Inbound.Behind behind) {
+    private void onBehind(NodeId from, InboundMessage.Behind behind) {
         long commitIndex = node.state().commitIndex();
-        appends.withOffset(
+        requestFilter.appendWithOffset(
                 commitIndex,
                 codec.append(new Endpoint(from), behind.term(), 0, 0, 0, behind.querySequenceNumber(), 0, List.of()));
         RaftState state = node.state();
         if (!stopped && state.term() == behind.term() && new Endpoint(from).equals(state.leader())) {
-            catchUp.behind(from, behind.term(), behind.committedIndex());
+            catchUp.onBehind(from, behind.term(), behind.committedIndex());
         }
     }
 
@@ -308,20 +319,20 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    private void watch() {
+    private void tick() {
         if (stopped) {
             return;
         }
         elections.tick();
         catchUp.tick();
         afterTask();
-        transport.thread().schedule(this::watch, parts.settings().heartbeat());
+        transport.thread().schedule(this::tick, dependencies.settings().heartbeat());
     }
 
     // --- Calls from the application
 
     /** Passes an append to MicroRaft. Entries are appended in the order of the calls. */
-    void append(Append append) {
+    void append(PendingAppend append) {
         if (stopped) {
             append.fail(Reason.CLOSED, "the Raft log is closed or its disk failed");
             return;
@@ -334,19 +345,19 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                             + (state.leaderState() == null ? "follows" : "leads") + " in term " + state.term());
             return;
         }
-        append.takenNanos = transport.thread().nanoTime();
-        parts.timings().queue.record(append.takenNanos - append.askedNanos);
+        append.dequeuedNanos = transport.thread().nanoTime();
+        dependencies.timings().queue.record(append.dequeuedNanos - append.submittedNanos);
         CompletableFuture<Ordered<EntryData>> replicated = inlineCall(() -> node.replicate(append.entry));
         if (replicated.isCompletedExceptionally()) {
-            refused(append, cause(replicated));
+            onAppendRejected(append, cause(replicated));
             return;
         }
         unwritten.add(append);
         pending.add(append);
-        var unused = replicated.whenComplete((done, failure) -> finished(append, failure));
+        var unused = replicated.whenComplete((value, failure) -> onAppendCompleted(append, failure));
     }
 
-    private void refused(Append append, Throwable cause) {
+    private void onAppendRejected(PendingAppend append, Throwable cause) {
         if (cause instanceof NotLeaderException) {
             append.fail(Reason.NOT_LEADER, "this node is not the leader");
         } else if (cause instanceof CannotReplicateException) {
@@ -360,9 +371,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    private void finished(Append append, @Nullable Throwable failure) {
+    private void onAppendCompleted(PendingAppend append, @Nullable Throwable failure) {
         if (failure == null) {
-            parts.timings().quorum.record(transport.thread().nanoTime() - append.askedNanos);
+            dependencies.timings().quorum.record(transport.thread().nanoTime() - append.submittedNanos);
             append.future.complete(append.entry.position());
         } else {
             append.fail(Reason.UNKNOWN, "leadership was lost before a quorum had the entry; it may still commit");
@@ -374,30 +385,30 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     void readBarrier(CompletableFuture<Long> barrier) {
         if (stopped) {
-            barrier.completeExceptionally(closed());
+            barrier.completeExceptionally(closedException());
         } else {
             barriers.add(barrier);
             outbox.flush();
         }
     }
 
-    void transfer(NodeId to, Duration timeout, CompletableFuture<Void> future) {
+    void transferLeadership(NodeId to, Duration timeout, CompletableFuture<Void> future) {
         if (stopped) {
-            future.completeExceptionally(closed());
+            future.completeExceptionally(closedException());
             return;
         }
         if (node.state().leaderState() == null) {
             future.completeExceptionally(new AppendException(Reason.NOT_LEADER, "this node is not the leader"));
             return;
         }
-        if (to.equals(parts.settings().self())) {
+        if (to.equals(dependencies.settings().self())) {
             future.complete(null);
             return;
         }
-        CompletableFuture<Ordered<Object>> asked = inlineCall(() -> node.transferLeadership(new Endpoint(to)));
+        CompletableFuture<Ordered<Object>> result = inlineCall(() -> node.transferLeadership(new Endpoint(to)));
         Transfer transfer = new Transfer(to, future);
         transfers.add(transfer);
-        var unused = asked.whenComplete((done, failure) -> {
+        var unused = result.whenComplete((value, failure) -> {
             if (failure != null) {
                 future.completeExceptionally(failure);
             }
@@ -412,9 +423,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     /** Appends a membership change. */
-    void change(MemberChange change, CompletableFuture<Members> future) {
+    void changeMembers(MemberChange change, CompletableFuture<Members> future) {
         if (stopped) {
-            future.completeExceptionally(closed());
+            future.completeExceptionally(closedException());
             return;
         }
         memberChanges.change(change, ready, future);
@@ -422,18 +433,18 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     /** Takes a snapshot from which a new member's log can start. */
-    void presentStart(CompletableFuture<LogStart> future) {
+    void currentSnapshot(CompletableFuture<LogStart> future) {
         try {
-            future.complete(PresentStart.of(node.state(), listener));
+            future.complete(CurrentSnapshot.of(node.state(), listener));
         } catch (RuntimeException e) {
             future.completeExceptionally(e);
         }
     }
 
-    void release(SegmentRaftStore store, long index) {
+    void compact(SegmentRaftStore store, long index) {
         if (!stopped) {
             try {
-                store.release(index);
+                store.compact(index);
             } catch (IOException e) {
                 fail(e);
             }
@@ -453,57 +464,57 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     @Override
-    public void delivered(Position position, boolean newTerm) {
-        board.progress(node.state().commitIndex(), position.index());
+    public void onDelivered(Position position, boolean newTerm) {
+        publishedState.advanceIndexes(node.state().commitIndex(), position.index());
         RaftState state = node.state();
         if (newTerm && state.leaderState() != null && state.term() == position.term() && !ready) {
             ready = true;
             announcedTerm = position.term();
-            observe();
+            publishChanges();
             publishRole();
-            listen(() -> listener.onLeader(position.term()));
+            notifyListener(() -> listener.onLeader(position.term()));
         }
     }
 
     @Override
     public void beforeWrite() {
         outbox.flush();
-        busyNanos = transport.thread().nanoTime();
+        writeStartNanos = transport.thread().nanoTime();
     }
 
     @Override
     public void afterWrite() {
         writtenNanos = transport.thread().nanoTime();
-        for (Append append : unwritten) {
-            parts.timings().write.record(writtenNanos - append.takenNanos);
+        for (PendingAppend append : unwritten) {
+            dependencies.timings().write.record(writtenNanos - append.dequeuedNanos);
         }
         unwritten.clear();
     }
 
     @Override
     public void afterSync() {
-        long stalled = transport.thread().nanoTime()
-                - busyNanos
-                - parts.settings().heartbeat().toNanos();
-        if (stalled > 0) { // Messages received during the stall are still unread, so it must not count as silence.
-            clock.putBack(Duration.ofNanos(stalled));
+        long stallNanos = transport.thread().nanoTime()
+                - writeStartNanos
+                - dependencies.settings().heartbeat().toNanos();
+        if (stallNanos > 0) { // Messages received during the stall are still unread, so it must not count as silence.
+            clock.rewind(Duration.ofNanos(stallNanos));
         }
         if (node.state().leaderState() != null) {
-            parts.timings().sync.record(transport.thread().nanoTime() - writtenNanos);
+            dependencies.timings().sync.record(transport.thread().nanoTime() - writtenNanos);
         }
     }
 
     /** Publishes state changes and flushes the outbox. Called after all work outside a batch of frames. */
     void afterTask() {
         if (!stopped) {
-            observe();
-            publishMatches();
+            publishChanges();
+            publishMatchIndexes();
             outbox.flush();
         }
     }
 
     /** Publishes changes of the role, leader and membership, and notifies the listener. */
-    private void observe() {
+    private void publishChanges() {
         if (stopped) {
             return;
         }
@@ -511,80 +522,81 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         long term = state.term();
         RaftEndpoint leaderEndpoint = state.leader();
         NodeId leader = leaderEndpoint == null ? null : Endpoint.id(leaderEndpoint);
-        boolean leads = state.leaderState() != null;
-        boolean sameLeader = leader == null ? knownLeader == null : leader.equals(knownLeader);
-        if (state.effectiveGroupMembers() != knownMembers || state.committedGroupMembers() != knownCommittedMembers) {
+        boolean isLeader = state.leaderState() != null;
+        boolean sameLeader = leader == null ? publishedLeader == null : leader.equals(publishedLeader);
+        if (state.effectiveGroupMembers() != publishedMembers
+                || state.committedGroupMembers() != publishedCommittedMembers) {
             publishMembers();
         }
         if (node.getStatus() == RaftNodeStatus.TERMINATED && !closing) {
-            removed();
+            onRemoved();
             return;
         }
-        if (term == knownTerm && sameLeader && leads == knownLeads) {
+        if (term == publishedTerm && sameLeader && isLeader == wasLeader) {
             return;
         }
-        if (knownLeads && (!leads || term != knownTerm)) {
+        if (wasLeader && (!isLeader || term != publishedTerm)) {
             ready = false;
             unwritten.clear();
         }
-        boolean changed = term != knownTerm || !sameLeader;
-        knownTerm = term;
-        knownLeader = leader;
-        knownLeads = leads;
+        boolean changed = term != publishedTerm || !sameLeader;
+        publishedTerm = term;
+        publishedLeader = leader;
+        wasLeader = isLeader;
         publishRole();
-        barriers.role(leads, ready);
+        barriers.onRoleChanged(isLeader, ready);
         if (announcedTerm != 0 && !ready) {
-            long was = announcedTerm;
+            long previousTerm = announcedTerm;
             announcedTerm = 0;
-            listen(() -> listener.onNotLeader(was));
+            notifyListener(() -> listener.onNotLeader(previousTerm));
         }
         if (changed) {
-            listen(() -> listener.onLeaderChanged(Optional.ofNullable(leader), term));
+            notifyListener(() -> listener.onLeaderChanged(Optional.ofNullable(leader), term));
         }
         transfers.removeIf(transfer -> transfer.future().isDone()
                 || (transfer.to().equals(leader) && transfer.future().complete(null)));
     }
 
     private void publishRole() {
-        board.role(knownTerm, knownLeader, ready);
-        if (knownLeads) {
-            barriers.role(true, ready);
+        publishedState.updateRole(publishedTerm, publishedLeader, ready);
+        if (wasLeader) {
+            barriers.onRoleChanged(true, ready);
         } else {
-            board.matches(Map.of());
+            publishedState.updateMatchIndexes(Map.of());
         }
     }
 
     private void publishMembers() {
         RaftState state = node.state();
-        knownMembers = state.effectiveGroupMembers();
-        knownCommittedMembers = state.committedGroupMembers();
-        board.members(
+        publishedMembers = state.effectiveGroupMembers();
+        publishedCommittedMembers = state.committedGroupMembers();
+        publishedState.updateMembers(
                 MemberChanges.members(state.effectiveGroupMembers()),
                 MemberChanges.members(state.committedGroupMembers()));
     }
 
     /** Stops the log because this node's removal has been committed. */
-    private void removed() {
-        RemovedException cause = new RemovedException(parts.settings().self());
-        log.info("the Raft log of {} is stopping: {}", parts.settings().self(), cause.getMessage());
+    private void onRemoved() {
+        RemovedException cause = new RemovedException(dependencies.settings().self());
+        log.info("the Raft log of {} is stopping: {}", dependencies.settings().self(), cause.getMessage());
         stop();
         transport.disconnect();
         listener.onFatal(cause);
     }
 
-    private void publishMatches() {
+    private void publishMatchIndexes() {
         LeaderState leaderState = node.state().leaderState();
         if (leaderState != null) {
-            Map<NodeId, Long> matches = new HashMap<>();
+            Map<NodeId, Long> matchIndexes = new HashMap<>();
             leaderState
                     .getFollowerStates()
-                    .forEach((endpoint, follower) -> matches.put(Endpoint.id(endpoint), follower.matchIndex()));
-            board.matches(matches);
+                    .forEach((endpoint, follower) -> matchIndexes.put(Endpoint.id(endpoint), follower.matchIndex()));
+            publishedState.updateMatchIndexes(matchIndexes);
         }
-        board.progress(node.state().commitIndex(), node.state().lastApplied());
+        publishedState.advanceIndexes(node.state().commitIndex(), node.state().lastApplied());
     }
 
-    private void listen(Runnable call) {
+    private void notifyListener(Runnable call) {
         if (stopped) {
             return;
         }
@@ -599,8 +611,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
      * Notifies the listener that old entries are unreadable. The log keeps running, because replication does not depend
      * on them. Any thread may call this method.
      */
-    void damaged(LogCorruptException cause) {
-        transport.thread().execute(() -> listen(() -> listener.onDamaged(cause)));
+    void onDamaged(LogCorruptException cause) {
+        transport.thread().execute(() -> notifyListener(() -> listener.onDamaged(cause)));
     }
 
     /** Stops the log after a fatal error. From then on, this node sends, acknowledges and delivers nothing. */
@@ -611,16 +623,16 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
         log.error(
                 "the Raft log of {} is stopping: term={} lastIndex={}",
-                parts.settings().self(),
-                knownTerm,
-                parts.segments().lastIndex(),
+                dependencies.settings().self(),
+                publishedTerm,
+                dependencies.segments().lastIndex(),
                 cause);
         stop();
         transport.disconnect();
         try {
             listener.onFatal(cause);
         } catch (RuntimeException | Error e) {
-            log.error("the listener of {} failed too", parts.settings().self(), e);
+            log.error("the listener of {} failed too", dependencies.settings().self(), e);
         }
     }
 
@@ -629,7 +641,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         if (!stopped) {
             closing = true;
             var unused = inlineCall(node::terminate);
-            observe();
+            publishChanges();
             stop();
         }
     }
@@ -639,18 +651,18 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         raftThread.stop();
         outbox.stop();
         ready = false;
-        board.role(knownTerm, null, false);
-        for (Append append : pending) {
+        publishedState.updateRole(publishedTerm, null, false);
+        for (PendingAppend append : pending) {
             append.fail(Reason.CLOSED, "the Raft log was closed or its disk failed; the entry may still commit");
         }
         pending.clear();
         unwritten.clear();
-        barriers.stop(closed());
-        parts.onStopped().accept(closed());
-        board.close();
+        barriers.stop(closedException());
+        dependencies.onStopped().accept(closedException());
+        publishedState.close();
     }
 
-    private static AppendException closed() {
+    private static AppendException closedException() {
         return new AppendException(Reason.CLOSED, "the Raft log is closed or its disk failed");
     }
 }

@@ -44,7 +44,7 @@ final class RaftEntry implements LogEntry, LogEntryBuilder {
     @Override
     public RaftEntry build() {
         if (operation instanceof EntryData data) {
-            data.place(index, term);
+            data.setPosition(index, term);
         }
         return this;
     }

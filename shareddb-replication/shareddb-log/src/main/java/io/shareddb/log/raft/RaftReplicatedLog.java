@@ -19,9 +19,9 @@ import io.shareddb.log.raft.internal.RecordedTimings;
 import io.shareddb.log.raft.internal.SegmentCursor;
 import io.shareddb.log.segment.DirectoryDisk;
 import io.shareddb.log.segment.Disk;
-import io.shareddb.log.segment.MarkerStore;
-import io.shareddb.log.segment.MarkerStore.Marker;
 import io.shareddb.log.segment.SegmentLog;
+import io.shareddb.log.segment.SnapshotMetadataStore;
+import io.shareddb.log.segment.SnapshotMetadataStore.StoredSnapshot;
 import io.shareddb.log.segment.TermStore;
 import io.shareddb.log.transport.LogTransport;
 import java.io.IOException;
@@ -53,8 +53,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftReplicatedLog implements ReplicatedLog {
     private static final Logger log = LoggerFactory.getLogger(RaftReplicatedLog.class);
-    private static final int START_SECONDS = 60;
-    private static final int CLOSE_SECONDS = 10;
+    private static final int START_TIMEOUT_SECONDS = 60;
+    private static final int CLOSE_TIMEOUT_SECONDS = 10;
 
     private final LogSettings settings;
     private final Disk disk;
@@ -62,14 +62,14 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private final Executor background;
     private final Random random;
     private final @Nullable ExecutorService ownExecutor;
-    private final PublishedLogState board = new PublishedLogState();
+    private final PublishedLogState publishedState = new PublishedLogState();
     private final RecordedTimings timings = new RecordedTimings();
     private final AppendQueue appends;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable SegmentLog segments;
     private volatile @Nullable RaftCore core;
     private volatile @Nullable SegmentRaftStore store;
-    private boolean existing;
+    private boolean expectExisting;
 
     /**
      * Opens a log in {@code directory}, which stays locked until {@link #close}. The caller must close the log even if
@@ -86,12 +86,12 @@ public final class RaftReplicatedLog implements ReplicatedLog {
             transport.close();
             throw e;
         }
-        ExecutorService files = Executors.newFixedThreadPool(2, task -> {
+        ExecutorService fileExecutor = Executors.newFixedThreadPool(2, task -> {
             Thread thread = new Thread(task, "shareddb-log-files-" + settings.self());
             thread.setDaemon(true);
             return thread;
         });
-        return new RaftReplicatedLog(settings, disk, transport, files, new Random(), files);
+        return new RaftReplicatedLog(settings, disk, transport, fileExecutor, new Random(), fileExecutor);
     }
 
     /**
@@ -125,11 +125,11 @@ public final class RaftReplicatedLog implements ReplicatedLog {
      * {@code disk}.
      *
      * @param members the other node's committed membership, at that position or later
-     * @param payload the result of {@link LogListener#takeMarker} on the other node at that position
+     * @param payload the result of {@link LogListener#takeSnapshot} on the other node at that position
      */
     public static void reset(Disk disk, Position position, Members members, ByteBuffer payload) throws IOException {
-        MarkerStore.open(disk)
-                .save(new Marker(
+        SnapshotMetadataStore.open(disk)
+                .save(new StoredSnapshot(
                         position,
                         true,
                         // Membership changes after the snapshot are replayed from the log.
@@ -153,16 +153,17 @@ public final class RaftReplicatedLog implements ReplicatedLog {
      *
      * @throws LogCorruptException if only part of a log exists
      */
-    public void begin() throws IOException {
-        var unused = RecoveredLog.identity(disk, settings, TermStore.open(disk), MarkerStore.open(disk), existing);
+    public void createIfAbsent() throws IOException {
+        var unused = RecoveredLog.loadOrCreateState(
+                disk, settings, TermStore.open(disk), SnapshotMetadataStore.open(disk), expectExisting);
     }
 
     /**
      * Declares that the log existed before, so that missing files mean data loss instead of a new log. Must be called
      * before {@link #start}.
      */
-    public void mustExist() {
-        existing = true;
+    public void requireExisting() {
+        expectExisting = true;
     }
 
     @Override
@@ -171,11 +172,11 @@ public final class RaftReplicatedLog implements ReplicatedLog {
             throw new IllegalStateException("the Raft log was already started");
         }
         try {
-            RecoveredLog recovered = RecoveredLog.of(disk, settings, background, existing);
+            RecoveredLog recovered = RecoveredLog.of(disk, settings, background, expectExisting);
             segments = recovered.segments();
-            onThread(() -> prepare(recovered, listener));
-            transport.start(core());
-            onThread(core()::start);
+            runOnLogThread(() -> prepare(recovered, listener));
+            transport.start(requireCore());
+            runOnLogThread(requireCore()::start);
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "the Raft log of " + settings.self() + " cannot start: " + e.getMessage(), e);
@@ -183,27 +184,27 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     /** Runs a startup step on the log thread and waits for it. */
-    private void onThread(Runnable step) throws IOException {
+    private void runOnLogThread(Runnable step) throws IOException {
         if (transport.thread().isCurrent()) {
             step.run();
             return;
         }
-        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> completion = new CompletableFuture<>();
         transport.thread().execute(() -> {
             try {
                 step.run();
-                done.complete(null);
+                completion.complete(null);
             } catch (RuntimeException | Error e) {
-                done.completeExceptionally(e);
+                completion.completeExceptionally(e);
             }
         });
         try {
-            done.get(START_SECONDS, TimeUnit.SECONDS);
+            completion.get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } catch (TimeoutException e) {
-            throw new IOException("did not start within " + START_SECONDS + "s", e);
+            throw new IOException("did not start within " + START_TIMEOUT_SECONDS + "s", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;
@@ -213,29 +214,32 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     private void prepare(RecoveredLog recovered, LogListener listener) {
-        Optional<Marker> marker = recovered.markers().marker();
-        marker.ifPresent(m -> {
-            board.progress(m.position().index(), m.position().index());
-            listener.onMarker(
-                    m.position(), m.payload().duplicate(), recovered.segments().firstIndex());
+        Optional<StoredSnapshot> snapshot = recovered.snapshots().metadata();
+        snapshot.ifPresent(metadata -> {
+            publishedState.advanceIndexes(
+                    metadata.position().index(), metadata.position().index());
+            listener.onSnapshot(
+                    metadata.position(),
+                    metadata.payload().duplicate(),
+                    recovered.segments().firstIndex());
         });
         PayloadCache cache = new PayloadCache(settings.cacheBytes(), recovered.segments());
         DeferredObserver observer = new DeferredObserver();
         SegmentRaftStore raftStore = new SegmentRaftStore(
-                recovered.terms(), recovered.markers(), recovered.segments(), cache, observer, observer::fail);
+                recovered.terms(), recovered.snapshots(), recovered.segments(), cache, observer, observer::fail);
         RaftCore started = new RaftCore(
-                new RaftCore.Parts(
+                new RaftCore.Dependencies(
                         settings,
                         transport,
                         recovered.segments(),
-                        board,
+                        publishedState,
                         timings,
                         listener,
                         background,
                         random,
-                        this::stopped),
+                        this::onStopped),
                 raftStore,
-                recovered.restored());
+                recovered.toRestoredState());
         observer.core = started;
         store = raftStore;
         core = started;
@@ -247,11 +251,11 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         RaftCore core;
 
         private RaftCore core() {
-            RaftCore known = core;
-            if (known == null) {
+            RaftCore current = core;
+            if (current == null) {
                 throw new IllegalStateException("not started");
             }
-            return known;
+            return current;
         }
 
         void fail(Throwable cause) {
@@ -279,18 +283,19 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return appends.add(term, payload, closed.get() ? null : core);
     }
 
-    private void stopped(AppendException cause) {
+    private void onStopped(AppendException cause) {
         closed.set(true);
-        appends.fail(cause);
+        appends.failAll(cause);
     }
 
     @Override
     public CompletionStage<Long> readBarrier() {
         CompletableFuture<Long> barrier = new CompletableFuture<>();
-        return onThread(barrier, running -> running.readBarrier(barrier));
+        return runOnLogThread(barrier, running -> running.readBarrier(barrier));
     }
 
-    private <T> CompletionStage<T> onThread(CompletableFuture<T> future, java.util.function.Consumer<RaftCore> call) {
+    private <T> CompletionStage<T> runOnLogThread(
+            CompletableFuture<T> future, java.util.function.Consumer<RaftCore> call) {
         RaftCore running = core;
         if (running == null || closed.get()) {
             future.completeExceptionally(new AppendException(Reason.CLOSED, "the Raft log is not open"));
@@ -300,7 +305,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return future;
     }
 
-    private RaftCore core() {
+    private RaftCore requireCore() {
         RaftCore running = core;
         if (running == null) {
             throw new IllegalStateException("the Raft log was not started");
@@ -308,7 +313,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return running;
     }
 
-    private SegmentLog openSegments() {
+    private SegmentLog requireSegments() {
         SegmentLog opened = segments;
         if (opened == null) {
             throw new IllegalStateException("the Raft log was not started");
@@ -318,13 +323,14 @@ public final class RaftReplicatedLog implements ReplicatedLog {
 
     @Override
     public LogState state() {
-        SegmentLog opened = openSegments();
-        return board.state(opened.firstIndex(), opened.lastIndex());
+        SegmentLog opened = requireSegments();
+        return publishedState.state(opened.firstIndex(), opened.lastIndex());
     }
 
     @Override
     public LogCursor read(long fromIndex) {
-        return new SegmentCursor(openSegments(), board, fromIndex, damage -> core().damaged(damage));
+        return new SegmentCursor(requireSegments(), publishedState, fromIndex, damage -> requireCore()
+                .onDamaged(damage));
     }
 
     @Override
@@ -334,38 +340,38 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletionStage<Optional<LogStart>> newestStart() {
+    public CompletionStage<Optional<LogStart>> latestSnapshot() {
         CompletableFuture<Optional<LogStart>> future = new CompletableFuture<>();
-        return onThread(future, running -> {
+        return runOnLogThread(future, running -> {
             SegmentRaftStore opened = store;
-            future.complete(opened == null ? Optional.empty() : opened.newestStart());
+            future.complete(opened == null ? Optional.empty() : opened.latestSnapshot());
         });
     }
 
     @Override
-    public CompletionStage<LogStart> presentStart() {
+    public CompletionStage<LogStart> currentSnapshot() {
         CompletableFuture<LogStart> future = new CompletableFuture<>();
-        return onThread(future, running -> running.presentStart(future));
+        return runOnLogThread(future, running -> running.currentSnapshot(future));
     }
 
     @Override
-    public void releaseUpTo(long index) {
+    public void compact(long index) {
         SegmentRaftStore opened = store;
         if (opened != null && !closed.get()) {
-            transport.thread().execute(() -> core().release(opened, index));
+            transport.thread().execute(() -> requireCore().compact(opened, index));
         }
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(NodeId to, Duration timeout) {
         CompletableFuture<Void> future = new CompletableFuture<>();
-        return onThread(future, running -> running.transfer(to, timeout, future));
+        return runOnLogThread(future, running -> running.transferLeadership(to, timeout, future));
     }
 
     @Override
-    public CompletionStage<Members> change(MemberChange change) {
+    public CompletionStage<Members> changeMembers(MemberChange change) {
         CompletableFuture<Members> future = new CompletableFuture<>();
-        return onThread(future, running -> running.change(change, future));
+        return runOnLogThread(future, running -> running.changeMembers(change, future));
     }
 
     @Override
@@ -382,16 +388,16 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         closed.set(true);
         RaftCore running = core;
         if (running != null) {
-            CompletableFuture<Void> done = new CompletableFuture<>();
+            CompletableFuture<Void> completion = new CompletableFuture<>();
             try {
                 if (transport.thread().isCurrent()) {
                     running.close();
                 } else {
                     transport.thread().execute(() -> {
                         running.close();
-                        done.complete(null);
+                        completion.complete(null);
                     });
-                    done.get(CLOSE_SECONDS, TimeUnit.SECONDS);
+                    completion.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs MicroRaft's tasks in order on the log thread, and scales time so that one MicroRaft second equals one heartbeat.
  *
- * <p>MicroRaft submits every message and call to its executor as a task. {@link #inline} runs that task immediately, so
+ * <p>MicroRaft submits every message and call to its executor as a task. {@link #runInline} runs that task immediately, so
  * that conditions checked before the call still hold and the queue is bypassed. Tasks that this task submits are queued
  * as usual, because a leader's flush must run after everything queued before it.
  *
@@ -25,7 +25,7 @@ final class RaftThread implements RaftNodeExecutor {
     private final IntSupplier term;
     private final Runnable afterTask;
     private boolean inlineNext;
-    private @Nullable Runnable inlined;
+    private @Nullable Runnable inlineTask;
     private boolean stopped;
 
     /**
@@ -47,7 +47,7 @@ final class RaftThread implements RaftNodeExecutor {
     }
 
     /** Invokes {@code call}, which submits one task, and runs that task before returning. */
-    <T> T inline(Supplier<T> call) {
+    <T> T runInline(Supplier<T> call) {
         inlineNext = true;
         T result;
         try {
@@ -55,8 +55,8 @@ final class RaftThread implements RaftNodeExecutor {
         } finally {
             inlineNext = false;
         }
-        Runnable task = inlined;
-        inlined = null;
+        Runnable task = inlineTask;
+        inlineTask = null;
         if (task != null && !stopped) {
             task.run();
         }
@@ -67,7 +67,7 @@ final class RaftThread implements RaftNodeExecutor {
     public void execute(Runnable task) {
         if (inlineNext) {
             inlineNext = false;
-            inlined = task;
+            inlineTask = task;
         } else {
             thread.execute(() -> run(task));
         }
@@ -81,13 +81,13 @@ final class RaftThread implements RaftNodeExecutor {
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
         long nanos = (long) (unit.toNanos(delay) / 1e9 * heartbeatNanos);
-        Runnable due = task instanceof LeaderElectionTimeoutTask ? onlyInTerm(term.getAsInt(), task) : task;
-        thread.schedule(() -> run(due), Duration.ofNanos(nanos));
+        Runnable guarded = task instanceof LeaderElectionTimeoutTask ? onlyInTerm(term.getAsInt(), task) : task;
+        thread.schedule(() -> run(guarded), Duration.ofNanos(nanos));
     }
 
-    private Runnable onlyInTerm(int begun, Runnable task) {
+    private Runnable onlyInTerm(int scheduledTerm, Runnable task) {
         return () -> {
-            if (term.getAsInt() == begun) {
+            if (term.getAsInt() == scheduledTerm) {
                 task.run();
             }
         };

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadBarriers {
     private final LogThread thread;
     private final Supplier<CompletableFuture<Ordered<Object>>> query;
-    private List<CompletableFuture<Long>> running = new ArrayList<>();
+    private List<CompletableFuture<Long>> inFlight = new ArrayList<>();
     private List<CompletableFuture<Long>> waiting = new ArrayList<>();
     private boolean leading;
     private boolean ready;
@@ -36,7 +36,7 @@ final class ReadBarriers {
     void add(CompletableFuture<Long> barrier) {
         if (leading) {
             waiting.add(barrier);
-            later();
+            scheduleRound();
         } else {
             barrier.completeExceptionally(notLeader());
         }
@@ -46,24 +46,24 @@ final class ReadBarriers {
      * Updates this node's role. Barriers wait until the leader is ready, which means that it has committed an entry of
      * its own term.
      */
-    void role(boolean nowLeading, boolean nowReady) {
+    void onRoleChanged(boolean nowLeading, boolean nowReady) {
         leading = nowLeading;
         ready = nowReady;
         if (!leading) {
-            fail(notLeader());
+            failWaiting(notLeader());
         } else {
-            later();
+            scheduleRound();
         }
     }
 
     /** Fails all barriers, because the log is stopping and no round will complete. */
     void stop(AppendException cause) {
         leading = false;
-        running.forEach(barrier -> barrier.completeExceptionally(cause));
-        fail(cause);
+        inFlight.forEach(barrier -> barrier.completeExceptionally(cause));
+        failWaiting(cause);
     }
 
-    private void fail(AppendException cause) {
+    private void failWaiting(AppendException cause) {
         List<CompletableFuture<Long>> failed = waiting;
         waiting = new ArrayList<>();
         failed.forEach(barrier -> barrier.completeExceptionally(cause));
@@ -73,25 +73,25 @@ final class ReadBarriers {
      * Schedules the next round. It must not start immediately, because MicroRaft may be calling this class while it
      * completes a round.
      */
-    private void later() {
+    private void scheduleRound() {
         if (!waiting.isEmpty()) {
-            thread.execute(this::next);
+            thread.execute(this::startRound);
         }
     }
 
-    private void next() {
-        if (!leading || !ready || !running.isEmpty() || waiting.isEmpty()) {
+    private void startRound() {
+        if (!leading || !ready || !inFlight.isEmpty() || waiting.isEmpty()) {
             return;
         }
-        running = waiting;
+        inFlight = waiting;
         waiting = new ArrayList<>();
-        var unused = query.get().whenComplete(this::finished);
+        var unused = query.get().whenComplete(this::onRoundCompleted);
     }
 
-    private void finished(@Nullable Ordered<Object> result, @Nullable Throwable failure) {
-        List<CompletableFuture<Long>> done = running;
-        running = new ArrayList<>();
-        for (CompletableFuture<Long> barrier : done) {
+    private void onRoundCompleted(@Nullable Ordered<Object> result, @Nullable Throwable failure) {
+        List<CompletableFuture<Long>> completed = inFlight;
+        inFlight = new ArrayList<>();
+        for (CompletableFuture<Long> barrier : completed) {
             if (result != null) {
                 barrier.complete(result.getCommitIndex());
             } else {
@@ -99,7 +99,7 @@ final class ReadBarriers {
                         Reason.UNKNOWN, "no quorum answered the read barrier: " + FailureText.of(failure)));
             }
         }
-        later();
+        scheduleRound();
     }
 
     private static AppendException notLeader() {

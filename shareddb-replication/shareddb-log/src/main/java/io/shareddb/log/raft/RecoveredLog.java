@@ -14,9 +14,9 @@ import io.shareddb.log.Position;
 import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.Disk;
 import io.shareddb.log.segment.Location;
-import io.shareddb.log.segment.MarkerStore;
-import io.shareddb.log.segment.MarkerStore.Marker;
 import io.shareddb.log.segment.SegmentLog;
+import io.shareddb.log.segment.SnapshotMetadataStore;
+import io.shareddb.log.segment.SnapshotMetadataStore.StoredSnapshot;
 import io.shareddb.log.segment.TermStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,26 +31,31 @@ import org.slf4j.LoggerFactory;
  *
  * @param terms the store for the term and vote
  * @param state the content of {@code terms}
- * @param markers the store for the snapshot at which the log starts
+ * @param snapshots the store for the snapshot at which the log starts
  * @param segments the segment files
  * @param entries the entries of {@code segments}, without their payloads
  */
 record RecoveredLog(
-        TermStore terms, TermStore.State state, MarkerStore markers, SegmentLog segments, List<LogEntry> entries) {
+        TermStore terms,
+        TermStore.State state,
+        SnapshotMetadataStore snapshots,
+        SegmentLog segments,
+        List<LogEntry> entries) {
     private static final Logger log = LoggerFactory.getLogger(RecoveredLog.class);
 
     /**
      * Recovers the log from {@code disk}.
      *
-     * @param existing whether the log existed before, so that missing files mean data loss instead of a new log
+     * @param expectExisting whether the log existed before, so that missing files mean data loss instead of a new log
      * @throws LogCorruptException if part of the log is missing or damaged
      */
-    static RecoveredLog of(Disk disk, LogSettings settings, Executor background, boolean existing) throws IOException {
+    static RecoveredLog of(Disk disk, LogSettings settings, Executor background, boolean expectExisting)
+            throws IOException {
         TermStore terms = TermStore.open(disk);
-        MarkerStore markers = MarkerStore.open(disk);
-        TermStore.State state = identity(disk, settings, terms, markers, existing);
-        Position base = markers.marker().map(Marker::position).orElse(Position.START);
-        boolean replaced = markers.marker().map(Marker::replaced).orElse(false);
+        SnapshotMetadataStore snapshots = SnapshotMetadataStore.open(disk);
+        TermStore.State state = loadOrCreateState(disk, settings, terms, snapshots, expectExisting);
+        Position base = snapshots.metadata().map(StoredSnapshot::position).orElse(Position.START);
+        boolean replaced = snapshots.metadata().map(StoredSnapshot::reseeded).orElse(false);
         List<LogEntry> entries = new ArrayList<>();
         List<EntryData> data = new ArrayList<>();
         List<Location> locations = new ArrayList<>();
@@ -68,7 +73,7 @@ record RecoveredLog(
                     entries.add(restored.build());
                 });
         for (int i = 0; i < data.size(); i++) {
-            data.get(i).stored(opened, locations.get(i));
+            data.get(i).setLocation(opened, locations.get(i));
         }
         log.info(
                 "{} recovered its Raft log in {}: firstIndex={} lastIndex={} marker={} term={}",
@@ -78,20 +83,23 @@ record RecoveredLog(
                 opened.lastIndex(),
                 base.index(),
                 state.term());
-        return new RecoveredLog(terms, state, markers, opened, entries);
+        return new RecoveredLog(terms, state, snapshots, opened, entries);
     }
 
     /**
      * Returns the stored identity, term and vote. An existing log must belong to this node. If there is no log, this
      * method initializes one.
      */
-    static TermStore.State identity(
-            Disk disk, LogSettings settings, TermStore terms, MarkerStore markers, boolean existing)
+    static TermStore.State loadOrCreateState(
+            Disk disk, LogSettings settings, TermStore terms, SnapshotMetadataStore snapshots, boolean expectExisting)
             throws IOException {
-        Optional<TermStore.State> known = terms.state();
-        if (known.isEmpty()) {
-            boolean hasLog = existing
-                    || markers.marker().filter(marker -> !marker.replaced()).isPresent();
+        Optional<TermStore.State> stored = terms.state();
+        if (stored.isEmpty()) {
+            boolean hasLog = expectExisting
+                    || snapshots
+                            .metadata()
+                            .filter(snapshot -> !snapshot.reseeded())
+                            .isPresent();
             if (hasLog || disk.list().stream().anyMatch(name -> name.endsWith(".segment"))) {
                 throw new LogCorruptException("the Raft log in " + disk.describe()
                         + " has lost its term and vote: its file 'term' is missing");
@@ -106,7 +114,7 @@ record RecoveredLog(
                     Optional.empty()));
             return terms.state().orElseThrow();
         }
-        TermStore.State state = known.get();
+        TermStore.State state = stored.get();
         if (!state.cluster().equals(settings.cluster()) || !state.self().equals(settings.self())) {
             throw new IllegalStateException("the Raft log in " + disk.describe() + " belongs to node " + state.self()
                     + " of cluster '" + state.cluster() + "' (expected: node " + settings.self() + " of cluster '"
@@ -116,13 +124,13 @@ record RecoveredLog(
     }
 
     /** Converts the recovered state to MicroRaft's representation. */
-    RestoredRaftState restored() {
+    RestoredRaftState toRestoredState() {
         RaftModels models = new RaftModels();
-        Optional<Marker> marker = markers.marker();
+        Optional<StoredSnapshot> snapshot = snapshots.metadata();
         // This is the membership at the start of the log. MicroRaft applies later changes from the log, including
         // changes to this node's voting status.
-        List<NodeId> members = marker.map(Marker::members).orElse(state.members());
-        List<NodeId> voters = marker.map(Marker::voters).orElse(state.voters());
+        List<NodeId> members = snapshot.map(StoredSnapshot::members).orElse(state.members());
+        List<NodeId> voters = snapshot.map(StoredSnapshot::voters).orElse(state.voters());
         return new RestoredRaftState(
                 models.createRaftEndpointPersistentStateBuilder()
                         .setLocalEndpoint(new Endpoint(state.self()))
@@ -133,7 +141,7 @@ record RecoveredLog(
                         .setTerm((int) state.term())
                         .setVotedFor(state.vote().map(Endpoint::new).orElse(null))
                         .build(),
-                marker.map(RecoveredLog::snapshot).orElse(null),
+                snapshot.map(RecoveredLog::snapshot).orElse(null),
                 entries);
     }
 
@@ -149,17 +157,17 @@ record RecoveredLog(
         return ids.stream().<RaftEndpoint>map(Endpoint::new).toList();
     }
 
-    private static SnapshotEntry snapshot(Marker marker) {
-        RaftGroupMembersView view = members(marker.membersIndex(), marker.members(), marker.voters());
-        int term = (int) marker.position().term();
+    private static SnapshotEntry snapshot(StoredSnapshot snapshot) {
+        RaftGroupMembersView view = members(snapshot.membersIndex(), snapshot.members(), snapshot.voters());
+        int term = (int) snapshot.position().term();
         return new DefaultSnapshotEntryOrBuilder()
                 .setTerm(term)
-                .setIndex(marker.position().index())
+                .setIndex(snapshot.position().index())
                 .setGroupMembersView(view)
                 .setSnapshotChunks(List.of(new DefaultSnapshotChunkOrBuilder()
                         .setTerm(term)
-                        .setIndex(marker.position().index())
-                        .setOperation(marker.payload())
+                        .setIndex(snapshot.position().index())
+                        .setOperation(snapshot.payload())
                         .setSnapshotChunkIndex(0)
                         .setSnapshotChunkCount(1)
                         .setGroupMembersView(view)

@@ -21,7 +21,7 @@ final class ScaledClock extends Clock {
     private final LogThread thread;
     private final long heartbeatNanos;
     private final long startNanos;
-    private long skippedMillis;
+    private long offsetMillis;
 
     ScaledClock(LogThread thread, Duration heartbeat) {
         this.thread = thread;
@@ -30,18 +30,18 @@ final class ScaledClock extends Clock {
     }
 
     /** Rewinds the clock to exclude a period in which the log thread could not receive messages. */
-    void putBack(Duration ours) {
-        putForward(ours.negated());
+    void rewind(Duration realTime) {
+        advance(realTime.negated());
     }
 
-    void putForward(Duration ours) {
-        skippedMillis += Math.multiplyExact(ours.toNanos(), 1_000L) / heartbeatNanos;
+    void advance(Duration realTime) {
+        offsetMillis += Math.multiplyExact(realTime.toNanos(), 1_000L) / heartbeatNanos;
     }
 
     @Override
     public long millis() {
         double heartbeats = (double) (thread.nanoTime() - startNanos) / heartbeatNanos;
-        return START_MILLIS + skippedMillis + (long) (heartbeats * 1_000);
+        return START_MILLIS + offsetMillis + (long) (heartbeats * 1_000);
     }
 
     @Override

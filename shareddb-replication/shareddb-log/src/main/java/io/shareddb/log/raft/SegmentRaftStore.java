@@ -11,9 +11,9 @@ import io.shareddb.log.LogStart;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
-import io.shareddb.log.segment.MarkerStore;
-import io.shareddb.log.segment.MarkerStore.Marker;
 import io.shareddb.log.segment.SegmentLog;
+import io.shareddb.log.segment.SnapshotMetadataStore;
+import io.shareddb.log.segment.SnapshotMetadataStore.StoredSnapshot;
 import io.shareddb.log.segment.TermStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,18 +29,18 @@ import java.util.function.Consumer;
  * the node before it can acknowledge anything. Every later call fails too.
  */
 final class SegmentRaftStore implements RaftStore {
-    private interface Step {
+    private interface IoAction {
         void run() throws IOException;
     }
 
-    private final TermStore terms;
-    private final MarkerStore markers;
+    private final TermStore termStore;
+    private final SnapshotMetadataStore snapshotStore;
     private final SegmentLog segments;
     private final PayloadCache cache;
     private final SyncObserver observer;
     private final Consumer<Throwable> onFailure;
-    private long releasedUpTo;
-    private long memoryFrom;
+    private long compactionIndex;
+    private long firstIndexInMemory;
     private boolean failed;
 
     /** Callbacks before the write, after the write and after fsync. */
@@ -59,14 +59,14 @@ final class SegmentRaftStore implements RaftStore {
     }
 
     SegmentRaftStore(
-            TermStore terms,
-            MarkerStore markers,
+            TermStore termStore,
+            SnapshotMetadataStore snapshotStore,
             SegmentLog segments,
             PayloadCache cache,
             SyncObserver observer,
             Consumer<Throwable> onFailure) {
-        this.terms = terms;
-        this.markers = markers;
+        this.termStore = termStore;
+        this.snapshotStore = snapshotStore;
         this.segments = segments;
         this.cache = cache;
         this.observer = observer;
@@ -75,7 +75,7 @@ final class SegmentRaftStore implements RaftStore {
 
     @Override
     public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState local) throws IOException {
-        change(state -> new TermStore.State(
+        updateTermState(state -> new TermStore.State(
                 state.cluster(),
                 Endpoint.id(local.getLocalEndpoint()),
                 local.isVoting(),
@@ -87,7 +87,7 @@ final class SegmentRaftStore implements RaftStore {
 
     @Override
     public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) throws IOException {
-        change(state -> new TermStore.State(
+        updateTermState(state -> new TermStore.State(
                 state.cluster(),
                 state.self(),
                 state.voting(),
@@ -100,7 +100,7 @@ final class SegmentRaftStore implements RaftStore {
     @Override
     public void persistAndFlushTerm(RaftTermPersistentState term) throws IOException {
         RaftEndpoint vote = term.getVotedFor();
-        change(state -> new TermStore.State(
+        updateTermState(state -> new TermStore.State(
                 state.cluster(),
                 state.self(),
                 state.voting(),
@@ -111,26 +111,27 @@ final class SegmentRaftStore implements RaftStore {
     }
 
     /** Returns the latest stored snapshot, if there is one. */
-    Optional<LogStart> newestStart() {
-        return markers.marker()
+    Optional<LogStart> latestSnapshot() {
+        return snapshotStore
+                .metadata()
                 .map(marker -> new LogStart(
                         marker.position(),
                         new Members(marker.membersIndex(), marker.members(), marker.voters()),
                         marker.payload().asReadOnlyBuffer()));
     }
 
-    private void change(java.util.function.UnaryOperator<TermStore.State> change) throws IOException {
-        guard(() -> terms.save(change.apply(terms.state().orElseThrow())));
+    private void updateTermState(java.util.function.UnaryOperator<TermStore.State> change) throws IOException {
+        runOrFail(() -> termStore.save(change.apply(termStore.state().orElseThrow())));
     }
 
     @Override
     public void persistLogEntries(List<LogEntry> entries) throws IOException {
-        guard(() -> {
+        runOrFail(() -> {
             for (LogEntry entry : entries) {
                 ByteBuffer bytes = RaftEntry.bytes(entry);
                 var location = segments.append(entry.getIndex(), entry.getTerm(), RaftEntry.kind(entry), bytes);
                 if (entry.getOperation() instanceof EntryData data) {
-                    data.stored(segments, location);
+                    data.setLocation(segments, location);
                     cache.add(data);
                 }
             }
@@ -140,10 +141,10 @@ final class SegmentRaftStore implements RaftStore {
     /** Durably saves the snapshot metadata, which always fits in one chunk. */
     @Override
     public void persistSnapshotChunk(SnapshotChunk chunk) throws IOException {
-        guard(() -> {
+        runOrFail(() -> {
             segments.sync();
             RaftGroupMembersView members = chunk.getGroupMembersView();
-            markers.save(new Marker(
+            snapshotStore.save(new StoredSnapshot(
                     new Position(chunk.getTerm(), chunk.getIndex()),
                     false,
                     members.getLogIndex(),
@@ -155,7 +156,7 @@ final class SegmentRaftStore implements RaftStore {
 
     @Override
     public void truncateLogEntriesFrom(long index) throws IOException {
-        guard(() -> segments.truncateFrom(index));
+        runOrFail(() -> segments.truncateFrom(index));
     }
 
     /**
@@ -164,8 +165,8 @@ final class SegmentRaftStore implements RaftStore {
      */
     @Override
     public void truncateLogEntriesUntil(long index) throws IOException {
-        memoryFrom = index + 1;
-        guard(this::deleteReleased);
+        firstIndexInMemory = index + 1;
+        runOrFail(this::deleteObsoleteSegments);
     }
 
     @Override
@@ -175,7 +176,7 @@ final class SegmentRaftStore implements RaftStore {
 
     @Override
     public void flush() throws IOException {
-        guard(() -> {
+        runOrFail(() -> {
             observer.beforeWrite();
             segments.write();
             observer.afterWrite();
@@ -188,26 +189,26 @@ final class SegmentRaftStore implements RaftStore {
      * Records that the application no longer needs the segments that end at or before {@code index}, and deletes those
      * that it safely can.
      */
-    void release(long index) throws IOException {
-        releasedUpTo = Math.max(releasedUpTo, index);
-        guard(this::deleteReleased);
+    void compact(long index) throws IOException {
+        compactionIndex = Math.max(compactionIndex, index);
+        runOrFail(this::deleteObsoleteSegments);
     }
 
     /**
      * Deletes obsolete segments. Keeps the entries that are still referenced from memory and those that a restart must
      * replay.
      */
-    private void deleteReleased() throws IOException {
-        long marker = markers.marker().map(m -> m.position().index()).orElse(0L);
-        segments.deleteUpTo(Math.min(releasedUpTo, Math.min(marker, memoryFrom - 1)));
+    private void deleteObsoleteSegments() throws IOException {
+        long marker = snapshotStore.metadata().map(m -> m.position().index()).orElse(0L);
+        segments.deleteUpTo(Math.min(compactionIndex, Math.min(marker, firstIndexInMemory - 1)));
     }
 
-    private void guard(Step step) throws IOException {
+    private void runOrFail(IoAction action) throws IOException {
         if (failed) {
             throw new IOException("the disk of the Raft log failed earlier");
         }
         try {
-            step.run();
+            action.run();
         } catch (IOException | RuntimeException | Error e) { // An Error can be a failed buffer allocation.
             failed = true;
             onFailure.accept(e);

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  */
 public final class AtomicFile {
     /** The suffix of temporary files, which {@link SegmentLog} deletes when it opens. */
-    static final String TEMPORARY = ".temporary";
+    static final String TEMPORARY_SUFFIX = ".temporary";
 
     private static final int MAGIC = 0x53444241;
     private static final int HEADER_BYTES = 12;
@@ -69,19 +69,19 @@ public final class AtomicFile {
         bytes.putInt(MAGIC).putInt(0).putInt(content.remaining()).put(content.duplicate());
         bytes.flip();
         bytes.putInt(4, checksum(bytes.duplicate().position(8)));
-        String temporary = name + TEMPORARY;
+        String temporary = name + TEMPORARY_SUFFIX;
         try (LogFile file = disk.create(temporary, 0)) {
             file.write(bytes, 0);
             file.sync();
         }
         disk.rename(temporary, name);
-        disk.syncNames();
+        disk.syncDirectory();
     }
 
     /** Durably deletes the file. */
     public void delete() throws IOException {
         disk.delete(name);
-        disk.syncNames();
+        disk.syncDirectory();
     }
 
     private static int checksum(ByteBuffer bytes) {
@@ -90,7 +90,7 @@ public final class AtomicFile {
         return (int) checksum.getValue();
     }
 
-    private LogCorruptException corrupt(String why) {
-        return new LogCorruptException(disk.describe() + "/" + name + " is damaged: " + why);
+    private LogCorruptException corrupt(String reason) {
+        return new LogCorruptException(disk.describe() + "/" + name + " is damaged: " + reason);
     }
 }

@@ -35,9 +35,9 @@ final class ChannelFile implements LogFile {
 
     @Override
     public void write(ByteBuffer source, long offset) throws IOException {
-        long at = offset;
+        long position = offset;
         while (source.hasRemaining()) {
-            at += channel.write(source, at);
+            position += channel.write(source, position);
         }
     }
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A directory in the real file system, exclusively locked while it is open. Thread-safe. */
 public final class DirectoryDisk implements Disk {
-    private static final String LOCK = "lock";
-    private static final int ZEROS = 1 << 20;
+    private static final String LOCK_FILE = "lock";
+    private static final int ZERO_BUFFER_BYTES = 1 << 20;
 
     private final Path directory;
     private final FileChannel lockChannel;
@@ -38,12 +38,12 @@ public final class DirectoryDisk implements Disk {
     public static DirectoryDisk open(Path directory) throws IOException {
         Files.createDirectories(directory);
         FileChannel channel =
-                FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel.open(directory.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = tryLock(channel);
         if (lock == null) {
             channel.close();
-            throw new IOException("Raft log directory " + directory + " is in use by another process (its file '" + LOCK
-                    + "' is locked); give each node its own DATA_DIR");
+            throw new IOException("Raft log directory " + directory + " is in use by another process (its file '"
+                    + LOCK_FILE + "' is locked); give each node its own DATA_DIR");
         }
         return new DirectoryDisk(directory, channel, lock);
     }
@@ -60,7 +60,7 @@ public final class DirectoryDisk implements Disk {
     public List<String> list() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(path -> String.valueOf(path.getFileName()))
-                    .filter(name -> !name.equals(LOCK))
+                    .filter(name -> !name.equals(LOCK_FILE))
                     .sorted()
                     .toList();
         } catch (UncheckedIOException e) {
@@ -84,7 +84,7 @@ public final class DirectoryDisk implements Disk {
                 StandardOpenOption.TRUNCATE_EXISTING);
         try {
             // Write zeros instead of only reserving space, so that a later fdatasync has no metadata to commit.
-            ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS, Math.max(size, 1)));
+            ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZERO_BUFFER_BYTES, Math.max(size, 1)));
             for (long offset = 0; offset < size; ) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), size - offset));
                 offset += channel.write(zeros, offset);
@@ -111,7 +111,7 @@ public final class DirectoryDisk implements Disk {
     }
 
     @Override
-    public void syncNames() throws IOException {
+    public void syncDirectory() throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -7,7 +7,7 @@ import java.util.List;
  * A directory of a file system, with explicit crash semantics. Thread-safe.
  *
  * <p>Written data is durable after {@link LogFile#sync}. The creation, renaming or deletion of a file is durable after
- * {@link #syncNames}. Until then, a crash can keep a change, lose it, or keep only part of a write.
+ * {@link #syncDirectory}. Until then, a crash can keep a change, lose it, or keep only part of a write.
  */
 public interface Disk extends AutoCloseable {
     /** Returns the sorted names of all files. */
@@ -28,7 +28,7 @@ public interface Disk extends AutoCloseable {
     void delete(String name) throws IOException;
 
     /** Makes all earlier creations, renames and deletions durable. */
-    void syncNames() throws IOException;
+    void syncDirectory() throws IOException;
 
     /** Returns the location of the directory, for use in messages. */
     String describe();

@@ -17,7 +17,7 @@ import java.util.Optional;
  * </pre>
  */
 final class NewestSegment {
-    static final String NAME = "newest";
+    static final String FILE_NAME = "newest";
 
     private static final short VERSION = 1;
     private static final int BYTES = 18;
@@ -46,11 +46,11 @@ final class NewestSegment {
      * @throws LogCorruptException if the file is corrupt
      */
     static NewestSegment open(Disk disk) throws IOException {
-        AtomicFile file = new AtomicFile(disk, NAME);
+        AtomicFile file = new AtomicFile(disk, FILE_NAME);
         Optional<ByteBuffer> content = file.read();
         if (content.isPresent()
                 && (content.get().remaining() != BYTES || content.get().getShort(0) != VERSION)) {
-            throw new LogCorruptException(disk.describe() + "/" + NAME + " has an unsupported format");
+            throw new LogCorruptException(disk.describe() + "/" + FILE_NAME + " has an unsupported format");
         }
         return new NewestSegment(file, content.map(in -> new State(in.getLong(2), in.getLong(10))));
     }
@@ -61,15 +61,15 @@ final class NewestSegment {
     }
 
     /** Durably saves the state, unless it is unchanged. */
-    void save(State changed) throws IOException {
-        if (state.filter(changed::equals).isPresent()) {
+    void save(State updated) throws IOException {
+        if (state.filter(updated::equals).isPresent()) {
             return;
         }
         file.write(ByteBuffer.allocate(BYTES)
                 .putShort(VERSION)
-                .putLong(changed.firstIndex())
-                .putLong(changed.bytes())
+                .putLong(updated.firstIndex())
+                .putLong(updated.bytes())
                 .flip());
-        state = Optional.of(changed);
+        state = Optional.of(updated);
     }
 }

@@ -22,7 +22,7 @@ final class ReadHandles implements AutoCloseable {
      * The open files by name, least recently used first. The map's lock protects that order. Reads run outside the
      * lock.
      */
-    private final Map<String, LogFile> open = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, LogFile> openFiles = new LinkedHashMap<>(16, 0.75f, true);
 
     ReadHandles(Disk disk) {
         this.disk = disk;
@@ -31,13 +31,13 @@ final class ReadHandles implements AutoCloseable {
     int read(String name, ByteBuffer target, long offset) throws IOException {
         int start = target.position();
         for (int attempt = 0; ; attempt++) {
-            LogFile file = handle(name);
+            LogFile file = getOrOpen(name);
             try {
                 return file.read(target, offset);
             } catch (ClosedChannelException e) {
                 // Retry if the file was just evicted, or closed because another reader was interrupted. An interrupt of
                 // this thread is reported to the caller.
-                drop(name, file);
+                evict(name, file);
                 target.position(start);
                 if (attempt == 3 || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -46,14 +46,14 @@ final class ReadHandles implements AutoCloseable {
         }
     }
 
-    private LogFile handle(String name) throws IOException {
-        synchronized (open) {
-            LogFile file = open.get(name);
+    private LogFile getOrOpen(String name) throws IOException {
+        synchronized (openFiles) {
+            LogFile file = openFiles.get(name);
             if (file == null) {
                 file = disk.open(name);
-                open.put(name, file);
-                if (open.size() > MAX_OPEN) {
-                    Iterator<LogFile> eldest = open.values().iterator();
+                openFiles.put(name, file);
+                if (openFiles.size() > MAX_OPEN) {
+                    Iterator<LogFile> eldest = openFiles.values().iterator();
                     LogFile evicted = eldest.next();
                     eldest.remove();
                     evicted.close();
@@ -64,15 +64,15 @@ final class ReadHandles implements AutoCloseable {
     }
 
     /** Closes the file of that name, if it is open. */
-    void drop(String name) throws IOException {
-        drop(name, null);
+    void evict(String name) throws IOException {
+        evict(name, null);
     }
 
-    private void drop(String name, @Nullable LogFile only) throws IOException {
-        synchronized (open) {
-            LogFile file = open.get(name);
-            if (file != null && (only == null || only == file)) {
-                open.remove(name);
+    private void evict(String name, @Nullable LogFile expected) throws IOException {
+        synchronized (openFiles) {
+            LogFile file = openFiles.get(name);
+            if (file != null && (expected == null || expected == file)) {
+                openFiles.remove(name);
                 file.close();
             }
         }
@@ -80,11 +80,11 @@ final class ReadHandles implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        synchronized (open) {
-            for (LogFile file : open.values()) {
+        synchronized (openFiles) {
+            for (LogFile file : openFiles.values()) {
                 file.close();
             }
-            open.clear();
+            openFiles.clear();
         }
     }
 }

@@ -26,13 +26,13 @@ final class RecordFormat {
     static final int MAX_PAYLOAD_BYTES = 4 << 20;
     static final int MAGIC = 0x53444252;
 
-    private static final int CHECKSUM = 4;
-    private static final int LENGTH = 8;
-    private static final int KIND = 12;
-    private static final int INDEX = 16;
-    private static final int TERM = 24;
-    private static final int DURABLE = 32;
-    private static final int PREVIOUS = 40;
+    private static final int CHECKSUM_OFFSET = 4;
+    private static final int LENGTH_OFFSET = 8;
+    private static final int KIND_OFFSET = 12;
+    private static final int INDEX_OFFSET = 16;
+    private static final int TERM_OFFSET = 24;
+    private static final int DURABLE_INDEX_OFFSET = 32;
+    private static final int PREVIOUS_CHECKSUM_OFFSET = 40;
 
     /** The decoded header of a record. */
     record Header(int checksum, int length, int kind, long index, long term, long durableIndex, int previousChecksum) {
@@ -65,8 +65,8 @@ final class RecordFormat {
         out.putLong(durableIndex).putInt(previousChecksum).putInt(0);
         out.put(payload.duplicate());
         int end = out.position();
-        int checksum = checksum(out.duplicate().limit(end).position(start + LENGTH));
-        out.putInt(start + CHECKSUM, checksum);
+        int checksum = checksum(out.duplicate().limit(end).position(start + LENGTH_OFFSET));
+        out.putInt(start + CHECKSUM_OFFSET, checksum);
         while (out.position() < start + totalBytes(length)) {
             out.put((byte) 0);
         }
@@ -77,10 +77,10 @@ final class RecordFormat {
      * Decodes the header at {@code offset}, or returns null if no record starts there. The buffer must contain the
      * complete header. Does not verify the checksum.
      */
-    static @Nullable Header header(ByteBuffer bytes, int offset) {
-        int length = bytes.getInt(offset + LENGTH);
-        int kind = bytes.getInt(offset + KIND);
-        long index = bytes.getLong(offset + INDEX);
+    static @Nullable Header readHeader(ByteBuffer bytes, int offset) {
+        int length = bytes.getInt(offset + LENGTH_OFFSET);
+        int kind = bytes.getInt(offset + KIND_OFFSET);
+        long index = bytes.getLong(offset + INDEX_OFFSET);
         if (bytes.getInt(offset) != MAGIC
                 || length < 0
                 || length > MAX_PAYLOAD_BYTES
@@ -89,22 +89,22 @@ final class RecordFormat {
             return null;
         }
         return new Header(
-                bytes.getInt(offset + CHECKSUM),
+                bytes.getInt(offset + CHECKSUM_OFFSET),
                 length,
                 kind,
                 index,
-                bytes.getLong(offset + TERM),
-                bytes.getLong(offset + DURABLE),
-                bytes.getInt(offset + PREVIOUS));
+                bytes.getLong(offset + TERM_OFFSET),
+                bytes.getLong(offset + DURABLE_INDEX_OFFSET),
+                bytes.getInt(offset + PREVIOUS_CHECKSUM_OFFSET));
     }
 
     /**
      * Returns whether the checksum of the record at {@code offset} is valid. The buffer must contain the complete
      * record.
      */
-    static boolean intact(ByteBuffer bytes, int offset, Header header) {
+    static boolean isIntact(ByteBuffer bytes, int offset, Header header) {
         int end = offset + HEADER_BYTES + header.length();
-        return checksum(bytes.duplicate().limit(end).position(offset + LENGTH)) == header.checksum();
+        return checksum(bytes.duplicate().limit(end).position(offset + LENGTH_OFFSET)) == header.checksum();
     }
 
     private static int checksum(ByteBuffer bytes) {

@@ -30,8 +30,8 @@ final class RecordScanner {
         return offset;
     }
 
-    void seek(long to) {
-        offset = to;
+    void seek(long newOffset) {
+        offset = newOffset;
     }
 
     /**
@@ -42,17 +42,17 @@ final class RecordScanner {
         if (!load(RecordFormat.HEADER_BYTES, end)) {
             return null;
         }
-        RecordFormat.Header header = RecordFormat.header(chunk, at());
+        RecordFormat.Header header = RecordFormat.readHeader(chunk, offsetInChunk());
         if (header == null || !load(header.totalBytes(), end)) {
             return null;
         }
-        return RecordFormat.intact(chunk, at(), header) ? header : null;
+        return RecordFormat.isIntact(chunk, offsetInChunk(), header) ? header : null;
     }
 
     /** Returns a copy of the payload of the record that {@link #peek} just returned. */
     ByteBuffer payload(RecordFormat.Header header) {
         byte[] bytes = new byte[header.length()];
-        chunk.get(at() + RecordFormat.HEADER_BYTES, bytes);
+        chunk.get(offsetInChunk() + RecordFormat.HEADER_BYTES, bytes);
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     }
 
@@ -61,7 +61,7 @@ final class RecordScanner {
         offset += header.totalBytes();
     }
 
-    private int at() {
+    private int offsetInChunk() {
         return (int) (offset - chunkOffset);
     }
 

@@ -4,5 +4,5 @@ package io.shareddb.log.segment;
 @FunctionalInterface
 public interface RecordVisitor {
     /** Receives one record and its location on disk. */
-    void record(LogRecord entry, Location location);
+    void visit(LogRecord entry, Location location);
 }

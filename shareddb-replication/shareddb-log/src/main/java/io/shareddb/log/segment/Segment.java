@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One segment file. Only the log thread modifies it. Reader threads also access {@link #writtenEnd} and
- * {@link #sparse}.
+ * {@link #sparseIndex}.
  */
 final class Segment {
     private static final String SUFFIX = ".segment";
@@ -18,13 +18,13 @@ final class Segment {
     volatile int writtenEnd;
 
     /** Null until first use, when it is built by scanning the file. */
-    volatile @Nullable SparseIndex sparse;
+    volatile @Nullable SparseIndex sparseIndex;
 
-    Segment(SegmentHeader header, int writtenEnd, @Nullable SparseIndex sparse) {
+    Segment(SegmentHeader header, int writtenEnd, @Nullable SparseIndex sparseIndex) {
         this.header = header;
         this.name = name(header.firstIndex());
         this.writtenEnd = writtenEnd;
-        this.sparse = sparse;
+        this.sparseIndex = sparseIndex;
     }
 
     long firstIndex() {

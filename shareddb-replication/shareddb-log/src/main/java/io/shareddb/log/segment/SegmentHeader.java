@@ -26,9 +26,9 @@ record SegmentHeader(long firstIndex, long previousTerm, int previousChecksum) {
 
     private static final long MAGIC = 0x5344425345474d54L;
     private static final int VERSION = 1;
-    private static final int CHECKED_FROM = 16;
+    private static final int CHECKSUMMED_FROM_OFFSET = 16;
 
-    ByteBuffer bytes() {
+    ByteBuffer encode() {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.putLong(MAGIC).putInt(VERSION).putInt(0).putLong(firstIndex).putLong(previousTerm);
         bytes.putInt(previousChecksum);
@@ -50,7 +50,7 @@ record SegmentHeader(long firstIndex, long previousTerm, int previousChecksum) {
 
     private static int checksum(ByteBuffer bytes) {
         CRC32C checksum = new CRC32C();
-        checksum.update(bytes.duplicate().limit(BYTES).position(CHECKED_FROM));
+        checksum.update(bytes.duplicate().limit(BYTES).position(CHECKSUMMED_FROM_OFFSET));
         return (int) checksum.getValue();
     }
 }

@@ -33,7 +33,7 @@ public final class SegmentLog implements AutoCloseable {
 
     private final Disk disk;
     private final ReadHandles handles;
-    private final SegmentPreparer preparer;
+    private final SegmentPreallocator preallocator;
     private final NewestSegment newest;
     private final int segmentBytes;
 
@@ -44,8 +44,8 @@ public final class SegmentLog implements AutoCloseable {
     private LogFile activeFile;
     private ByteBuffer buffer;
     private int bufferOffset;
-    private boolean madeAhead; // Whether the active file was preallocated.
-    private int usualWriteBytes; // A moving average of the last few writes.
+    private boolean preallocated; // Whether the active file was preallocated.
+    private int averageWriteBytes; // A moving average of the last few writes.
     private long lastTerm;
     private int lastChecksum;
     private boolean failed;
@@ -53,17 +53,17 @@ public final class SegmentLog implements AutoCloseable {
     private volatile long writtenIndex;
     private volatile long durableIndex;
 
-    SegmentLog(Disk disk, int segmentBytes, SegmentPreparer preparer, SegmentRecovery.Recovered recovered)
+    SegmentLog(Disk disk, int segmentBytes, SegmentPreallocator preallocator, SegmentRecovery.Recovered recovered)
             throws IOException {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
-        this.preparer = preparer;
+        this.preallocator = preallocator;
         this.newest = recovered.newest();
         this.handles = recovered.handles();
         this.segments = recovered.segments();
         this.active = recovered.active();
         this.activeFile = recovered.activeFile();
-        this.madeAhead = activeFile.size() >= segmentBytes;
+        this.preallocated = activeFile.size() >= segmentBytes;
         this.buffer = ByteBuffer.allocateDirect(Math.min(segmentBytes, MAX_INITIAL_BUFFER_BYTES));
         this.bufferOffset = active.writtenEnd;
         this.lastIndex = recovered.lastIndex();
@@ -79,19 +79,19 @@ public final class SegmentLog implements AutoCloseable {
      * @param segmentBytes the size of a segment file, 1 KB to 1 GB; a larger record gets its own file
      * @param background preallocates the next segment file
      * @param base the latest position that is known to be durable; an empty log starts after it
-     * @param replaced whether {@code base} comes from a reseed; if so, a log that ends before it is obsolete and is
+     * @param reseeded whether {@code base} comes from a reseed; if so, a log that ends before it is obsolete and is
      *     deleted
      * @throws LogCorruptException if the log has any damage other than a torn tail
      */
     public static SegmentLog open(
-            Disk disk, int segmentBytes, Executor background, Position base, boolean replaced, RecordVisitor visitor)
+            Disk disk, int segmentBytes, Executor background, Position base, boolean reseeded, RecordVisitor visitor)
             throws IOException {
         if (segmentBytes < 1 << 10 || segmentBytes > 1 << 30) {
             throw new IllegalArgumentException("segmentBytes: " + segmentBytes + " (expected: 1 KB to 1 GB)");
         }
-        SegmentPreparer preparer = new SegmentPreparer(disk, segmentBytes, background);
+        SegmentPreallocator preparer = new SegmentPreallocator(disk, segmentBytes, background);
         return new SegmentLog(
-                disk, segmentBytes, preparer, new SegmentRecovery(disk, preparer, base, replaced, visitor).recover());
+                disk, segmentBytes, preparer, new SegmentRecovery(disk, preparer, base, reseeded, visitor).recover());
     }
 
     /**
@@ -111,18 +111,18 @@ public final class SegmentLog implements AutoCloseable {
             throw new IllegalArgumentException("append: " + payload.remaining() + " bytes of kind " + kind
                     + " (expected: at most " + RecordFormat.MAX_PAYLOAD_BYTES + ", 0 to 255)");
         }
-        int total = RecordFormat.totalBytes(payload.remaining());
+        int recordBytes = RecordFormat.totalBytes(payload.remaining());
         int offset = bufferOffset + buffer.position();
-        boolean full = offset + total > segmentBytes || (!madeAhead && preparer.isReady());
+        boolean full = offset + recordBytes > segmentBytes || (!preallocated && preallocator.isReady());
         if (full && offset > SegmentHeader.BYTES) {
             roll();
             offset = bufferOffset;
         }
-        reserve(total);
+        reserve(recordBytes);
         lastChecksum = RecordFormat.write(buffer, index, term, kind, durableIndex, lastChecksum, payload);
         lastIndex = index;
         lastTerm = term;
-        sparse(active).add(index, offset);
+        sparseIndex(active).add(index, offset);
         return new Location(active.firstIndex(), offset, payload.remaining());
     }
 
@@ -147,15 +147,15 @@ public final class SegmentLog implements AutoCloseable {
             activeFile.write(buffer, bufferOffset);
             buffer.clear();
             bufferOffset += bytes;
-            usualWriteBytes += (bytes - usualWriteBytes) / 8;
+            averageWriteBytes += (bytes - averageWriteBytes) / 8;
         } catch (IOException e) {
             failed = true;
             throw e;
         }
         active.writtenEnd = bufferOffset;
         writtenIndex = lastIndex;
-        if (usualWriteBytes < LARGE_WRITE_BYTES && (!madeAhead || bufferOffset > segmentBytes / 2)) {
-            preparer.prepare();
+        if (averageWriteBytes < LARGE_WRITE_BYTES && (!preallocated || bufferOffset > segmentBytes / 2)) {
+            preallocator.requestPreallocation();
         }
     }
 
@@ -186,9 +186,9 @@ public final class SegmentLog implements AutoCloseable {
     }
 
     private void startSegment(SegmentHeader header) throws IOException {
-        activeFile = preparer.start(header, false);
+        activeFile = preallocator.createSegment(header, false);
         long size = activeFile.size();
-        madeAhead = size >= segmentBytes;
+        preallocated = size >= segmentBytes;
         newest.save(new NewestSegment.State(header.firstIndex(), size));
         active = new Segment(header, SegmentHeader.BYTES, new SparseIndex());
         bufferOffset = SegmentHeader.BYTES;
@@ -207,7 +207,7 @@ public final class SegmentLog implements AutoCloseable {
         }
         write();
         try {
-            cut(index);
+            truncate(index);
         } catch (IOException e) {
             failed = true;
             throw e;
@@ -215,17 +215,18 @@ public final class SegmentLog implements AutoCloseable {
     }
 
     /** Truncates from the end and makes each step durable, so that a crash leaves a prefix of the old log. */
-    private void cut(long index) throws IOException {
+    private void truncate(long index) throws IOException {
         activeFile.close();
         durableIndex = Math.min(durableIndex, index - 1);
-        Map.Entry<Long, Segment> left = segments.lowerEntry(index);
-        newest.save(left == null ? NewestSegment.State.NONE : new NewestSegment.State(left.getKey(), 0));
+        Map.Entry<Long, Segment> lastRetained = segments.lowerEntry(index);
+        newest.save(
+                lastRetained == null ? NewestSegment.State.NONE : new NewestSegment.State(lastRetained.getKey(), 0));
         Segment last = segments.lastEntry().getValue();
         while (last.firstIndex() >= index) {
             segments.remove(last.firstIndex());
-            handles.drop(last.name);
+            handles.evict(last.name);
             disk.delete(last.name);
-            disk.syncNames();
+            disk.syncDirectory();
             lastTerm = last.header.previousTerm();
             lastChecksum = last.header.previousChecksum();
             if (last.firstIndex() == index) {
@@ -234,7 +235,7 @@ public final class SegmentLog implements AutoCloseable {
             last = segments.lastEntry().getValue();
         }
         if (last.firstIndex() < index) {
-            cut(last, index);
+            truncate(last, index);
         }
         lastIndex = index - 1;
         writtenIndex = lastIndex;
@@ -242,26 +243,26 @@ public final class SegmentLog implements AutoCloseable {
         startSegment(new SegmentHeader(index, lastTerm, lastChecksum));
     }
 
-    private void cut(Segment segment, long index) throws IOException {
-        RecordScanner scanner = scanner(segment, sparse(segment).floor(index - 1));
-        RecordFormat.Header before = scanner.peek(segment.writtenEnd);
-        while (before != null && before.index() < index - 1) {
-            scanner.skip(before);
-            before = scanner.peek(segment.writtenEnd);
+    private void truncate(Segment segment, long index) throws IOException {
+        RecordScanner scanner = scanner(segment, sparseIndex(segment).floorOffset(index - 1));
+        RecordFormat.Header previous = scanner.peek(segment.writtenEnd);
+        while (previous != null && previous.index() < index - 1) {
+            scanner.skip(previous);
+            previous = scanner.peek(segment.writtenEnd);
         }
-        if (before == null || before.index() != index - 1) {
+        if (previous == null || previous.index() != index - 1) {
             throw new LogCorruptException("cannot truncate from entry " + index + ": entry " + (index - 1)
                     + " is missing from " + describe(segment));
         }
-        scanner.skip(before);
+        scanner.skip(previous);
         try (LogFile file = disk.open(segment.name)) {
             file.truncate(scanner.offset());
             file.sync();
         }
         segment.writtenEnd = (int) scanner.offset();
-        sparse(segment).cut(index);
-        lastTerm = before.term();
-        lastChecksum = before.checksum();
+        sparseIndex(segment).truncateFrom(index);
+        lastTerm = previous.term();
+        lastChecksum = previous.checksum();
     }
 
     /** Deletes the segments that contain no record after {@code index}. Always keeps the newest segment. */
@@ -275,12 +276,12 @@ public final class SegmentLog implements AutoCloseable {
                 break;
             }
             segments.remove(first.getKey());
-            handles.drop(first.getValue().name);
+            handles.evict(first.getValue().name);
             disk.delete(first.getValue().name);
             deleted = true;
         }
         if (deleted) {
-            disk.syncNames();
+            disk.syncDirectory();
         }
     }
 
@@ -346,12 +347,12 @@ public final class SegmentLog implements AutoCloseable {
         String name = Segment.name(location.segment());
         ByteBuffer bytes = ByteBuffer.allocate(RecordFormat.totalBytes(location.length()));
         int count = handles.read(name, bytes, location.offset());
-        RecordFormat.Header header = count < bytes.capacity() ? null : RecordFormat.header(bytes, 0);
+        RecordFormat.Header header = count < bytes.capacity() ? null : RecordFormat.readHeader(bytes, 0);
         if (header == null
                 || header.index() != index
                 || header.term() != term
                 || header.length() != location.length()
-                || !RecordFormat.intact(bytes, 0, header)) {
+                || !RecordFormat.isIntact(bytes, 0, header)) {
             throw new LogCorruptException("entry " + index + " of term " + term + " is not at offset "
                     + location.offset() + " of " + disk.describe() + "/" + name);
         }
@@ -384,14 +385,16 @@ public final class SegmentLog implements AutoCloseable {
 
     private RecordScanner scanner(Segment segment, long offset) {
         return new RecordScanner(
-                (target, at) -> handles.read(segment.name, target, at), offset, Math.min(segmentBytes, 256 << 10));
+                (target, position) -> handles.read(segment.name, target, position),
+                offset,
+                Math.min(segmentBytes, 256 << 10));
     }
 
     /** Returns the segment's sparse index. The first call builds the index by scanning the whole file. */
-    SparseIndex sparse(Segment segment) throws IOException {
-        SparseIndex known = segment.sparse;
-        if (known != null) {
-            return known;
+    SparseIndex sparseIndex(Segment segment) throws IOException {
+        SparseIndex cached = segment.sparseIndex;
+        if (cached != null) {
+            return cached;
         }
         SparseIndex built = new SparseIndex();
         Long next = segments.higherKey(segment.firstIndex());
@@ -405,7 +408,7 @@ public final class SegmentLog implements AutoCloseable {
             built.add(index, (int) scanner.offset());
             scanner.skip(header);
         }
-        segment.sparse = built;
+        segment.sparseIndex = built;
         return built;
     }
 
@@ -414,6 +417,6 @@ public final class SegmentLog implements AutoCloseable {
     public void close() throws IOException {
         handles.close();
         activeFile.close();
-        preparer.close();
+        preallocator.close();
     }
 }

@@ -18,10 +18,10 @@ public final class SegmentReader {
     private @Nullable Segment segment;
     private @Nullable RecordScanner scanner;
 
-    SegmentReader(SegmentLog log, long fromIndex, boolean single) {
+    SegmentReader(SegmentLog log, long fromIndex, boolean singleRecord) {
         this.log = log;
         this.nextIndex = fromIndex;
-        this.chunkBytes = single ? 4 << 10 : Math.min(CHUNK_BYTES, log.segmentBytes());
+        this.chunkBytes = singleRecord ? 4 << 10 : Math.min(CHUNK_BYTES, log.segmentBytes());
     }
 
     /** Returns the index of the record that {@link #next} will return. */
@@ -46,7 +46,7 @@ public final class SegmentReader {
         } catch (IOException e) {
             Segment current = log.segmentOf(nextIndex);
             if (current == null) {
-                throw deleted(e); // The segment was deleted during the read.
+                throw deletedException(e); // The segment was deleted during the read.
             }
             if (!(e instanceof NoSuchFileException || e instanceof EOFException)) {
                 throw e; // An error such as "too many open files" does not indicate corruption.
@@ -59,37 +59,39 @@ public final class SegmentReader {
     private LogRecord readNext() throws IOException {
         Segment current = log.segmentOf(nextIndex);
         if (current == null) {
-            throw deleted(null);
+            throw deletedException(null);
         }
-        RecordScanner scan = scanner;
-        if (scan == null || current != segment) {
-            scan = new RecordScanner(
+        RecordScanner currentScanner = scanner;
+        if (currentScanner == null || current != segment) {
+            currentScanner = new RecordScanner(
                     (target, offset) -> log.handles().read(current.name, target, offset),
-                    log.sparse(current).floor(nextIndex),
+                    log.sparseIndex(current).floorOffset(nextIndex),
                     chunkBytes);
-            scanner = scan;
+            scanner = currentScanner;
             segment = current;
         }
         while (true) {
-            RecordFormat.Header header = scan.peek(current.writtenEnd);
+            RecordFormat.Header header = currentScanner.peek(current.writtenEnd);
             if (header == null || header.index() > nextIndex) {
-                throw new LogCorruptException("cannot read entry " + nextIndex + " at offset " + scan.offset() + " of "
-                        + log.describe(current) + ": "
-                        + (header == null
-                                ? "no intact record at that offset"
-                                : "found entry " + header.index() + " instead"));
+                throw new LogCorruptException(
+                        "cannot read entry " + nextIndex + " at offset " + currentScanner.offset() + " of "
+                                + log.describe(current) + ": "
+                                + (header == null
+                                        ? "no intact record at that offset"
+                                        : "found entry " + header.index() + " instead"));
             }
             if (header.index() == nextIndex) {
-                LogRecord entry = new LogRecord(header.index(), header.term(), header.kind(), scan.payload(header));
-                scan.skip(header);
+                LogRecord entry =
+                        new LogRecord(header.index(), header.term(), header.kind(), currentScanner.payload(header));
+                currentScanner.skip(header);
                 nextIndex++;
                 return entry;
             }
-            scan.skip(header);
+            currentScanner.skip(header);
         }
     }
 
-    private IllegalStateException deleted(@Nullable Throwable cause) {
+    private IllegalStateException deletedException(@Nullable Throwable cause) {
         return new IllegalStateException(
                 "entry " + nextIndex + " was deleted; the Raft log starts at " + log.firstIndex(), cause);
     }

@@ -44,9 +44,9 @@ final class SegmentRecovery {
             int lastChecksum) {}
 
     private final Disk disk;
-    private final SegmentPreparer preparer;
+    private final SegmentPreallocator preallocator;
     private final Position base;
-    private final boolean replaced;
+    private final boolean reseeded;
     private final RecordVisitor visitor;
     private final NewestSegment newest;
     private final ReadHandles handles;
@@ -55,12 +55,12 @@ final class SegmentRecovery {
     private long lastTerm;
     private int lastChecksum;
 
-    SegmentRecovery(Disk disk, SegmentPreparer preparer, Position base, boolean replaced, RecordVisitor visitor)
+    SegmentRecovery(Disk disk, SegmentPreallocator preallocator, Position base, boolean reseeded, RecordVisitor visitor)
             throws IOException {
         this.disk = disk;
-        this.preparer = preparer;
+        this.preallocator = preallocator;
         this.base = base;
-        this.replaced = replaced;
+        this.reseeded = reseeded;
         this.visitor = visitor;
         this.newest = NewestSegment.open(disk);
         this.handles = new ReadHandles(disk);
@@ -70,24 +70,24 @@ final class SegmentRecovery {
 
     Recovered recover() throws IOException {
         // A killed process can leave unsynced changes that a machine crash would still lose. Make them durable first.
-        disk.syncNames();
-        List<Long> firsts = new ArrayList<>();
+        disk.syncDirectory();
+        List<Long> firstIndexes = new ArrayList<>();
         for (String name : disk.list()) {
             OptionalLong first = Segment.firstIndex(name);
-            if (name.endsWith(AtomicFile.TEMPORARY)) {
+            if (name.endsWith(AtomicFile.TEMPORARY_SUFFIX)) {
                 disk.delete(name);
             } else if (first.isPresent()) {
-                firsts.add(first.getAsLong());
+                firstIndexes.add(first.getAsLong());
             }
         }
-        checkNewest(firsts);
-        boolean tailClean = firsts.isEmpty() || read(firsts);
-        if (!firsts.isEmpty() && lastIndex < base.index()) {
-            if (!replaced) {
+        checkNewest(firstIndexes);
+        boolean tailClean = firstIndexes.isEmpty() || read(firstIndexes);
+        if (!firstIndexes.isEmpty() && lastIndex < base.index()) {
+            if (!reseeded) {
                 throw new LogCorruptException("the Raft log in " + disk.describe() + " ends at entry " + lastIndex
                         + ", but was on disk up to entry " + base.index());
             }
-            erase();
+            deleteAllSegments();
             tailClean = true;
         }
         Segment last = segments.isEmpty() ? null : segments.lastEntry().getValue();
@@ -98,27 +98,27 @@ final class SegmentRecovery {
             return new Recovered(newest, handles, segments, last, file, lastIndex, lastTerm, lastChecksum);
         }
         SegmentHeader header = new SegmentHeader(lastIndex + 1, lastTerm, lastChecksum);
-        LogFile file = preparer.start(header, true);
+        LogFile file = preallocator.createSegment(header, true);
         newest.save(new NewestSegment.State(header.firstIndex(), file.size()));
-        Segment fresh = new Segment(header, SegmentHeader.BYTES, new SparseIndex());
-        segments.put(fresh.firstIndex(), fresh);
-        return new Recovered(newest, handles, segments, fresh, file, lastIndex, lastTerm, lastChecksum);
+        Segment newSegment = new Segment(header, SegmentHeader.BYTES, new SparseIndex());
+        segments.put(newSegment.firstIndex(), newSegment);
+        return new Recovered(newest, handles, segments, newSegment, file, lastIndex, lastTerm, lastChecksum);
     }
 
     /** Verifies that the segment last recorded as the newest exists and has at least the recorded length. */
-    private void checkNewest(List<Long> firsts) throws IOException {
-        NewestSegment.State known = newest.state().orElse(NewestSegment.State.NONE);
-        if (known.firstIndex() == 0) {
+    private void checkNewest(List<Long> firstIndexes) throws IOException {
+        NewestSegment.State recorded = newest.state().orElse(NewestSegment.State.NONE);
+        if (recorded.firstIndex() == 0) {
             return;
         }
-        String file = disk.describe() + "/" + Segment.name(known.firstIndex());
-        if (!firsts.contains(known.firstIndex())) {
+        String file = disk.describe() + "/" + Segment.name(recorded.firstIndex());
+        if (!firstIndexes.contains(recorded.firstIndex())) {
             throw new LogCorruptException(file + " is missing: it holds the end of the Raft log");
         }
-        long size = size(known.firstIndex());
-        if (size < known.bytes()) {
-            throw new LogCorruptException(
-                    file + " is damaged at offset " + size + ": it ends there (expected: " + known.bytes() + " bytes)");
+        long size = fileSize(recorded.firstIndex());
+        if (size < recorded.bytes()) {
+            throw new LogCorruptException(file + " is damaged at offset " + size + ": it ends there (expected: "
+                    + recorded.bytes() + " bytes)");
         }
     }
 
@@ -126,7 +126,7 @@ final class SegmentRecovery {
      * Deletes all segments. They are obsolete, because they end before {@code base}, at which the database was
      * reseeded.
      */
-    private void erase() throws IOException {
+    private void deleteAllSegments() throws IOException {
         newest.save(NewestSegment.State.NONE);
         log.info(
                 "deleting the Raft log in {}: it ends at entry {} and is replaced at {}",
@@ -134,10 +134,10 @@ final class SegmentRecovery {
                 lastIndex,
                 base);
         for (Segment segment : segments.values()) {
-            handles.drop(segment.name);
+            handles.evict(segment.name);
             disk.delete(segment.name);
         }
-        disk.syncNames();
+        disk.syncDirectory();
         segments.clear();
         lastIndex = base.index();
         lastTerm = base.term();
@@ -148,32 +148,32 @@ final class SegmentRecovery {
      * Scans the segments, starting with the one that holds the first required record. Returns whether the newest
      * segment can be appended to.
      */
-    private boolean read(List<Long> firsts) throws IOException {
+    private boolean read(List<Long> firstIndexes) throws IOException {
         int from = 0;
-        for (int i = 0; i < firsts.size(); i++) {
-            if (firsts.get(i) <= base.index() + 1) {
+        for (int i = 0; i < firstIndexes.size(); i++) {
+            if (firstIndexes.get(i) <= base.index() + 1) {
                 from = i;
             }
         }
         for (int i = 0; i < from; i++) {
-            SegmentHeader header = header(firsts.get(i));
-            long size = size(firsts.get(i));
-            segments.put(firsts.get(i), new Segment(header, (int) size, null));
+            SegmentHeader header = readHeader(firstIndexes.get(i));
+            long size = fileSize(firstIndexes.get(i));
+            segments.put(firstIndexes.get(i), new Segment(header, (int) size, null));
         }
-        if (firsts.get(0) > base.index() + 1) {
-            throw new LogCorruptException("the Raft log in " + disk.describe() + " starts at entry " + firsts.get(0)
-                    + ", but entries after " + base.index() + " are needed");
+        if (firstIndexes.get(0) > base.index() + 1) {
+            throw new LogCorruptException("the Raft log in " + disk.describe() + " starts at entry "
+                    + firstIndexes.get(0) + ", but entries after " + base.index() + " are needed");
         }
         boolean clean = true;
-        for (int i = from; i < firsts.size(); i++) {
-            SegmentHeader header = header(firsts.get(i));
+        for (int i = from; i < firstIndexes.size(); i++) {
+            SegmentHeader header = readHeader(firstIndexes.get(i));
             if (i > from
                     && (header.firstIndex() != lastIndex + 1
                             || header.previousTerm() != lastTerm
                             || header.previousChecksum() != lastChecksum)) {
                 throw corrupt(header, 0, "it does not continue entry " + lastIndex + " of term " + lastTerm);
             }
-            Long next = i + 1 < firsts.size() ? firsts.get(i + 1) : null;
+            Long next = i + 1 < firstIndexes.size() ? firstIndexes.get(i + 1) : null;
             clean = readSegment(header, next);
         }
         return clean;
@@ -187,9 +187,9 @@ final class SegmentRecovery {
         lastIndex = header.firstIndex() - 1;
         lastTerm = header.previousTerm();
         lastChecksum = header.previousChecksum();
-        long size = size(header.firstIndex());
+        long size = fileSize(header.firstIndex());
         Segment segment = new Segment(header, (int) size, null);
-        SparseIndex sparse = new SparseIndex();
+        SparseIndex sparseIndex = new SparseIndex();
         RecordScanner scanner = scanner(segment, SegmentHeader.BYTES);
         while (next == null || lastIndex + 1 < next) {
             RecordFormat.Header found = scanner.peek(size);
@@ -203,9 +203,9 @@ final class SegmentRecovery {
                         "entry " + found.index() + " of term " + found.term() + " does not continue entry " + lastIndex
                                 + " of term " + lastTerm);
             }
-            sparse.add(found.index(), (int) scanner.offset());
+            sparseIndex.add(found.index(), (int) scanner.offset());
             if (found.index() > base.index()) {
-                visitor.record(
+                visitor.visit(
                         new LogRecord(found.index(), found.term(), found.kind(), scanner.payload(found)),
                         new Location(header.firstIndex(), (int) scanner.offset(), found.length()));
             }
@@ -217,33 +217,33 @@ final class SegmentRecovery {
         if (next != null && lastIndex + 1 < next) {
             throw corrupt(header, scanner.offset(), "entry " + (lastIndex + 1) + " is missing");
         }
-        segment.sparse = sparse;
+        segment.sparseIndex = sparseIndex;
         segment.writtenEnd = (int) scanner.offset();
         segments.put(header.firstIndex(), segment);
-        return next != null || cutTornTail(segment, size);
+        return next != null || truncateTornTail(segment, size);
     }
 
     /**
      * Truncates a torn tail, if there is one. Returns true if only zeros follow the last record, so that the segment
      * can be appended to.
      */
-    private boolean cutTornTail(Segment segment, long size) throws IOException {
+    private boolean truncateTornTail(Segment segment, long size) throws IOException {
         long end = segment.writtenEnd;
-        long dirty = firstNonZero(segment, end, size);
-        if (dirty == size) {
+        long firstNonZeroOffset = firstNonZero(segment, end, size);
+        if (firstNonZeroOffset == size) {
             return true;
         }
         RecordScanner scanner = scanner(segment, end);
-        for (long offset = dirty / RecordFormat.ALIGNMENT * RecordFormat.ALIGNMENT;
+        for (long offset = firstNonZeroOffset / RecordFormat.ALIGNMENT * RecordFormat.ALIGNMENT;
                 offset < size;
                 offset += RecordFormat.ALIGNMENT) {
             scanner.seek(offset);
-            RecordFormat.Header beyond = scanner.peek(size);
-            if (beyond != null && beyond.durableIndex() > lastIndex) {
+            RecordFormat.Header laterRecord = scanner.peek(size);
+            if (laterRecord != null && laterRecord.durableIndex() > lastIndex) {
                 throw corrupt(
                         segment.header,
                         end,
-                        "entry " + (lastIndex + 1) + " is damaged, but was on disk when entry " + beyond.index()
+                        "entry " + (lastIndex + 1) + " is damaged, but was on disk when entry " + laterRecord.index()
                                 + " was written");
             }
         }
@@ -253,17 +253,17 @@ final class SegmentRecovery {
                 disk.describe(),
                 segment.name,
                 lastIndex);
-        Map.Entry<Long, Segment> before = segments.lowerEntry(segment.firstIndex());
+        Map.Entry<Long, Segment> previous = segments.lowerEntry(segment.firstIndex());
         boolean empty = end == SegmentHeader.BYTES;
         newest.save(
                 !empty
                         ? new NewestSegment.State(segment.firstIndex(), 0)
-                        : before == null ? NewestSegment.State.NONE : new NewestSegment.State(before.getKey(), 0));
+                        : previous == null ? NewestSegment.State.NONE : new NewestSegment.State(previous.getKey(), 0));
         if (empty) {
             segments.remove(segment.firstIndex());
-            handles.drop(segment.name);
+            handles.evict(segment.name);
             disk.delete(segment.name);
-            disk.syncNames();
+            disk.syncDirectory();
             return false;
         }
         try (LogFile file = disk.open(segment.name)) {
@@ -274,7 +274,7 @@ final class SegmentRecovery {
     }
 
     private long firstNonZero(Segment segment, long from, long size) throws IOException {
-        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(preparer.chunkBytes(), Math.max(1, size - from)));
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(preallocator.chunkBytes(), Math.max(1, size - from)));
         for (long offset = from; offset < size; ) {
             chunk.clear();
             int count = read(segment.name, chunk, offset);
@@ -292,7 +292,7 @@ final class SegmentRecovery {
         return size;
     }
 
-    private SegmentHeader header(long firstIndex) throws IOException {
+    private SegmentHeader readHeader(long firstIndex) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
         read(Segment.name(firstIndex), bytes, 0);
         SegmentHeader header = SegmentHeader.read(bytes.flip()).orElse(null);
@@ -303,7 +303,7 @@ final class SegmentRecovery {
         return header;
     }
 
-    private long size(long firstIndex) throws IOException {
+    private long fileSize(long firstIndex) throws IOException {
         try (LogFile file = disk.open(Segment.name(firstIndex))) {
             return file.size();
         } catch (FileSystemException e) {
@@ -329,11 +329,12 @@ final class SegmentRecovery {
     }
 
     private RecordScanner scanner(Segment segment, long offset) {
-        return new RecordScanner((target, at) -> read(segment.name, target, at), offset, preparer.chunkBytes());
+        return new RecordScanner(
+                (target, position) -> read(segment.name, target, position), offset, preallocator.chunkBytes());
     }
 
-    private LogCorruptException corrupt(SegmentHeader header, long offset, String why) {
+    private LogCorruptException corrupt(SegmentHeader header, long offset, String reason) {
         return new LogCorruptException(disk.describe() + "/" + Segment.name(header.firstIndex())
-                + " is damaged at offset " + offset + ": " + why);
+                + " is damaged at offset " + offset + ": " + reason);
     }
 }

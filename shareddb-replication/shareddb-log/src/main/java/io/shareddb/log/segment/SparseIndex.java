@@ -30,14 +30,14 @@ final class SparseIndex {
      * Returns the offset of the last indexed record at or before {@code index}, or the offset of the first record if
      * there is none.
      */
-    synchronized int floor(long index) {
-        int at = Arrays.binarySearch(indexes, 0, size, index);
-        int floor = at >= 0 ? at : -at - 2;
+    synchronized int floorOffset(long index) {
+        int position = Arrays.binarySearch(indexes, 0, size, index);
+        int floor = position >= 0 ? position : -position - 2;
         return floor < 0 ? SegmentHeader.BYTES : offsets[floor];
     }
 
     /** Removes the entries for {@code index} and all later records. */
-    synchronized void cut(long index) {
+    synchronized void truncateFrom(long index) {
         while (size > 0 && indexes[size - 1] >= index) {
             size--;
         }

@@ -21,7 +21,7 @@ import java.util.Optional;
  * </pre>
  */
 public final class TermStore {
-    static final String NAME = "term";
+    static final String FILE_NAME = "term";
 
     private static final short VERSION = 1;
 
@@ -59,11 +59,11 @@ public final class TermStore {
      * @throws LogCorruptException if the file is corrupt, in which case the node must rejoin with a new id
      */
     public static TermStore open(Disk disk) throws IOException {
-        AtomicFile file = new AtomicFile(disk, NAME);
+        AtomicFile file = new AtomicFile(disk, FILE_NAME);
         try {
             return new TermStore(file, file.read().map(TermStore::decode));
         } catch (BufferUnderflowException e) {
-            throw new LogCorruptException(disk.describe() + "/" + NAME + " is truncated", e);
+            throw new LogCorruptException(disk.describe() + "/" + FILE_NAME + " is truncated", e);
         }
     }
 
@@ -73,25 +73,25 @@ public final class TermStore {
     }
 
     /** Durably saves the state, unless it is unchanged. */
-    public void save(State changed) throws IOException {
-        if (state.isPresent() && state.get().equals(changed)) {
+    public void save(State updated) throws IOException {
+        if (state.isPresent() && state.get().equals(updated)) {
             return;
         }
-        file.write(encode(changed));
-        state = Optional.of(changed);
+        file.write(encode(updated));
+        state = Optional.of(updated);
     }
 
     private static ByteBuffer encode(State state) {
         byte[] cluster = state.cluster().getBytes(StandardCharsets.UTF_8);
-        int ids = 2 + state.members().size() + state.voters().size();
-        ByteBuffer out = ByteBuffer.allocate(32 + cluster.length + ids * 41);
+        int idCount = 2 + state.members().size() + state.voters().size();
+        ByteBuffer out = ByteBuffer.allocate(32 + cluster.length + idCount * 41);
         out.putShort(VERSION).putShort((short) cluster.length).put(cluster);
-        Names.write(out, state.self());
+        NodeIdCodec.write(out, state.self());
         out.put((byte) (state.voting() ? 1 : 0));
-        Names.writeList(out, state.members());
-        Names.writeList(out, state.voters());
+        NodeIdCodec.writeList(out, state.members());
+        NodeIdCodec.writeList(out, state.voters());
         out.putLong(state.term()).put((byte) (state.vote().isPresent() ? 1 : 0));
-        state.vote().ifPresent(id -> Names.write(out, id));
+        state.vote().ifPresent(id -> NodeIdCodec.write(out, id));
         return out.flip();
     }
 
@@ -99,16 +99,16 @@ public final class TermStore {
         short version = in.getShort();
         if (version != VERSION) {
             throw new LogCorruptException(
-                    "file '" + NAME + "' has version " + version + " (expected: " + VERSION + ")");
+                    "file '" + FILE_NAME + "' has version " + version + " (expected: " + VERSION + ")");
         }
         byte[] cluster = new byte[in.getShort() & 0xffff];
         in.get(cluster);
-        NodeId self = Names.read(in);
+        NodeId self = NodeIdCodec.read(in);
         boolean voting = in.get() == 1;
-        List<NodeId> members = Names.readList(in);
-        List<NodeId> voters = Names.readList(in);
+        List<NodeId> members = NodeIdCodec.readList(in);
+        List<NodeId> voters = NodeIdCodec.readList(in);
         long term = in.getLong();
-        Optional<NodeId> vote = in.get() == 1 ? Optional.of(Names.read(in)) : Optional.empty();
+        Optional<NodeId> vote = in.get() == 1 ? Optional.of(NodeIdCodec.read(in)) : Optional.empty();
         return new State(new String(cluster, StandardCharsets.UTF_8), self, voting, members, voters, term, vote);
     }
 }

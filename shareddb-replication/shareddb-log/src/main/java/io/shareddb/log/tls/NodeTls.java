@@ -38,14 +38,14 @@ public final class NodeTls {
 
     private final SSLContext context;
     private final X509ExtendedKeyManager keys;
-    private final String advice;
-    private final Instant expires;
+    private final String hint;
+    private final Instant expiresAt;
 
-    private NodeTls(X509ExtendedKeyManager keys, Set<TrustAnchor> anchors, String advice, Instant expires) {
+    private NodeTls(X509ExtendedKeyManager keys, Set<TrustAnchor> anchors, String hint, Instant expiresAt) {
         this.keys = keys;
         this.context = context(keys, anchors);
-        this.advice = advice;
-        this.expires = expires;
+        this.hint = hint;
+        this.expiresAt = expiresAt;
     }
 
     /**
@@ -56,16 +56,16 @@ public final class NodeTls {
      * @param alsoTrusted a second secret that is also trusted during a secret rotation
      */
     public static NodeTls ofSecret(String node, byte[] secret, Optional<byte[]> alsoTrusted) {
-        Authority authority = Authority.of(secret);
-        KeyPair keys = CertificateMaker.newKeys();
-        X509Certificate own = authority.vouch(node, keys);
-        Set<TrustAnchor> anchors = new HashSet<>(Set.of(authority.anchor()));
-        alsoTrusted.ifPresent(other -> anchors.add(Authority.of(other).anchor()));
+        ClusterCa authority = ClusterCa.of(secret);
+        KeyPair keys = CertificateIssuer.generateKeyPair();
+        X509Certificate nodeCertificate = authority.issue(node, keys);
+        Set<TrustAnchor> anchors = new HashSet<>(Set.of(authority.trustAnchor()));
+        alsoTrusted.ifPresent(other -> anchors.add(ClusterCa.of(other).trustAnchor()));
         return new NodeTls(
-                keyManager(keys.getPrivate(), List.of(own)),
+                keyManager(keys.getPrivate(), List.of(nodeCertificate)),
                 anchors,
                 "is CLUSTER_SECRET the same on all nodes?",
-                own.getNotAfter().toInstant());
+                nodeCertificate.getNotAfter().toInstant());
     }
 
     /**
@@ -78,27 +78,27 @@ public final class NodeTls {
      * @throws IOException if a file cannot be read or the files do not match; the message names the file
      */
     public static NodeTls ofFiles(Path certificate, Path key, Path authorities) throws IOException {
-        List<X509Certificate> own = PemFiles.certificates(certificate);
-        PrivateKey privateKey = PemFiles.key(key);
-        if (!belongTogether(privateKey, own.get(0))) {
+        List<X509Certificate> nodeCertificate = PemFiles.readCertificates(certificate);
+        PrivateKey privateKey = PemFiles.readPrivateKey(key);
+        if (!keyMatchesCertificate(privateKey, nodeCertificate.get(0))) {
             throw new IOException(key + " is not the key of the first certificate in " + certificate);
         }
-        Set<TrustAnchor> anchors = PemFiles.certificates(authorities).stream()
+        Set<TrustAnchor> anchors = PemFiles.readCertificates(authorities).stream()
                 .map(trusted -> new TrustAnchor(trusted, null))
                 .collect(Collectors.toSet());
         try {
-            new PeerTrust(anchors).checkClientTrusted(own.toArray(new X509Certificate[0]), "");
+            new PeerTrust(anchors).checkClientTrusted(nodeCertificate.toArray(new X509Certificate[0]), "");
         } catch (GeneralSecurityException e) {
             throw new IOException(certificate + " would be refused by the other nodes: " + e.getMessage(), e);
         }
         return new NodeTls(
-                keyManager(privateKey, own),
+                keyManager(privateKey, nodeCertificate),
                 anchors,
                 "is CLUSTER_TLS_CA the same on all nodes, and has it issued their certificates?",
-                own.get(0).getNotAfter().toInstant());
+                nodeCertificate.get(0).getNotAfter().toInstant());
     }
 
-    private static boolean belongTogether(PrivateKey key, X509Certificate certificate) {
+    private static boolean keyMatchesCertificate(PrivateKey key, X509Certificate certificate) {
         try {
             String algorithm = "EC".equals(key.getAlgorithm()) ? "SHA256withECDSA" : "SHA256with" + key.getAlgorithm();
             if ("EdDSA".equals(key.getAlgorithm())) {
@@ -165,24 +165,24 @@ public final class NodeTls {
     }
 
     /** Creates the engine for an outbound connection. */
-    public SSLEngine client(String host, int port) {
-        return set(context.createSSLEngine(host, port), true);
+    public SSLEngine newClientEngine(String host, int port) {
+        return configure(context.createSSLEngine(host, port), true);
     }
 
     /** Creates the engine for an inbound connection. The peer must present a certificate. */
-    public SSLEngine server() {
-        return set(context.createSSLEngine(), false);
+    public SSLEngine newServerEngine() {
+        return configure(context.createSSLEngine(), false);
     }
 
-    private SSLEngine set(SSLEngine engine, boolean client) {
+    private SSLEngine configure(SSLEngine engine, boolean client) {
         engine.setUseClientMode(client);
         engine.setSSLParameters(parameters());
         return engine;
     }
 
     /** Returns the time at which this node's certificate expires. */
-    public Instant expires() {
-        return expires;
+    public Instant expiresAt() {
+        return expiresAt;
     }
 
     /**
@@ -194,8 +194,8 @@ public final class NodeTls {
     public Optional<String> explain(Throwable failure) {
         SSLException tls = null;
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof PeerTrust.RefusedException refused) {
-                return Optional.of(refused.getMessage() + ": " + advice);
+            if (cause instanceof PeerTrust.RejectedCertificateException refused) {
+                return Optional.of(refused.getMessage() + ": " + hint);
             }
             if (cause instanceof SSLException found) {
                 tls = found;
@@ -207,31 +207,31 @@ public final class NodeTls {
     private String explain(SSLException failure) {
         String message = String.valueOf(failure.getMessage());
         if (message.startsWith("Received fatal alert")) {
-            return refusesUs(message);
+            return explainRejection(message);
         }
         if (message.contains("SSL message") || message.startsWith("not an SSL/TLS record")) {
             return "it does not use TLS: it is not a Shared DB node, or has CLUSTER_TLS=off";
         }
         if (message.startsWith("Empty client certificate chain")) {
-            return "it has no certificate: " + advice;
+            return "it has no certificate: " + hint;
         }
         return "TLS failed: " + message;
     }
 
     /** Explains that the peer rejects this node's certificate. In the text, "it" refers to the peer. */
-    public String refusesUs(String how) {
-        return "it rejects this node's certificate (" + how + "): " + advice;
+    public String explainRejection(String detail) {
+        return "it rejects this node's certificate (" + detail + "): " + hint;
     }
 
     /** Explains a handshake that the peer abandoned. The JDK's HTTP client sends no alert that would tell the cause. */
-    public String closedDuringHandshake() {
+    public String explainClosedHandshake() {
         return "it closed the connection during the TLS handshake, because it timed out or because it rejects this"
-                + " node's certificate: " + advice;
+                + " node's certificate: " + hint;
     }
 
     /** Returns a description that contains no key material. */
     @Override
     public String toString() {
-        return "NodeTls[until " + expires + "]";
+        return "NodeTls[until " + expiresAt + "]";
     }
 }

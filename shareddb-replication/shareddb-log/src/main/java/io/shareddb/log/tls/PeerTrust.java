@@ -26,55 +26,56 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerTrust extends X509ExtendedTrustManager {
     /** Signals that a peer's certificate was rejected. The message gives the reason and refers to the peer as "it". */
-    static final class RefusedException extends CertificateException {
+    static final class RejectedCertificateException extends CertificateException {
         private static final long serialVersionUID = 1;
 
-        RefusedException(String message, @Nullable Throwable cause) {
+        RejectedCertificateException(String message, @Nullable Throwable cause) {
             super(message, cause);
         }
     }
 
     private final Set<TrustAnchor> anchors;
-    private final Set<X509Certificate> known;
+    private final Set<X509Certificate> anchorCertificates;
 
     PeerTrust(Set<TrustAnchor> anchors) {
         this.anchors = Set.copyOf(anchors);
-        this.known = anchors.stream()
+        this.anchorCertificates = anchors.stream()
                 .flatMap(anchor -> Optional.ofNullable(anchor.getTrustedCert()).stream())
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     private void check(X509Certificate @Nullable [] chain) throws CertificateException {
         if (chain == null || chain.length == 0) {
-            throw new RefusedException("it has no certificate", null);
+            throw new RejectedCertificateException("it has no certificate", null);
         }
         List<X509Certificate> path = new ArrayList<>(Arrays.asList(chain));
         // A trust anchor that the peer included is not part of the path.
-        path.subList(1, path.size()).removeIf(known::contains);
+        path.subList(1, path.size()).removeIf(anchorCertificates::contains);
         try {
             PKIXParameters parameters = new PKIXParameters(anchors);
             parameters.setRevocationEnabled(false);
             var certificates = CertificateFactory.getInstance("X.509").generateCertPath(path);
             CertPathValidator.getInstance("PKIX").validate(certificates, parameters);
         } catch (CertPathValidatorException e) {
-            X509Certificate wrong = path.get(Math.max(0, e.getIndex()));
-            throw new RefusedException("its certificate (" + describe(path.get(0)) + ") " + reason(e, wrong), e);
+            X509Certificate invalid = path.get(Math.max(0, e.getIndex()));
+            throw new RejectedCertificateException(
+                    "its certificate (" + describe(path.get(0)) + ") " + reason(e, invalid), e);
         } catch (GeneralSecurityException e) {
-            throw new RefusedException("its certificate cannot be checked: " + e.getMessage(), e);
+            throw new RejectedCertificateException("its certificate cannot be checked: " + e.getMessage(), e);
         }
     }
 
-    private String reason(CertPathValidatorException e, X509Certificate wrong) {
+    private String reason(CertPathValidatorException e, X509Certificate invalid) {
         if (e.getReason() == BasicReason.EXPIRED) {
-            return "expired at " + wrong.getNotAfter().toInstant();
+            return "expired at " + invalid.getNotAfter().toInstant();
         }
         if (e.getReason() == BasicReason.NOT_YET_VALID) {
-            return "is not valid before " + wrong.getNotBefore().toInstant();
+            return "is not valid before " + invalid.getNotBefore().toInstant();
         }
-        return "is not signed by " + names() + " (" + e.getMessage() + ")";
+        return "is not signed by " + anchorNames() + " (" + e.getMessage() + ")";
     }
 
-    private String names() {
+    private String anchorNames() {
         return anchors.stream()
                 .map(anchor -> anchor.getTrustedCert() == null
                         ? anchor.getCAName()

@@ -24,7 +24,7 @@ public final class PemFiles {
      *
      * @throws IOException if the file cannot be read or contains no certificate; the message names the file
      */
-    public static List<X509Certificate> certificates(Path file) throws IOException {
+    public static List<X509Certificate> readCertificates(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             List<X509Certificate> found = CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
                     .map(X509Certificate.class::cast)
@@ -43,7 +43,7 @@ public final class PemFiles {
      *
      * @throws IOException if the file cannot be read or contains no such key; the message names the file
      */
-    public static PrivateKey key(Path file) throws IOException {
+    public static PrivateKey readPrivateKey(Path file) throws IOException {
         try (Reader reader = Files.newBufferedReader(file);
                 PEMParser parser = new PEMParser(reader)) {
             JcaPEMKeyConverter converter = new JcaPEMKeyConverter();

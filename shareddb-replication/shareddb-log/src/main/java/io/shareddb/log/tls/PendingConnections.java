@@ -51,9 +51,9 @@ public final class PendingConnections {
         }
         Map<InetAddress, Integer> counts = new HashMap<>();
         oldestFirst.keySet().forEach(pending -> counts.merge(pending.getAddress(), 1, Integer::sum));
-        Integer most = Collections.max(counts.values());
+        Integer maxCount = Collections.max(counts.values());
         return oldestFirst.remove(oldestFirst.keySet().stream()
-                .filter(pending -> most.equals(counts.get(pending.getAddress())))
+                .filter(pending -> maxCount.equals(counts.get(pending.getAddress())))
                 .findFirst()
                 .orElseThrow());
     }

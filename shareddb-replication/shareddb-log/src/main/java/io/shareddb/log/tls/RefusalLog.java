@@ -11,12 +11,12 @@ import org.slf4j.Logger;
  * the log. Thread-safe, with bounded memory use.
  */
 public final class RefusalLog {
-    private static final Duration AGAIN = Duration.ofMinutes(1);
-    private static final int MAX_KNOWN = 256;
+    private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
+    private static final int MAX_ENTRIES = 256;
 
     private final Logger log;
     private final LongSupplier nanoTime;
-    private final Map<String, Long> said = new HashMap<>(); // guarded by this
+    private final Map<String, Long> lastLoggedNanos = new HashMap<>(); // guarded by this
 
     /**
      * Creates a rate-limited view of {@code log}.
@@ -34,17 +34,17 @@ public final class RefusalLog {
      * @param self the name of this node
      * @param host the peer's host, without the port, which changes with each connection
      * @param peer a full description of the peer
-     * @param why the reason, in which "it" refers to the peer
+     * @param reason the reason, in which "it" refers to the peer
      */
-    public void refused(String self, String host, String peer, String why) {
-        if (isDue(host + " " + why)) {
-            log.warn("{} has no connection with {}: {}", self, peer, why);
+    public void warn(String self, String host, String peer, String reason) {
+        if (shouldLog(host + " " + reason)) {
+            log.warn("{} has no connection with {}: {}", self, peer, reason);
         }
     }
 
-    private synchronized boolean isDue(String text) {
+    private synchronized boolean shouldLog(String key) {
         long now = nanoTime.getAsLong();
-        said.values().removeIf(at -> now - at >= AGAIN.toNanos());
-        return said.size() < MAX_KNOWN && said.putIfAbsent(text, now) == null;
+        lastLoggedNanos.values().removeIf(loggedAt -> now - loggedAt >= REPEAT_INTERVAL.toNanos());
+        return lastLoggedNanos.size() < MAX_ENTRIES && lastLoggedNanos.putIfAbsent(key, now) == null;
     }
 }

@@ -18,7 +18,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
     }
 
     /** Raises the frame size limit after the peer has been authenticated. */
-    void allow(int bytes) {
+    void raiseLimit(int bytes) {
         maxBytes = bytes;
     }
 

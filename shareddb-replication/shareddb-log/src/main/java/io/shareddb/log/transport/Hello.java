@@ -27,15 +27,15 @@ record Hello(String cluster, NodeId from, NodeId to) {
     private static final short VERSION = 2;
 
     /** Encodes this message with its length prefix. The caller owns the buffer. */
-    ByteBuf frame() {
+    ByteBuf toFrame() {
         ByteBuf out = Unpooled.buffer(MAX_BYTES).writeInt(0).writeInt(MAGIC).writeShort(VERSION);
-        put(out, cluster);
-        put(out, from.value());
-        put(out, to.value());
+        writeString(out, cluster);
+        writeString(out, from.value());
+        writeString(out, to.value());
         return out.setInt(0, out.readableBytes() - FrameDecoder.LENGTH_BYTES);
     }
 
-    private static void put(ByteBuf out, String text) {
+    private static void writeString(ByteBuf out, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeByte(bytes.length).writeBytes(bytes);
     }
@@ -54,14 +54,14 @@ record Hello(String cluster, NodeId from, NodeId to) {
         if (version != VERSION) {
             throw new IllegalArgumentException("protocol version " + version + " (expected: " + VERSION + ")");
         }
-        Hello hello = new Hello(text(in), new NodeId(text(in)), new NodeId(text(in)));
+        Hello hello = new Hello(readString(in), new NodeId(readString(in)), new NodeId(readString(in)));
         if (in.hasRemaining()) {
             throw new IllegalArgumentException(in.remaining() + " bytes too many");
         }
         return hello;
     }
 
-    private static String text(ByteBuffer in) {
+    private static String readString(ByteBuffer in) {
         int length = in.hasRemaining() ? in.get() & 0xff : -1;
         if (length < 1 || length > in.remaining()) {
             throw new IllegalArgumentException("truncated");
@@ -72,11 +72,11 @@ record Hello(String cluster, NodeId from, NodeId to) {
     }
 
     /** Encodes the response with its length prefix. The caller owns the buffer. */
-    static ByteBuf answer() {
+    static ByteBuf responseFrame() {
         return Unpooled.buffer().writeInt(Integer.BYTES).writeInt(MAGIC);
     }
 
-    static boolean isAnswer(ByteBuf frame) {
+    static boolean isResponse(ByteBuf frame) {
         return frame.readableBytes() == Integer.BYTES && frame.getInt(frame.readerIndex()) == MAGIC;
     }
 }

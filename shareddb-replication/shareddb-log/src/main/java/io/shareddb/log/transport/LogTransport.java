@@ -45,7 +45,7 @@ public interface LogTransport extends AutoCloseable {
     void start(Receiver receiver) throws IOException;
 
     /** Allocates an empty frame for one message. The caller owns the frame until it passes it to {@link #send}. */
-    ByteBuf frame(int expectedBytes);
+    ByteBuf allocateFrame(int expectedBytes);
 
     /** Sends a frame and takes ownership of it. Drops the frame if the peer cannot accept it now. Log thread only. */
     void send(NodeId to, ByteBuf frame);

@@ -49,9 +49,9 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // The close future of a channel reports its failures.
 public final class NettyLogTransport implements LogTransport {
     private static final Logger log = LoggerFactory.getLogger(NettyLogTransport.class);
-    private static final int CONNECT_MILLIS = 1_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final int HIGH_WATER_BYTES = 8 << 20;
-    private static final int TLS_HANDSHAKE_MILLIS = 3_000;
+    private static final int TLS_HANDSHAKE_TIMEOUT_MILLIS = 3_000;
     private static final int MAX_TLS_HANDSHAKES = 256;
     private static final int MAX_LOOKUPS = 16;
 
@@ -78,11 +78,11 @@ public final class NettyLogTransport implements LogTransport {
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final LoopThread thread;
-    private final ThreadPoolExecutor handshakes;
-    private final ThreadPoolExecutor lookups; // Each lookup can block on an unresponsive resolver.
-    private final RefusalLog refusals = new RefusalLog(log, System::nanoTime);
+    private final ThreadPoolExecutor handshakeExecutor;
+    private final ThreadPoolExecutor dnsExecutor; // Each lookup can block on an unresponsive resolver.
+    private final RefusalLog refusalLog = new RefusalLog(log, System::nanoTime);
     private final Map<NodeId, Peer> peers = new HashMap<>();
-    private final Map<NodeId, Channel> accepted = new HashMap<>();
+    private final Map<NodeId, Channel> inboundChannels = new HashMap<>();
     private final Inbound inbound = new Inbound();
     private final Outbound outbound = new Outbound();
     private volatile boolean closed;
@@ -106,15 +106,15 @@ public final class NettyLogTransport implements LogTransport {
         this.loop = group.next();
         this.thread = new LoopThread(loop);
         // TLS handshakes run on their own thread, so that unauthenticated clients cannot slow down the log thread.
-        this.handshakes = new ThreadPoolExecutor(
+        this.handshakeExecutor = new ThreadPoolExecutor(
                 1,
                 1,
                 5,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(MAX_TLS_HANDSHAKES),
                 new DefaultThreadFactory("shareddb-tls-" + settings.self(), true));
-        handshakes.allowCoreThreadTimeOut(true);
-        this.lookups = new ThreadPoolExecutor(
+        handshakeExecutor.allowCoreThreadTimeOut(true);
+        this.dnsExecutor = new ThreadPoolExecutor(
                 0,
                 MAX_LOOKUPS,
                 5,
@@ -143,7 +143,7 @@ public final class NettyLogTransport implements LogTransport {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        initAccepted(channel);
+                        initInbound(channel);
                     }
                 });
         ChannelFuture bound = bootstrap.bind(settings.bind()).awaitUninterruptibly();
@@ -171,7 +171,7 @@ public final class NettyLogTransport implements LogTransport {
     private void adopt(Channel channel) {
         loop.register(channel).addListener(registered -> {
             if (registered.isSuccess() && !closed) {
-                initAccepted(channel);
+                initInbound(channel);
                 channel.config().setAutoRead(true);
             } else {
                 channel.close();
@@ -179,50 +179,51 @@ public final class NettyLogTransport implements LogTransport {
         });
     }
 
-    private void initAccepted(Channel channel) {
-        settings.tls().ifPresent(tls -> addTls(channel, tls.server()));
+    private void initInbound(Channel channel) {
+        settings.tls().ifPresent(tls -> addTls(channel, tls.newServerEngine()));
         FrameDecoder decoder = new FrameDecoder(Hello.MAX_BYTES);
-        channel.pipeline().addLast(decoder, new Listener(settings.cluster(), self(), decoder, receiver(), inbound));
+        channel.pipeline()
+                .addLast(decoder, new InboundHandler(settings.cluster(), self(), decoder, receiver(), inbound));
     }
 
     private void addTls(Channel channel, SSLEngine engine) {
-        SslHandler handler = new SslHandler(engine, handshakes);
-        handler.setHandshakeTimeoutMillis(TLS_HANDSHAKE_MILLIS);
+        SslHandler handler = new SslHandler(engine, handshakeExecutor);
+        handler.setHandshakeTimeoutMillis(TLS_HANDSHAKE_TIMEOUT_MILLIS);
         channel.pipeline().addLast(handler);
     }
 
     /** Logs the failure of a connection. {@code peer} describes the presumed remote node. */
-    private void broke(Channel channel, String peer, Throwable failure) {
+    private void logFailure(Channel channel, String peer, Throwable failure) {
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
-        Optional<String> why = settings.tls().flatMap(tls -> tls.explain(cause));
-        if (why.isEmpty() && cause instanceof IOException) {
+        Optional<String> explanation = settings.tls().flatMap(tls -> tls.explain(cause));
+        if (explanation.isEmpty() && cause instanceof IOException) {
             log.debug("{}: connection with {} at {} broke", self(), peer, channel.remoteAddress(), cause);
             return;
         }
-        String text = why.orElseGet(cause::toString);
+        String text = explanation.orElseGet(cause::toString);
         // The address is unavailable if the peer disconnected very quickly.
         String host = channel.remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
-        refusals.refused(self().value(), host, peer + " at " + channel.remoteAddress(), text);
+        refusalLog.warn(self().value(), host, peer + " at " + channel.remoteAddress(), text);
     }
 
-    private void dial(Peer peer) {
+    private void resolveAndConnect(Peer peer) {
         Optional<InetSocketAddress> address = settings.addresses().apply(peer.id());
         if (address.isEmpty()) {
-            peer.disconnected(false);
+            peer.onDisconnected(false);
         } else if (address.get().isUnresolved()) {
             String host = address.get().getHostString();
             int port = address.get().getPort();
             // The JDK's DNS lookup blocks, so it must not run on the log thread.
             try {
-                CompletableFuture.supplyAsync(() -> new InetSocketAddress(host, port), lookups)
+                CompletableFuture.supplyAsync(() -> new InetSocketAddress(host, port), dnsExecutor)
                         .thenAcceptAsync(resolved -> connect(peer, resolved), loop)
                         .exceptionally(e -> {
                             log.debug("cannot look up {}", host, e);
                             return null;
                         });
             } catch (RejectedExecutionException e) { // All lookup threads are blocked. Retry later.
-                peer.disconnected(false);
+                peer.onDisconnected(false);
             }
         } else {
             connect(peer, address.get());
@@ -231,7 +232,7 @@ public final class NettyLogTransport implements LogTransport {
 
     private void connect(Peer peer, InetSocketAddress address) {
         if (address.isUnresolved()) {
-            peer.disconnected(false);
+            peer.onDisconnected(false);
             return;
         }
         Bootstrap bootstrap = new Bootstrap()
@@ -239,24 +240,24 @@ public final class NettyLogTransport implements LogTransport {
                 .channel(LogEventLoop.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(64 << 10, HIGH_WATER_BYTES))
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        initDialled(channel, peer, address);
+                        initOutbound(channel, peer, address);
                     }
                 });
-        bootstrap.connect(address).addListener((ChannelFuture done) -> {
-            if (done.isSuccess()) {
-                done.channel().closeFuture().addListener(gone -> peer.disconnected(false));
+        bootstrap.connect(address).addListener((ChannelFuture future) -> {
+            if (future.isSuccess()) {
+                future.channel().closeFuture().addListener(closeFuture -> peer.onDisconnected(false));
             } else {
-                peer.disconnected(done.cause() instanceof ConnectException);
+                peer.onDisconnected(future.cause() instanceof ConnectException);
             }
         });
     }
 
-    private void initDialled(Channel channel, Peer peer, InetSocketAddress address) {
+    private void initOutbound(Channel channel, Peer peer, InetSocketAddress address) {
         if (port.isPresent()) {
             channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
@@ -266,16 +267,17 @@ public final class NettyLogTransport implements LogTransport {
                 }
             });
         }
-        settings.tls().ifPresent(tls -> addTls(channel, tls.client(address.getHostString(), address.getPort())));
-        Dialler dialler = new Dialler(
+        settings.tls()
+                .ifPresent(tls -> addTls(channel, tls.newClientEngine(address.getHostString(), address.getPort())));
+        OutboundHandler handler = new OutboundHandler(
                 new Hello(settings.cluster(), self(), peer.id()),
-                peer::connected,
-                cause -> broke(channel, "node " + peer.id(), cause));
-        channel.pipeline().addLast(new FrameDecoder(Hello.MAX_BYTES), dialler);
+                peer::onConnected,
+                cause -> logFailure(channel, "node " + peer.id(), cause));
+        channel.pipeline().addLast(new FrameDecoder(Hello.MAX_BYTES), handler);
     }
 
     @Override
-    public ByteBuf frame(int expectedBytes) {
+    public ByteBuf allocateFrame(int expectedBytes) {
         return PooledByteBufAllocator.DEFAULT
                 .directBuffer(FrameDecoder.LENGTH_BYTES + expectedBytes)
                 .writeInt(0);
@@ -311,7 +313,7 @@ public final class NettyLogTransport implements LogTransport {
             bound.close();
         }
         peers.values().forEach(Peer::close);
-        for (Channel channel : Map.copyOf(accepted).values()) {
+        for (Channel channel : Map.copyOf(inboundChannels).values()) {
             channel.close();
         }
     }
@@ -323,11 +325,11 @@ public final class NettyLogTransport implements LogTransport {
         } else if (!loop.isShuttingDown()) {
             loop.submit(this::disconnect).awaitUninterruptibly(2, TimeUnit.SECONDS);
         }
-        handshakes.shutdown();
-        lookups.shutdown();
-        var ended = group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        handshakeExecutor.shutdown();
+        dnsExecutor.shutdown();
+        var termination = group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
         if (!loop.inEventLoop()) {
-            ended.awaitUninterruptibly(3, TimeUnit.SECONDS);
+            termination.awaitUninterruptibly(3, TimeUnit.SECONDS);
         }
     }
 
@@ -353,21 +355,21 @@ public final class NettyLogTransport implements LogTransport {
     }
 
     /** Tracks the connections that peers have opened. */
-    private final class Inbound implements Listener.Events {
+    private final class Inbound implements InboundHandler.Events {
         /** Closes the peer's previous connection, which the peer no longer uses. */
         @Override
-        public void opened(NodeId peer, Channel channel) {
-            port.ifPresent(shared -> shared.authenticated(channel));
-            Channel older = accepted.put(peer, channel);
-            if (older != null) {
-                older.close();
+        public void onOpened(NodeId peer, Channel channel) {
+            port.ifPresent(shared -> shared.markAuthenticated(channel));
+            Channel previous = inboundChannels.put(peer, channel);
+            if (previous != null) {
+                previous.close();
             }
-            channel.closeFuture().addListener(done -> accepted.remove(peer, channel));
+            channel.closeFuture().addListener(future -> inboundChannels.remove(peer, channel));
         }
 
         @Override
-        public void failed(Channel channel, String peer, Throwable cause) {
-            broke(channel, peer, cause);
+        public void onFailure(Channel channel, String peer, Throwable cause) {
+            logFailure(channel, peer, cause);
         }
     }
 
@@ -375,7 +377,7 @@ public final class NettyLogTransport implements LogTransport {
     private final class Outbound implements Peer.Connector {
         @Override
         public void connect(Peer peer) {
-            dial(peer);
+            resolveAndConnect(peer);
         }
 
         @Override

@@ -18,14 +18,14 @@ final class Peer {
      * Limits the frames that are queued while there is no connection. New frames beyond the limit are dropped. Votes
      * fit within it, whereas a single frame of entries can hold a megabyte.
      */
-    private static final int MAX_WAITING_BYTES = 64 << 10;
+    private static final int MAX_QUEUED_BYTES = 64 << 10;
 
-    private static final int FIRST_DELAY_MILLIS = 20;
-    private static final int MAX_DELAY_MILLIS = 500;
+    private static final int INITIAL_BACKOFF_MILLIS = 20;
+    private static final int MAX_BACKOFF_MILLIS = 500;
 
     /** Opens connections for peers. Called on the event loop. */
     interface Connector {
-        /** Starts one attempt, and reports its result to {@link Peer#connected} or {@link Peer#disconnected}. */
+        /** Starts one attempt, and reports its result to {@link Peer#onConnected} or {@link Peer#onDisconnected}. */
         void connect(Peer peer);
 
         /** Runs {@code task} on the event loop after a delay. */
@@ -39,14 +39,14 @@ final class Peer {
     private final NodeId self;
     private final NodeId id;
     private final Runnable onRefused;
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
-    private int waitingBytes;
+    private final ArrayDeque<ByteBuf> queuedFrames = new ArrayDeque<>();
+    private int queuedBytes;
     private @Nullable Channel channel;
-    private boolean dialling;
+    private boolean connecting;
     private boolean wasConnected;
-    private boolean unflushed;
-    private int refusals;
-    private int delayMillis = FIRST_DELAY_MILLIS;
+    private boolean needsFlush;
+    private int consecutiveRefusals;
+    private int delayMillis = INITIAL_BACKOFF_MILLIS;
 
     /** Creates a peer. {@code onRefused} runs when a node that was connected no longer listens on its port. */
     Peer(Connector connector, NodeId self, NodeId id, Runnable onRefused) {
@@ -62,93 +62,93 @@ final class Peer {
 
     /** Sends, queues or drops a frame, and takes ownership of it. */
     void send(ByteBuf frame) {
-        Channel open = channel;
-        if (open != null && open.isWritable()) {
-            open.write(frame, open.voidPromise());
-            unflushed = true;
+        Channel current = channel;
+        if (current != null && current.isWritable()) {
+            current.write(frame, current.voidPromise());
+            needsFlush = true;
             return;
         }
-        if (open == null && waitingBytes + frame.capacity() <= MAX_WAITING_BYTES) {
-            waiting.add(frame);
-            waitingBytes += frame.capacity();
+        if (current == null && queuedBytes + frame.capacity() <= MAX_QUEUED_BYTES) {
+            queuedFrames.add(frame);
+            queuedBytes += frame.capacity();
         } else {
             frame.release(); // Raft retransmits dropped messages.
         }
-        if (open == null) {
-            dial();
+        if (current == null) {
+            connect();
         }
     }
 
     void flush() {
-        Channel open = channel;
-        if (unflushed && open != null) {
-            open.flush();
+        Channel current = channel;
+        if (needsFlush && current != null) {
+            current.flush();
         }
-        unflushed = false;
+        needsFlush = false;
     }
 
-    private void dial() {
-        if (dialling || connector.isClosed()) {
+    private void connect() {
+        if (connecting || connector.isClosed()) {
             return;
         }
-        dialling = true;
+        connecting = true;
         connector.connect(this);
     }
 
     /** Starts to use a connection on which both sides have been authenticated. */
-    void connected(Channel opened) {
+    void onConnected(Channel opened) {
         log.info("{} connected to {} at {}", self, id, opened.remoteAddress());
         channel = opened;
         wasConnected = true;
-        refusals = 0;
-        delayMillis = FIRST_DELAY_MILLIS;
-        for (ByteBuf frame = waiting.poll(); frame != null; frame = waiting.poll()) {
+        consecutiveRefusals = 0;
+        delayMillis = INITIAL_BACKOFF_MILLIS;
+        for (ByteBuf frame = queuedFrames.poll(); frame != null; frame = queuedFrames.poll()) {
             opened.write(frame, opened.voidPromise());
         }
-        waitingBytes = 0;
+        queuedBytes = 0;
         opened.flush();
     }
 
     /** Schedules a reconnect after the connection was lost or could not be established. */
-    void disconnected(boolean refused) {
-        boolean had = channel != null;
+    void onDisconnected(boolean refused) {
+        boolean hadChannel = channel != null;
         channel = null;
-        dialling = false;
-        if (had) {
+        connecting = false;
+        if (hadChannel) {
             log.info("{} lost its connection to {}", self, id);
         }
         if (connector.isClosed()) {
             return;
         }
-        refusals = refused ? refusals + 1 : 0;
-        if (refusals == 2 && wasConnected) {
+        consecutiveRefusals = refused ? consecutiveRefusals + 1 : 0;
+        if (consecutiveRefusals == 2 && wasConnected) {
             // A lost connection and two refusals mean that the peer has stopped listening. A full backlog or a
             // transient error is unlikely.
             wasConnected = false;
             onRefused.run();
         }
-        int delay = had ? 1 : delayMillis;
-        if (!had) {
-            delayMillis = Math.min(delayMillis * 2, MAX_DELAY_MILLIS);
+        int delay = hadChannel ? 1 : delayMillis;
+        if (!hadChannel) {
+            delayMillis = Math.min(delayMillis * 2, MAX_BACKOFF_MILLIS);
         }
         int jittered = delay + ThreadLocalRandom.current().nextInt(delay);
-        dialling = true;
-        connector.schedule(this::redial, jittered);
+        connecting = true;
+        connector.schedule(this::reconnect, jittered);
     }
 
-    private void redial() {
-        dialling = false;
-        dial();
+    private void reconnect() {
+        connecting = false;
+        connect();
     }
 
     void close() {
-        Channel open = channel;
+        Channel current = channel;
         channel = null;
-        if (open != null) {
-            open.close();
+        if (current != null) {
+            current.close();
         }
-        waiting.forEach(ByteBuf::release);
-        waiting.clear();
-        waitingBytes = 0;
+        queuedFrames.forEach(ByteBuf::release);
+        queuedFrames.clear();
+        queuedBytes = 0;
     }
 }

@@ -44,24 +44,25 @@ public final class SharedPort implements AutoCloseable {
     /** The limit for connections that have not proved to come from a node. Each one can hold a read buffer. */
     public static final int MAX_PENDING = 128;
 
-    private static final int FIRST_BYTE_SECONDS = 5;
+    private static final int FIRST_BYTE_TIMEOUT_SECONDS = 5;
 
     private final EventLoopGroup group;
-    private final InetSocketAddress second;
+    private final InetSocketAddress secondServer;
     private final PendingConnections pending;
     private final Channel server;
-    private volatile @Nullable Consumer<Channel> log;
+    private volatile @Nullable Consumer<Channel> logReceiver;
 
     /**
      * Starts to listen. Connections for the log are closed until a {@link NettyLogTransport} has started on this port.
      *
      * @param bind the address to listen on; port 0 selects a free port
-     * @param second the address of the second server, which must expect the PROXY protocol
+     * @param secondServer the address of the second server, which must expect the PROXY protocol
      * @param pending gets every new connection; the second server must remove those that it has authenticated
      * @throws IOException if the address cannot be bound
      */
-    public SharedPort(InetSocketAddress bind, InetSocketAddress second, PendingConnections pending) throws IOException {
-        this.second = second;
+    public SharedPort(InetSocketAddress bind, InetSocketAddress secondServer, PendingConnections pending)
+            throws IOException {
+        this.secondServer = secondServer;
         this.pending = pending;
         this.group = LogEventLoop.newGroup("shareddb-port-" + bind.getPort());
         ChannelFuture bound = new ServerBootstrap()
@@ -77,9 +78,9 @@ public final class SharedPort implements AutoCloseable {
                         if (channel.remoteAddress() instanceof InetSocketAddress peer) {
                             pending.add(peer, channel::isOpen, channel::close);
                         }
-                        ReadSize readSize = new ReadSize();
+                        ReadSizeLimiter readSize = new ReadSizeLimiter();
                         channel.config().setRecvByteBufAllocator(readSize);
-                        channel.pipeline().addLast(new FirstByte(readSize));
+                        channel.pipeline().addLast(new FirstByteHandler(readSize));
                     }
                 })
                 .bind(bind)
@@ -104,33 +105,33 @@ public final class SharedPort implements AutoCloseable {
      * null, such connections are closed.
      */
     void deliverTo(@Nullable Consumer<Channel> receiver) {
-        log = receiver;
+        logReceiver = receiver;
     }
 
     /** Exempts a connection of the log from the limit on pending connections. */
-    void authenticated(Channel channel) {
+    void markAuthenticated(Channel channel) {
         if (channel.remoteAddress() instanceof InetSocketAddress peer) {
             pending.remove(peer);
         }
     }
 
     private void moveToLog(Channel channel) {
-        Consumer<Channel> receiver = log;
+        Consumer<Channel> receiver = logReceiver;
         if (receiver == null) {
             channel.close();
         } else {
-            channel.deregister().addListener(done -> receiver.accept(channel));
+            channel.deregister().addListener(future -> receiver.accept(channel));
         }
     }
 
-    private void copyToSecond(Channel peer, int first) {
+    private void forwardToSecondServer(Channel peer, int first) {
         String header = proxyHeader(peer) + (char) first;
         ChannelFuture connecting = new Bootstrap()
                 .group(peer.eventLoop())
                 .channel(LogEventLoop.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new Pipe(peer))
-                .connect(second);
+                .connect(secondServer);
         Channel target = connecting.channel();
         peer.pipeline().addLast(new Pipe(target));
         connecting.addListener(connected -> {
@@ -168,7 +169,7 @@ public final class SharedPort implements AutoCloseable {
      * Limits reads to one byte until {@link #widen} is called. A second allocator could not lift the limit, because a
      * channel keeps the handle of the allocator with which it first read.
      */
-    private static final class ReadSize extends DefaultMaxMessagesRecvByteBufAllocator {
+    private static final class ReadSizeLimiter extends DefaultMaxMessagesRecvByteBufAllocator {
         private static final int BUFFER_BYTES = 64 << 10;
         private static final int BUFFERS_PER_READ = 16;
 
@@ -191,18 +192,18 @@ public final class SharedPort implements AutoCloseable {
     }
 
     /** Reads exactly one byte, and then passes the connection on. Event loop only. */
-    private final class FirstByte extends SimpleChannelInboundHandler<ByteBuf> {
-        private final ReadSize readSize;
+    private final class FirstByteHandler extends SimpleChannelInboundHandler<ByteBuf> {
+        private final ReadSizeLimiter readSize;
         private @Nullable ScheduledFuture<?> timeout;
         private int first = -1;
 
-        FirstByte(ReadSize readSize) {
+        FirstByteHandler(ReadSizeLimiter readSize) {
             this.readSize = readSize;
         }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            timeout = context.executor().schedule(() -> context.close(), FIRST_BYTE_SECONDS, TimeUnit.SECONDS);
+            timeout = context.executor().schedule(() -> context.close(), FIRST_BYTE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             context.read();
         }
 
@@ -224,7 +225,7 @@ public final class SharedPort implements AutoCloseable {
             if (first == LOG_MARKER) {
                 moveToLog(channel);
             } else {
-                copyToSecond(channel, first);
+                forwardToSecondServer(channel, first);
             }
         }
 

@@ -4,7 +4,7 @@ import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.FakeCodec;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** An archive on top of an in-memory log. Everything runs on the test's thread. */
 public final class ArchiveFixture {
-    static final FakeCodec FAMILY = new FakeCodec();
+    static final FakeCodec CODEC = new FakeCodec();
 
     final InMemoryReplicatedLog log;
     public final LogArchive archive;
@@ -27,7 +27,7 @@ public final class ArchiveFixture {
 
     ArchiveFixture(Path directory, InMemoryReplicatedLog log) {
         this.log = log;
-        this.archive = new LogArchive(directory, List.of(FAMILY), log, new Recorder());
+        this.archive = new LogArchive(directory, List.of(CODEC), log, new RecordingListener());
         log.start(archive);
     }
 
@@ -36,75 +36,75 @@ public final class ArchiveFixture {
         return new ArchiveFixture(directory, log.restarted());
     }
 
-    static Gtid gtid(String text) {
-        return FAMILY.gtid(text);
+    static TransactionId gtid(String text) {
+        return CODEC.parseTransactionId(text);
     }
 
     static EnginePosition position(String text) {
-        return FAMILY.position(text);
+        return CODEC.parsePosition(text);
     }
 
     static ByteBuffer bytes(String text) {
         return StandardCharsets.UTF_8.encode(text);
     }
 
-    static EpochHeader header(long epoch, long opening, String base) {
+    static EpochHeader header(long epoch, long generation, String base) {
         return new EpochHeader(
-                epoch, opening, 1000 + epoch, FAMILY.name(), "n1", "11.4", base, bytes("format" + epoch));
+                epoch, generation, 1000 + epoch, CODEC.name(), "n1", "11.4", base, bytes("format" + epoch));
     }
 
-    public void open(long epoch, String base) {
-        open(epoch, 1, base);
+    public void openEpoch(long epoch, String base) {
+        openEpoch(epoch, 1, base);
     }
 
-    public void open(long epoch, long opening, String base) {
-        log.receive(epoch, header(epoch, opening, base).encode());
+    public void openEpoch(long epoch, long generation, String base) {
+        log.receive(epoch, header(epoch, generation, base).encode());
     }
 
-    static Fragment whole(String gtid) {
+    static Fragment singleFragment(String gtid) {
         return new Fragment(true, true, gtid, 5000, bytes("events of " + gtid));
     }
 
-    static Fragment first(String gtid, String events) {
+    static Fragment firstFragment(String gtid, String events) {
         return new Fragment(true, false, gtid, 5000, bytes(events));
     }
 
-    static Fragment middle(String events) {
+    static Fragment middleFragment(String events) {
         return new Fragment(false, false, "", 0, bytes(events));
     }
 
-    static Fragment last(String events) {
+    static Fragment lastFragment(String events) {
         return new Fragment(false, true, "", 0, bytes(events));
     }
 
-    public void batch(long epoch, long number, Fragment... fragments) {
-        batch(epoch, 1, number, fragments);
+    public void appendBatch(long epoch, long number, Fragment... fragments) {
+        appendBatch(epoch, 1, number, fragments);
     }
 
-    void batch(long epoch, long opening, long number, Fragment... fragments) {
-        log.receive(epoch, new Batch(epoch, opening, number, List.of(fragments)).encode());
+    void appendBatch(long epoch, long generation, long number, Fragment... fragments) {
+        log.receive(epoch, new Batch(epoch, generation, number, List.of(fragments)).encode());
     }
 
     /** Returns the transactions from {@code seq} onwards, each formatted as {@code seq:gtid=events}. */
-    List<String> history(long seq) throws InterruptedException {
-        List<String> found = new ArrayList<>();
+    List<String> readHistory(long seq) throws InterruptedException {
+        List<String> transactions = new ArrayList<>();
         try (TransactionCursor cursor = archive.read(seq)) {
             TransactionRecord next = cursor.next(Duration.ZERO);
             while (next != null) {
-                found.add(next.seq() + ":" + next.gtid().text() + "=" + text(next));
+                transactions.add(next.seq() + ":" + next.gtid().text() + "=" + text(next));
                 next = cursor.next(Duration.ZERO);
             }
         }
-        return found;
+        return transactions;
     }
 
     static String text(TransactionRecord transaction) {
         StringBuilder text = new StringBuilder();
-        transaction.events().forEachRemaining(piece -> text.append(StandardCharsets.UTF_8.decode(piece)));
+        transaction.events().forEachRemaining(buffer -> text.append(StandardCharsets.UTF_8.decode(buffer)));
         return text.toString();
     }
 
-    private final class Recorder implements LeadershipListener {
+    private final class RecordingListener implements LeadershipListener {
         @Override
         public void onLeader(long term) {
             events.add("leader " + term);

@@ -21,7 +21,7 @@ class CheckpointIndexTest {
     @Test
     void commitsDoNotWaitWhileTheIndexIsSynced() {
         EpochHeader header = ArchiveFixture.header(4, 1, "");
-        AtomicInteger synced = new AtomicInteger();
+        AtomicInteger syncCount = new AtomicInteger();
         CheckpointIndex[] index = new CheckpointIndex[1];
         index[0] = CheckpointIndex.open(directory, file -> {
             // Simulate a slow disk: the sync blocks until another thread has added a checkpoint.
@@ -29,14 +29,14 @@ class CheckpointIndexTest {
                     .orTimeout(10, TimeUnit.SECONDS)
                     .join();
             assertThat(Files.size(file)).isPositive();
-            synced.incrementAndGet();
+            syncCount.incrementAndGet();
         });
         index[0].force();
-        assertThat(synced).hasValue(0); // Nothing has been written yet.
+        assertThat(syncCount).hasValue(0); // Nothing has been written yet.
         index[0].add(checkpoint(10), header);
         index[0].force();
-        assertThat(synced).hasValue(1);
+        assertThat(syncCount).hasValue(1);
         index[0].close();
-        assertThat(CheckpointIndex.open(directory).last(any -> true, 1)).hasValue(checkpoint(20));
+        assertThat(CheckpointIndex.open(directory).findLast(any -> true, 1)).hasValue(checkpoint(20));
     }
 }

@@ -1,10 +1,10 @@
 package io.shareddb.log.archive;
 
-import static io.shareddb.log.archive.ArchiveFixture.first;
-import static io.shareddb.log.archive.ArchiveFixture.last;
-import static io.shareddb.log.archive.ArchiveFixture.middle;
+import static io.shareddb.log.archive.ArchiveFixture.firstFragment;
+import static io.shareddb.log.archive.ArchiveFixture.lastFragment;
+import static io.shareddb.log.archive.ArchiveFixture.middleFragment;
 import static io.shareddb.log.archive.ArchiveFixture.position;
-import static io.shareddb.log.archive.ArchiveFixture.whole;
+import static io.shareddb.log.archive.ArchiveFixture.singleFragment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.log.AppendException;
@@ -26,73 +26,73 @@ class EpochWriterTest {
     @TempDir
     Path directory;
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notifications = new ArrayList<>();
     private ArchiveFixture node;
 
     @BeforeEach
-    void lead() {
+    void becomeLeader() {
         node = new ArchiveFixture(directory);
         node.log.elect(4);
     }
 
     private EpochWriter<String> writer(int maxInFlight, long maxQueuedBytes) {
-        return new EpochWriter<>(node.log, node.archive, new Recorder(), maxInFlight, maxQueuedBytes);
+        return new EpochWriter<>(node.log, node.archive, new RecordingListener(), maxInFlight, maxQueuedBytes);
     }
 
-    private class Recorder implements EpochWriter.Listener<String> {
+    private class RecordingListener implements EpochWriter.Listener<String> {
         @Override
         public void onCommitted(List<String> tickets, long appendedNanos) {
-            told.add("committed " + String.join(",", tickets));
+            notifications.add("committed " + String.join(",", tickets));
         }
 
         @Override
-        public void onRoom() {
-            told.add("room");
+        public void onWritable() {
+            notifications.add("room");
         }
 
         @Override
         public void onEnded(Throwable cause) {
-            told.add("ended " + cause.getClass().getSimpleName());
+            notifications.add("ended " + cause.getClass().getSimpleName());
         }
     }
 
     private static CompletableFuture<Position> open(EpochWriter<String> writer, long term, EnginePosition base) {
-        return writer.open(new EpochOpening(
+        return writer.open(new OpenEpochRequest(
                         term, 1, "fake", new NodeId("n1"), "11.4", base, ArchiveFixture.bytes("format")))
                 .toCompletableFuture();
     }
 
     private static void add(EpochWriter<String> writer, int from, int to) {
         for (int i = from; i <= to; i++) {
-            writer.add(whole("0-1-" + i), "t" + i);
+            writer.add(singleFragment("0-1-" + i), "t" + i);
         }
     }
 
     @Test
-    void whatIsAddedWhileOneIsInFlightMakesTheNextBatch() throws Exception {
+    void fragmentsAddedWhileABatchIsInFlightFormTheNextBatch() throws Exception {
         EpochWriter<String> writer = writer(1, 1 << 20);
         assertThat(open(writer, 4, position(""))).isCompleted();
-        node.log.automatic(false);
+        node.log.autoCommit(false);
         add(writer, 1, 1);
         writer.flush();
         add(writer, 2, 4);
         writer.flush();
-        assertThat(node.log.waiting()).isEqualTo(1);
-        assertThat(told).isEmpty();
+        assertThat(node.log.pendingCount()).isEqualTo(1);
+        assertThat(notifications).isEmpty();
         node.log.commit(1);
-        assertThat(told).containsExactly("committed t1");
-        assertThat(node.log.waiting()).isEqualTo(1);
+        assertThat(notifications).containsExactly("committed t1");
+        assertThat(node.log.pendingCount()).isEqualTo(1);
         assertThat(writer.isIdle()).isFalse();
         node.log.commit(1);
-        assertThat(told).containsExactly("committed t1", "committed t2,t3,t4");
+        assertThat(notifications).containsExactly("committed t1", "committed t2,t3,t4");
         assertThat(writer.isIdle()).isTrue();
-        assertThat(node.history(1)).hasSize(4);
+        assertThat(node.readHistory(1)).hasSize(4);
     }
 
     @Test
     void batchHoldsAtMost64TransactionsOr256Kilobytes() {
         EpochWriter<String> writer = writer(1, 100 << 20);
-        node.log.automatic(false);
+        node.log.autoCommit(false);
         CompletableFuture<Position> opened = open(writer, 4, position(""));
         add(writer, 1, 70);
         ByteBuffer events = ByteBuffer.allocate(100 << 10);
@@ -102,11 +102,11 @@ class EpochWriterTest {
         ByteBuffer large = ByteBuffer.allocate(Fragment.MAX_BYTES);
         writer.add(new Fragment(true, false, "0-1-76", 1, large), null);
         writer.add(new Fragment(false, true, "", 0, large), "t76");
-        node.log.automatic(true);
+        node.log.autoCommit(true);
         assertThat(opened).isCompleted();
-        assertThat(told).hasSize(5);
-        assertThat(told.get(0)).endsWith(",t64");
-        assertThat(told.subList(1, 5))
+        assertThat(notifications).hasSize(5);
+        assertThat(notifications.get(0)).endsWith(",t64");
+        assertThat(notifications.subList(1, 5))
                 .containsExactly(
                         "committed t65,t66,t67,t68,t69,t70,t71,t72",
                         "committed t73,t74",
@@ -116,108 +116,108 @@ class EpochWriterTest {
     }
 
     @Test
-    void largeTransactionIsOnItsWayInManyPiecesWithinALimit() {
+    void largeTransactionIsPipelinedUpToTheInFlightLimit() {
         EpochWriter<String> writer = writer(2, 100 << 20);
         assertThat(open(writer, 4, position(""))).isCompleted();
-        node.log.automatic(false);
+        node.log.autoCommit(false);
         ByteBuffer events = ByteBuffer.allocate(Fragment.MAX_BYTES);
         writer.add(new Fragment(true, false, "0-1-1", 1, events), null);
         for (int i = 0; i < 20; i++) {
             writer.add(new Fragment(false, false, "", 0, events), null);
         }
-        assertThat(node.log.waiting()).isEqualTo(EpochWriter.MAX_BYTES_IN_FLIGHT / Fragment.MAX_BYTES);
-        writer.add(last("end"), "t1");
+        assertThat(node.log.pendingCount()).isEqualTo(EpochWriter.MAX_BYTES_IN_FLIGHT / Fragment.MAX_BYTES);
+        writer.add(lastFragment("end"), "t1");
         add(writer, 2, 3);
-        node.log.automatic(true);
-        assertThat(told).containsExactly("committed t1,t2,t3");
+        node.log.autoCommit(true);
+        assertThat(notifications).containsExactly("committed t1,t2,t3");
         assertThat(node.archive.committed().seq()).isEqualTo(3);
     }
 
     @Test
     void exceptionEndsTheEpochInsteadOfStoppingAllCommits() {
-        EpochWriter<String> broken = writer(1, 1 << 20);
-        assertThat(open(broken, 4, position(""))).isCompleted();
-        Fragment impossible =
+        EpochWriter<String> oversizedWriter = writer(1, 1 << 20);
+        assertThat(open(oversizedWriter, 4, position(""))).isCompleted();
+        Fragment oversized =
                 // The log rejects an entry of this size.
                 new Fragment(true, true, "0-1-1", 1, ByteBuffer.allocate(3 << 20));
-        broken.add(impossible, "t1");
-        broken.flush();
-        assertThat(told).containsExactly("ended IllegalArgumentException");
+        oversizedWriter.add(oversized, "t1");
+        oversizedWriter.flush();
+        assertThat(notifications).containsExactly("ended IllegalArgumentException");
 
-        told.clear();
-        EpochWriter<String> unheard = new EpochWriter<>(node.log, node.archive, new Recorder() {
+        notifications.clear();
+        EpochWriter<String> failingListenerWriter = new EpochWriter<>(node.log, node.archive, new RecordingListener() {
             @Override
             public void onCommitted(List<String> tickets, long appendedNanos) {
                 throw new IllegalStateException("cannot acknowledge " + tickets);
             }
         });
-        assertThat(open(unheard, 4, position(""))).isCompleted();
-        add(unheard, 1, 1);
-        unheard.flush();
-        assertThat(told).containsExactly("ended IllegalStateException");
+        assertThat(open(failingListenerWriter, 4, position(""))).isCompleted();
+        add(failingListenerWriter, 1, 1);
+        failingListenerWriter.flush();
+        assertThat(notifications).containsExactly("ended IllegalStateException");
     }
 
     @Test
-    void fullQueueSaysSoUntilItIsHalfEmpty() {
+    void queueReportsFullUntilItIsHalfEmpty() {
         EpochWriter<String> writer = writer(1, 1000);
         assertThat(open(writer, 4, position(""))).isCompleted();
-        node.log.automatic(false);
-        assertThat(writer.add(first("0-1-1", "x".repeat(600)), null)).isTrue();
+        node.log.autoCommit(false);
+        assertThat(writer.add(firstFragment("0-1-1", "x".repeat(600)), null)).isTrue();
         writer.flush();
-        assertThat(writer.add(middle("x".repeat(400)), null)).isFalse();
-        assertThat(writer.add(last("x"), "t1")).isFalse();
+        assertThat(writer.add(middleFragment("x".repeat(400)), null)).isFalse();
+        assertThat(writer.add(lastFragment("x"), "t1")).isFalse();
         node.log.commit(1);
-        assertThat(told).containsExactly("room");
-        assertThat(writer.add(whole("0-1-2"), "t2")).isTrue();
-        node.log.automatic(true);
-        assertThat(told).containsExactly("room", "committed t1", "committed t2");
+        assertThat(notifications).containsExactly("room");
+        assertThat(writer.add(singleFragment("0-1-2"), "t2")).isTrue();
+        node.log.autoCommit(true);
+        assertThat(notifications).containsExactly("room", "committed t1", "committed t2");
     }
 
     @Test
     void deposedLeaderCommitsNothingMore() throws Exception { // Verifies promise 4 of the design document.
-        for (boolean keep : new boolean[] {false, true}) {
-            told.clear();
-            node = new ArchiveFixture(directory.resolve("keep-" + keep));
+        for (boolean keepUncommitted : new boolean[] {false, true}) {
+            notifications.clear();
+            node = new ArchiveFixture(directory.resolve("keep-" + keepUncommitted));
             node.log.elect(4);
             EpochWriter<String> writer = writer(2, 1 << 20);
             assertThat(open(writer, 4, position(""))).isCompleted();
-            node.log.automatic(false);
+            node.log.autoCommit(false);
             add(writer, 1, 2);
             writer.flush();
-            node.log.depose(keep);
-            assertThat(told).containsExactly("ended AppendException");
+            node.log.depose(keepUncommitted);
+            assertThat(notifications).containsExactly("ended AppendException");
             add(writer, 3, 3);
             writer.flush();
-            assertThat(node.log.waiting()).isZero();
-            assertThat(node.archive.committed().seq()).isEqualTo(keep ? 2 : 0);
+            assertThat(node.log.pendingCount()).isZero();
+            assertThat(node.archive.committed().seq()).isEqualTo(keepUncommitted ? 2 : 0);
 
-            told.clear();
+            notifications.clear();
             node.log.elect(5);
-            node.log.automatic(true);
+            node.log.autoCommit(true);
             EpochWriter<String> next = writer(2, 1 << 20);
             assertThat(open(next, 5, node.archive.committed().position())).isCompleted();
             add(next, 9, 9);
             next.flush();
-            assertThat(told).containsExactly("committed t9");
+            assertThat(notifications).containsExactly("committed t9");
         }
     }
 
     @Test
-    void epochDoesNotOpenForWhoDoesNotLeadOrDoesNotStandAtTheEnd() {
-        EpochWriter<String> stranger = writer(1, 1 << 20);
-        assertThat(open(stranger, 3, position("")))
+    void epochDoesNotOpenWithAStaleTermOrAWrongBase() {
+        EpochWriter<String> staleTermWriter = writer(1, 1 << 20);
+        assertThat(open(staleTermWriter, 3, position("")))
                 .isCompletedExceptionally()
                 .failsWithin(Duration.ZERO)
                 .withThrowableOfType(ExecutionException.class)
                 .withCauseInstanceOf(AppendException.class);
         assertThat(open(writer(1, 1 << 20), 4, position(""))).isCompleted();
-        EpochWriter<String> elsewhere = writer(1, 1 << 20);
-        assertThat(open(elsewhere, 4, position("0-1-9"))).isCompletedExceptionally();
-        assertThat(told).containsExactly("ended AppendException", "ended IllegalStateException");
+        EpochWriter<String> wrongBaseWriter = writer(1, 1 << 20);
+        assertThat(open(wrongBaseWriter, 4, position("0-1-9"))).isCompletedExceptionally();
+        assertThat(notifications).containsExactly("ended AppendException", "ended IllegalStateException");
     }
 
     @Test
-    void epochOpensAgainWithinATerm() throws Exception {
+    void epochReopensWithinATerm() throws Exception {
         EpochWriter<String> before = writer(1, 1 << 20);
         assertThat(open(before, 4, position(""))).isCompleted();
         add(before, 1, 1);
@@ -227,8 +227,8 @@ class EpochWriterTest {
         assertThat(open(after, 4, position("0-1-1"))).isCompleted();
         add(after, 2, 2);
         after.flush();
-        assertThat(told).containsExactly("committed t1", "committed t2");
-        assertThat(node.archive.openEpoch().opening()).isEqualTo(2);
-        assertThat(node.history(1)).hasSize(2);
+        assertThat(notifications).containsExactly("committed t1", "committed t2");
+        assertThat(node.archive.openEpoch().generation()).isEqualTo(2);
+        assertThat(node.readHistory(1)).hasSize(2);
     }
 }

@@ -1,11 +1,11 @@
 package io.shareddb.log.archive;
 
-import static io.shareddb.log.archive.ArchiveFixture.first;
+import static io.shareddb.log.archive.ArchiveFixture.firstFragment;
 import static io.shareddb.log.archive.ArchiveFixture.gtid;
-import static io.shareddb.log.archive.ArchiveFixture.last;
-import static io.shareddb.log.archive.ArchiveFixture.middle;
+import static io.shareddb.log.archive.ArchiveFixture.lastFragment;
+import static io.shareddb.log.archive.ArchiveFixture.middleFragment;
 import static io.shareddb.log.archive.ArchiveFixture.position;
-import static io.shareddb.log.archive.ArchiveFixture.whole;
+import static io.shareddb.log.archive.ArchiveFixture.singleFragment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,14 +31,14 @@ class LogArchiveTest {
     @Test
     void transactionsGetSequenceNumbersInLogOrder() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(3, "");
-        node.batch(3, 1, whole("0-1-1"), whole("0-1-2"));
-        node.batch(3, 2, whole("0-1-3"));
-        assertThat(node.history(1))
+        node.openEpoch(3, "");
+        node.appendBatch(3, 1, singleFragment("0-1-1"), singleFragment("0-1-2"));
+        node.appendBatch(3, 2, singleFragment("0-1-3"));
+        assertThat(node.readHistory(1))
                 .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=events of 0-1-2", "3:0-1-3=events of 0-1-3");
-        assertThat(node.history(3)).containsExactly("3:0-1-3=events of 0-1-3");
-        assertThat(node.history(4)).isEmpty();
-        assertThat(node.archive.committed()).isEqualTo(new Committed(3, 3, "fake", position("0-1-3"), 5000, 3));
+        assertThat(node.readHistory(3)).containsExactly("3:0-1-3=events of 0-1-3");
+        assertThat(node.readHistory(4)).isEmpty();
+        assertThat(node.archive.committed()).isEqualTo(new CommitPoint(3, 3, "fake", position("0-1-3"), 5000, 3));
         assertThat(node.archive.formatOf(3)).isEqualTo(ArchiveFixture.bytes("format3"));
     }
 
@@ -49,73 +49,73 @@ class LogArchiveTest {
         node.archive.addObserver((seq, events) ->
                 observed.add(seq + " while at " + node.archive.committed().seq() + ": "
                         + (events == null ? "fragmented" : StandardCharsets.UTF_8.decode(events))));
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"));
-        node.batch(1, 2, first("0-1-2", "a"), last("b"));
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"));
+        node.appendBatch(1, 2, firstFragment("0-1-2", "a"), lastFragment("b"));
         assertThat(observed).containsExactly("1 while at 0: events of 0-1-1", "2 while at 1: fragmented");
     }
 
     @Test
     void batchOfDeposedLeaderGetsNoSequenceNumber() throws Exception { // Verifies promise 4 of the design document.
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"));
-        node.open(2, "0-1-1");
-        node.batch(1, 2, whole("0-1-2"));
-        node.batch(2, 1, whole("0-2-2"));
-        assertThat(node.history(1)).containsExactly("1:0-1-1=events of 0-1-1", "2:0-2-2=events of 0-2-2");
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"));
+        node.openEpoch(2, "0-1-1");
+        node.appendBatch(1, 2, singleFragment("0-1-2"));
+        node.appendBatch(2, 1, singleFragment("0-2-2"));
+        assertThat(node.readHistory(1)).containsExactly("1:0-1-1=events of 0-1-1", "2:0-2-2=events of 0-2-2");
         assertThat(node.archive.committed().position()).isEqualTo(position("0-2-2"));
     }
 
     @Test
-    void batchBehindOneThatWasLostGetsNoSequenceNumber() throws Exception {
+    void batchAfterALostBatchGetsNoSequenceNumber() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"));
-        node.batch(1, 3, whole("0-1-3"));
-        node.batch(1, 2, whole("0-1-2"));
-        node.batch(1, 2, whole("0-1-2"));
-        assertThat(node.history(1)).containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=events of 0-1-2");
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"));
+        node.appendBatch(1, 3, singleFragment("0-1-3"));
+        node.appendBatch(1, 2, singleFragment("0-1-2"));
+        node.appendBatch(1, 2, singleFragment("0-1-2"));
+        assertThat(node.readHistory(1)).containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=events of 0-1-2");
     }
 
     @Test
     void epochThatDoesNotStartWhereTheHistoryEndsDoesNotOpen() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"));
-        node.open(2, "0-1-7");
-        node.batch(2, 1, whole("0-2-8"));
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"));
+        node.openEpoch(2, "0-1-7");
+        node.appendBatch(2, 1, singleFragment("0-2-8"));
         assertThat(node.archive.committed().epoch()).isEqualTo(1);
-        assertThat(node.history(1)).containsExactly("1:0-1-1=events of 0-1-1");
+        assertThat(node.readHistory(1)).containsExactly("1:0-1-1=events of 0-1-1");
     }
 
     @Test
-    void olderEpochDoesNotOpenAgainAndReopeningNeedsHigherNumber() {
+    void olderEpochIsRejectedAndReopeningNeedsAHigherGeneration() {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(5, "");
-        node.open(4, "");
+        node.openEpoch(5, "");
+        node.openEpoch(4, "");
         assertThat(node.archive.committed().epoch()).isEqualTo(5);
-        node.batch(5, 1, 1, whole("0-1-1"));
-        node.open(5, 1, "0-1-1");
-        assertThat(node.archive.openEpoch().batches()).isEqualTo(1);
-        node.open(5, 2, "0-1-1");
-        assertThat(node.archive.openEpoch().opening()).isEqualTo(2);
-        node.batch(5, 1, 2, whole("0-1-2"));
+        node.appendBatch(5, 1, 1, singleFragment("0-1-1"));
+        node.openEpoch(5, 1, "0-1-1");
+        assertThat(node.archive.openEpoch().batchCount()).isEqualTo(1);
+        node.openEpoch(5, 2, "0-1-1");
+        assertThat(node.archive.openEpoch().generation()).isEqualTo(2);
+        node.appendBatch(5, 1, 2, singleFragment("0-1-2"));
         assertThat(node.archive.committed().seq()).isEqualTo(1);
-        node.batch(5, 2, 1, whole("0-1-2"));
+        node.appendBatch(5, 2, 1, singleFragment("0-1-2"));
         assertThat(node.archive.committed().seq()).isEqualTo(2);
     }
 
     @Test
     void largeTransactionIsVisibleWithItsLastFragment() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"), first("0-1-2", "a"));
-        node.batch(1, 2, middle("b"), middle("c"));
-        assertThat(node.history(1)).hasSize(1);
-        node.batch(9, 1, whole("0-9-9")); // This batch belongs to an epoch that was never opened.
-        node.batch(1, 3, last("d"), whole("0-1-3"));
-        assertThat(node.history(1))
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"), firstFragment("0-1-2", "a"));
+        node.appendBatch(1, 2, middleFragment("b"), middleFragment("c"));
+        assertThat(node.readHistory(1)).hasSize(1);
+        node.appendBatch(9, 1, singleFragment("0-9-9")); // This batch belongs to an epoch that was never opened.
+        node.appendBatch(1, 3, lastFragment("d"), singleFragment("0-1-3"));
+        assertThat(node.readHistory(1))
                 .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=abcd", "3:0-1-3=events of 0-1-3");
         try (TransactionCursor cursor = node.archive.read(2)) {
             TransactionRecord large = Objects.requireNonNull(cursor.next(Duration.ZERO));
@@ -126,46 +126,46 @@ class LogArchiveTest {
     @Test
     void unfinishedTransactionIsDroppedWhenAnEpochOpens() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"), first("0-1-2", "lost"));
-        node.open(2, "0-1-1");
-        node.batch(2, 1, last("never"), whole("0-2-2"));
-        assertThat(node.history(1)).containsExactly("1:0-1-1=events of 0-1-1", "2:0-2-2=events of 0-2-2");
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"), firstFragment("0-1-2", "lost"));
+        node.openEpoch(2, "0-1-1");
+        node.appendBatch(2, 1, lastFragment("never"), singleFragment("0-2-2"));
+        assertThat(node.readHistory(1)).containsExactly("1:0-1-1=events of 0-1-1", "2:0-2-2=events of 0-2-2");
     }
 
     @Test
-    void transactionThatTheEngineSendsAgainReplacesItsUnfinishedSelf() throws Exception {
+    void resentTransactionReplacesItsIncompleteFragments() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, first("0-1-1", "half"));
-        node.batch(1, 2, middle("way"), first("0-1-1", "from "), middle("the "));
-        node.batch(1, 3, last("start"));
-        assertThat(node.history(1)).containsExactly("1:0-1-1=from the start");
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, firstFragment("0-1-1", "half"));
+        node.appendBatch(1, 2, middleFragment("way"), firstFragment("0-1-1", "from "), middleFragment("the "));
+        node.appendBatch(1, 3, lastFragment("start"));
+        assertThat(node.readHistory(1)).containsExactly("1:0-1-1=from the start");
     }
 
     @Test
     void adoptedDatabaseIsSequenceNumberZero() {
         ArchiveFixture node = new ArchiveFixture(directory);
-        assertThat(node.archive.resolve(position(""))).isEqualTo(new Resolution(1, false, false));
-        node.open(1, "0-7-100");
+        assertThat(node.archive.resolve(position(""))).isEqualTo(new PositionResolution(1, false, false));
+        node.openEpoch(1, "0-7-100");
         assertThat(node.archive.committed().seq()).isZero();
         assertThat(node.archive.positionAt(0)).isEqualTo(position("0-7-100"));
-        assertThat(node.archive.resolve(position("0-7-100"))).isEqualTo(new Resolution(1, false, false));
+        assertThat(node.archive.resolve(position("0-7-100"))).isEqualTo(new PositionResolution(1, false, false));
         assertThat(node.archive.resolve(position("")).dropped()).isTrue();
         assertThat(node.archive.resolve(position("0-7-99")).diverged()).isTrue();
-        node.batch(1, 1, whole("0-1-101"));
-        assertThat(node.archive.resolve(position("0-7-100"))).isEqualTo(new Resolution(1, false, false));
+        node.appendBatch(1, 1, singleFragment("0-1-101"));
+        assertThat(node.archive.resolve(position("0-7-100"))).isEqualTo(new PositionResolution(1, false, false));
         assertThat(node.archive.resolve(position("")).dropped()).isTrue();
         assertThat(node.archive.resolve(position("0-7-99")).diverged()).isTrue();
         assertThat(node.archive.positionAt(0)).isEqualTo(position("0-7-100"));
     }
 
     @Test
-    void findsEveryPositionOfALongHistoryAndTellsOthers() throws Exception {
+    void resolvesPositionsInALongHistoryAndDetectsDivergence() throws Exception {
         ArchiveFixture node = longHistory(3000);
         for (long seq : new long[] {0, 1, 2, 63, 64, 511, 512, 513, 1024, 1999, 2000, 2001, 2999, 3000}) {
             String gtid = seq == 0 ? "" : "0-" + (seq <= 2000 ? 1 : 2) + "-" + seq;
-            assertThat(node.archive.resolve(position(gtid))).isEqualTo(new Resolution(seq + 1, false, false));
+            assertThat(node.archive.resolve(position(gtid))).isEqualTo(new PositionResolution(seq + 1, false, false));
             assertThat(node.archive.positionAt(seq)).isEqualTo(position(gtid));
             if (seq > 0) {
                 assertThat(node.archive.seqOf(gtid(gtid))).hasValue(seq);
@@ -174,11 +174,11 @@ class LogArchiveTest {
                     .isTrue();
             assertThat(node.archive.seqOf(gtid("0-9-" + (seq + 1)))).isEmpty();
         }
-        Resolution ahead = node.archive.resolve(position("0-2-3001"));
+        PositionResolution ahead = node.archive.resolve(position("0-2-3001"));
         assertThat(ahead.diverged()).isTrue();
         assertThat(ahead.nextSeq()).isEqualTo(3001); // The engine may merely be ahead of this node.
         assertThat(node.archive.resolve(position("0-9-1500")).nextSeq()).isEqualTo(1501);
-        assertThat(node.history(2998)).hasSize(3);
+        assertThat(node.readHistory(2998)).hasSize(3);
         assertThatThrownBy(() -> node.archive.positionAt(3001)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -187,14 +187,15 @@ class LogArchiveTest {
      * never receive them.
      */
     @Test
-    void positionWithinABatchEndsThere() {
+    void positionWithinABatchExcludesLaterTransactions() {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"), whole("0-1-2"), whole("0-1-3"));
-        node.batch(1, 2, whole("0-1-4"));
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"), singleFragment("0-1-2"), singleFragment("0-1-3"));
+        node.appendBatch(1, 2, singleFragment("0-1-4"));
         for (int seq = 1; seq <= 4; seq++) {
             assertThat(node.archive.positionAt(seq)).isEqualTo(position("0-1-" + seq));
-            assertThat(node.archive.resolve(position("0-1-" + seq))).isEqualTo(new Resolution(seq + 1, false, false));
+            assertThat(node.archive.resolve(position("0-1-" + seq)))
+                    .isEqualTo(new PositionResolution(seq + 1, false, false));
         }
     }
 
@@ -206,116 +207,117 @@ class LogArchiveTest {
     }
 
     private static void append(ArchiveFixture node, int count) {
-        node.open(1, "");
+        node.openEpoch(1, "");
         for (int i = 1; i <= count; i++) {
             if (i == 2001) {
-                node.open(2, "0-1-2000");
+                node.openEpoch(2, "0-1-2000");
             }
             int epoch = i <= 2000 ? 1 : 2;
-            node.batch(epoch, i <= 2000 ? i : i - 2000, whole("0-" + epoch + "-" + i));
+            node.appendBatch(epoch, i <= 2000 ? i : i - 2000, singleFragment("0-" + epoch + "-" + i));
         }
     }
 
     @Test
     void positionBelowRetentionIsDropped() throws Exception {
         ArchiveFixture node = longHistory(3000);
-        node.archive.release(1700, Long.MAX_VALUE);
+        node.archive.compact(1700, Long.MAX_VALUE);
         long firstSeq = node.archive.firstSeq();
         assertThat(firstSeq).isBetween(1000L, 1701L);
         assertThat(node.archive.resolve(position("0-1-5")).dropped()).isTrue();
         assertThat(node.archive.resolve(position("")).dropped()).isTrue();
         assertThat(node.archive.resolve(position("0-1-" + (firstSeq - 1))))
-                .isEqualTo(new Resolution(firstSeq, false, false));
-        assertThat(node.archive.resolve(position("0-1-1800"))).isEqualTo(new Resolution(1801, false, false));
-        assertThat(node.history(firstSeq)).hasSize((int) (3001 - firstSeq));
+                .isEqualTo(new PositionResolution(firstSeq, false, false));
+        assertThat(node.archive.resolve(position("0-1-1800"))).isEqualTo(new PositionResolution(1801, false, false));
+        assertThat(node.readHistory(firstSeq)).hasSize((int) (3001 - firstSeq));
         assertThatThrownBy(() -> node.archive.read(firstSeq - 1)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> node.archive.positionAt(5)).isInstanceOf(IllegalStateException.class);
         assertThat(node.archive.formatOf(1)).isEqualTo(ArchiveFixture.bytes("format1"));
 
-        ArchiveFixture again = restart(node);
-        assertThat(again.archive.resolve(position("0-1-1800"))).isEqualTo(new Resolution(1801, false, false));
-        assertThat(again.archive.resolve(position("0-1-5")).dropped()).isTrue();
+        ArchiveFixture restarted = restart(node);
+        assertThat(restarted.archive.resolve(position("0-1-1800")))
+                .isEqualTo(new PositionResolution(1801, false, false));
+        assertThat(restarted.archive.resolve(position("0-1-5")).dropped()).isTrue();
     }
 
     @Test
-    void nothingBeyondAnEntryOfTheLogIsDropped() {
+    void compactionStopsAtTheGivenLogIndex() {
         ArchiveFixture node = longHistory(3000);
-        node.archive.release(3000, 1000);
+        node.archive.compact(3000, 1000);
         assertThat(node.archive.firstSeq()).isBetween(2L, 1001L);
         assertThat(node.archive.indexBefore(Long.MIN_VALUE)).isZero();
         assertThat(node.archive.indexBefore(Long.MAX_VALUE)).isBetween(2000L, 4000L);
     }
 
     private ArchiveFixture restart(ArchiveFixture node) {
-        node.log.mark();
+        node.log.saveSnapshot();
         return node.restarted(directory);
     }
 
     @Test
-    void restartAtEveryPointComesToTheSameHistory() throws Exception {
+    void restartAtAnyPointYieldsTheSameHistory() throws Exception {
         for (int crashAfter = 0; crashAfter <= 6; crashAfter++) {
-            for (int markAfter = -1; markAfter <= crashAfter; markAfter++) {
-                Path files = directory.resolve(crashAfter + "-" + markAfter);
+            for (int snapshotAfter = -1; snapshotAfter <= crashAfter; snapshotAfter++) {
+                Path files = directory.resolve(crashAfter + "-" + snapshotAfter);
                 ArchiveFixture node = new ArchiveFixture(files);
                 List<Runnable> steps = steps(node);
                 for (int i = 0; i < crashAfter; i++) {
-                    if (i == markAfter) {
-                        node.log.mark();
+                    if (i == snapshotAfter) {
+                        node.log.saveSnapshot();
                     }
                     steps.get(i).run();
                 }
-                ArchiveFixture again = node.restarted(files);
-                steps(again).subList(crashAfter, steps.size()).forEach(Runnable::run);
-                assertThat(again.history(1))
-                        .as("crash after %s, marker after %s", crashAfter, markAfter)
+                ArchiveFixture restarted = node.restarted(files);
+                steps(restarted).subList(crashAfter, steps.size()).forEach(Runnable::run);
+                assertThat(restarted.readHistory(1))
+                        .as("crash after %s, marker after %s", crashAfter, snapshotAfter)
                         .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=large", "3:0-2-3=events of 0-2-3");
-                assertThat(again.archive.committed())
-                        .isEqualTo(new Committed(3, 2, "fake", position("0-2-3"), 5000, 6));
-                assertThat(again.archive.openEpoch().batches()).isEqualTo(1);
+                assertThat(restarted.archive.committed())
+                        .isEqualTo(new CommitPoint(3, 2, "fake", position("0-2-3"), 5000, 6));
+                assertThat(restarted.archive.openEpoch().batchCount()).isEqualTo(1);
             }
         }
     }
 
     private static List<Runnable> steps(ArchiveFixture node) {
         return List.of(
-                () -> node.open(1, ""),
-                () -> node.batch(1, 1, whole("0-1-1"), first("0-1-2", "la")),
-                () -> node.batch(1, 2, middle("r")),
-                () -> node.batch(1, 3, last("ge"), first("0-1-3", "lost")),
-                () -> node.open(2, "0-1-2"),
-                () -> node.batch(2, 1, whole("0-2-3")));
+                () -> node.openEpoch(1, ""),
+                () -> node.appendBatch(1, 1, singleFragment("0-1-1"), firstFragment("0-1-2", "la")),
+                () -> node.appendBatch(1, 2, middleFragment("r")),
+                () -> node.appendBatch(1, 3, lastFragment("ge"), firstFragment("0-1-3", "lost")),
+                () -> node.openEpoch(2, "0-1-2"),
+                () -> node.appendBatch(2, 1, singleFragment("0-2-3")));
     }
 
     @Test
-    void indexFileMayEndAnywhereOrBeDamagedAnywhere() throws Exception {
-        Path whole = directory.resolve("whole");
-        ArchiveFixture node = new ArchiveFixture(whole);
+    void toleratesIndexFileTruncatedOrCorruptedAtAnyByte() throws Exception {
+        Path intactDirectory = directory.resolve("whole");
+        ArchiveFixture node = new ArchiveFixture(intactDirectory);
         append(node, 2500);
-        node.log.mark();
-        Path file = onlyFile(whole);
+        node.log.saveSnapshot();
+        Path file = onlyFile(intactDirectory);
         byte[] content = Files.readAllBytes(file);
         assertThat(content.length).isGreaterThan(500);
         ArchiveFixture current = node;
         for (int i = 0; i < content.length; i++) {
             Path files = directory.resolve("cut-" + i);
             Files.createDirectories(files);
-            byte[] cut = Arrays.copyOf(content, i);
-            Files.write(files.resolve(file.getFileName()), cut);
+            byte[] truncated = Arrays.copyOf(content, i);
+            Files.write(files.resolve(file.getFileName()), truncated);
             current = current.restarted(files);
-            check(current, i);
+            assertLookupsWork(current, i);
             byte[] damaged = content.clone();
             damaged[i] ^= 0x40;
             Files.write(files.resolve(file.getFileName()), damaged);
             current = current.restarted(files);
-            check(current, i);
+            assertLookupsWork(current, i);
         }
     }
 
-    private static void check(ArchiveFixture node, int place) {
+    private static void assertLookupsWork(ArchiveFixture node, int offset) {
         assertThat(node.archive.committed().seq()).isEqualTo(2500);
         assertThat(node.archive.resolve(position("0-2-2100")))
-                .as("index cut or damaged at byte %s", place)
-                .isEqualTo(new Resolution(2101, false, false));
+                .as("index cut or damaged at byte %s", offset)
+                .isEqualTo(new PositionResolution(2101, false, false));
         assertThat(node.archive.positionAt(40)).isEqualTo(position("0-1-40"));
         assertThat(node.archive.formatOf(2)).isEqualTo(ArchiveFixture.bytes("format2"));
     }
@@ -327,64 +329,65 @@ class LogArchiveTest {
     }
 
     @Test
-    void nodeThatSkippedAheadKnowsItsPlaceButNotWhatWasBefore() throws Exception {
+    void nodeStartedFromASnapshotKnowsItsPositionButNoEarlierHistory() throws Exception {
         ArchiveFixture other = longHistory(700);
-        other.log.mark();
-        ArchiveFixture late = new ArchiveFixture(directory.resolve("late"));
-        late.log.install(other.log);
-        ArchiveFixture node = late.restarted(directory.resolve("late"));
+        other.log.saveSnapshot();
+        ArchiveFixture lateJoiner = new ArchiveFixture(directory.resolve("late"));
+        lateJoiner.log.installSnapshot(other.log);
+        ArchiveFixture node = lateJoiner.restarted(directory.resolve("late"));
         assertThat(node.archive.committed().seq()).isEqualTo(700);
-        assertThat(node.archive.resolve(position("0-1-700"))).isEqualTo(new Resolution(701, false, false));
+        assertThat(node.archive.resolve(position("0-1-700"))).isEqualTo(new PositionResolution(701, false, false));
         assertThat(node.archive.resolve(position("0-1-699")).dropped()).isTrue();
-        node.batch(1, 701, whole("0-1-701"));
-        assertThat(node.archive.resolve(position("0-1-700"))).isEqualTo(new Resolution(701, false, false));
-        assertThat(node.history(701)).containsExactly("701:0-1-701=events of 0-1-701");
+        node.appendBatch(1, 701, singleFragment("0-1-701"));
+        assertThat(node.archive.resolve(position("0-1-700"))).isEqualTo(new PositionResolution(701, false, false));
+        assertThat(node.readHistory(701)).containsExactly("701:0-1-701=events of 0-1-701");
         assertThat(node.archive.formatOf(1)).isEqualTo(ArchiveFixture.bytes("format1"));
     }
 
     @Test
-    void logThatBeginsInsideOfATransactionCanBeReadFromItsEndOn() throws Exception {
+    void logThatStartsWithinATransactionIsReadableAfterThatTransaction() throws Exception {
         ArchiveFixture other = new ArchiveFixture(directory.resolve("other"));
         other.log.elect(1);
-        other.open(1, "");
-        other.batch(1, 1, first("0-1-1", "begin"));
-        other.log.mark();
-        ArchiveFixture late = new ArchiveFixture(directory.resolve("late"));
-        late.log.install(other.log);
-        ArchiveFixture node = late.restarted(directory.resolve("late"));
-        node.batch(1, 2, last("end"));
-        node.batch(1, 3, whole("0-1-2"));
-        assertThat(node.archive.resolve(position("0-1-1"))).isEqualTo(new Resolution(2, false, false));
-        assertThat(node.history(2)).containsExactly("2:0-1-2=events of 0-1-2");
+        other.openEpoch(1, "");
+        other.appendBatch(1, 1, firstFragment("0-1-1", "begin"));
+        other.log.saveSnapshot();
+        ArchiveFixture lateJoiner = new ArchiveFixture(directory.resolve("late"));
+        lateJoiner.log.installSnapshot(other.log);
+        ArchiveFixture node = lateJoiner.restarted(directory.resolve("late"));
+        node.appendBatch(1, 2, lastFragment("end"));
+        node.appendBatch(1, 3, singleFragment("0-1-2"));
+        assertThat(node.archive.resolve(position("0-1-1"))).isEqualTo(new PositionResolution(2, false, false));
+        assertThat(node.readHistory(2)).containsExactly("2:0-1-2=events of 0-1-2");
     }
 
     @Test
-    void markerForACopyOfTheDatabaseIsAtOrBeforeIt() throws Exception {
+    void snapshotForAReseedIsAtOrBeforeTheRequestedTransaction() throws Exception {
         ArchiveFixture node = longHistory(1300);
         for (long seq : new long[] {0, 1, 511, 512, 800, 1100, 1300}) {
-            ArchiveMarker marker = node.archive.markerAt(seq);
-            InMemoryReplicatedLog log = node.log.copyFrom(marker.position(), marker.payload());
+            ArchiveSnapshot snapshot = node.archive.snapshotAt(seq);
+            InMemoryReplicatedLog log = node.log.copyFrom(snapshot.position(), snapshot.payload());
             ArchiveFixture copy = new ArchiveFixture(directory.resolve("copy-" + seq), log);
             assertThat(copy.archive.committed().seq()).isEqualTo(1300);
             String position = seq == 0 ? "" : "0-1-" + seq;
-            assertThat(copy.archive.resolve(position(position))).isEqualTo(new Resolution(seq + 1, false, false));
-            assertThat(copy.history(seq + 1)).hasSize((int) (1300 - seq));
+            assertThat(copy.archive.resolve(position(position)))
+                    .isEqualTo(new PositionResolution(seq + 1, false, false));
+            assertThat(copy.readHistory(seq + 1)).hasSize((int) (1300 - seq));
         }
-        node.archive.release(1200, Long.MAX_VALUE);
-        assertThatThrownBy(() -> node.archive.markerAt(100)).isInstanceOf(IllegalStateException.class);
+        node.archive.compact(1200, Long.MAX_VALUE);
+        assertThatThrownBy(() -> node.archive.snapshotAt(100)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void waitersHearOfTheirCommitOrOfTheEndOfTheEpoch() {
+    void waitersCompleteOnCommitOrAtTheEndOfTheEpoch() {
         ArchiveFixture node = new ArchiveFixture(directory);
         node.log.elect(1);
-        node.open(1, "");
+        node.openEpoch(1, "");
         CompletionStage<Boolean> one = node.archive.whenCommitted(gtid("0-1-1"));
         CompletionStage<Boolean> two = node.archive.whenCommitted(gtid("0-1-2"));
         CompletionStage<Void> second = node.archive.whenSeq(2);
         CompletionStage<Void> third = node.archive.whenApplied(3);
         assertThat(one.toCompletableFuture()).isNotDone();
-        node.batch(1, 1, whole("0-1-1"));
+        node.appendBatch(1, 1, singleFragment("0-1-1"));
         assertThat(one.toCompletableFuture()).isCompletedWithValue(true);
         assertThat(node.archive.isCommitted(gtid("0-1-1"))).isTrue();
         assertThat(node.archive.isCommitted(gtid("0-5-1"))).isFalse();
@@ -394,18 +397,18 @@ class LogArchiveTest {
         assertThat(two.toCompletableFuture()).isCompletedWithValue(false);
         assertThat(node.archive.whenCommitted(gtid("0-1-9")).toCompletableFuture())
                 .isCompletedWithValue(false);
-        node.open(2, "0-1-1");
-        node.batch(2, 1, whole("0-2-2"));
+        node.openEpoch(2, "0-1-1");
+        node.appendBatch(2, 1, singleFragment("0-2-2"));
         assertThat(second.toCompletableFuture()).isDone();
         assertThat(third.toCompletableFuture()).isDone();
         assertThat(node.events).containsExactly("leader 1", "not leader 1");
     }
 
     @Test
-    void whoHearsOfACommitFindsItInTheHistory() throws Exception {
+    void commitIsPublishedBeforeWaitersAreNotified() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
         node.log.elect(1);
-        node.open(1, "");
+        node.openEpoch(1, "");
         List<Long> seqs = new ArrayList<>();
         for (String gtid : List.of("0-1-1", "0-1-2")) {
             node.archive
@@ -413,7 +416,7 @@ class LogArchiveTest {
                     .thenAccept(committed -> seqs.add(node.archive.committed().seq()));
         }
 
-        node.batch(1, 1, whole("0-1-1"), whole("0-1-2"));
+        node.appendBatch(1, 1, singleFragment("0-1-1"), singleFragment("0-1-2"));
 
         assertThat(seqs).containsExactly(2L, 2L);
     }
@@ -421,16 +424,16 @@ class LogArchiveTest {
     @Test
     void entryThatCannotBeReadStopsTheArchive() throws Exception {
         ArchiveFixture node = new ArchiveFixture(directory);
-        node.open(1, "");
-        node.batch(1, 1, whole("0-1-1"));
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"));
         node.log.receive(1, ByteBuffer.wrap(new byte[] {2, 9}));
-        node.batch(1, 2, whole("0-1-2"));
+        node.appendBatch(1, 2, singleFragment("0-1-2"));
         assertThat(node.events)
                 .hasSize(1)
                 .first()
                 .asString()
                 .contains("fatal log entry", "cannot be applied: log entry of kind 2 and version 9");
         assertThat(node.archive.committed().seq()).isEqualTo(1);
-        assertThatThrownBy(node.archive::takeMarker).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(node.archive::takeSnapshot).isInstanceOf(IllegalStateException.class);
     }
 }

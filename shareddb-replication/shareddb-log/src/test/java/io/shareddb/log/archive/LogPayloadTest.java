@@ -19,10 +19,10 @@ class LogPayloadTest {
             2,
             3,
             List.of(
-                    ArchiveFixture.whole("0-107-6"),
-                    ArchiveFixture.first("0-107-7", "one "),
-                    ArchiveFixture.middle("two "),
-                    ArchiveFixture.last("three")));
+                    ArchiveFixture.singleFragment("0-107-6"),
+                    ArchiveFixture.firstFragment("0-107-7", "one "),
+                    ArchiveFixture.middleFragment("two "),
+                    ArchiveFixture.lastFragment("three")));
 
     @Test
     void epochHasTheDocumentedLayout() {
@@ -40,7 +40,8 @@ class LogPayloadTest {
 
     @Test
     void batchHasTheDocumentedLayout() {
-        Batch batch = new Batch(7, 2, 3, List.of(ArchiveFixture.first("0-1-5", "ab"), ArchiveFixture.last("c")));
+        Batch batch = new Batch(
+                7, 2, 3, List.of(ArchiveFixture.firstFragment("0-1-5", "ab"), ArchiveFixture.lastFragment("c")));
         assertThat(hex(batch.encode()))
                 .isEqualTo("02" + "01" // kind, version
                         + "0000000000000007" // epoch
@@ -57,13 +58,13 @@ class LogPayloadTest {
     }
 
     @Test
-    void readsWhatItWrote() {
+    void payloadsRoundTrip() {
         assertThat(LogPayload.read(EPOCH.encode())).isEqualTo(EPOCH);
         assertThat(LogPayload.read(BATCH.encode())).isEqualTo(BATCH);
     }
 
     @Test
-    void largeEventsAreStoredCompressedAndReadAsTheyWere() {
+    void largeEventsAreCompressedAndRoundTrip() {
         ByteBuffer events = ArchiveFixture.bytes("row of a table, ".repeat(2_000));
         Batch batch = new Batch(7, 2, 3, List.of(new Fragment(true, true, "0-1-5", 5000, events).compressed()));
         ByteBuffer stored = batch.encode();
@@ -71,56 +72,59 @@ class LogPayloadTest {
         assertThat(stored.get(2 + 3 * 8 + 4))
                 .as("flags: first, last, compressed")
                 .isEqualTo((byte) 7);
-        Fragment read = ((Batch) LogPayload.read(stored)).fragments().get(0);
-        assertThat(read.eventBytes()).isEqualTo(32_000);
-        assertThat(read.events()).isEqualTo(events);
+        Fragment decoded = ((Batch) LogPayload.read(stored)).fragments().get(0);
+        assertThat(decoded.eventBytes()).isEqualTo(32_000);
+        assertThat(decoded.events()).isEqualTo(events);
     }
 
     @Test
-    void eventsThatDoNotShrinkAreStoredAsTheyAre() {
+    void incompressibleAndSmallEventsAreStoredUncompressed() {
         byte[] noise = new byte[100_000];
         new Random(7).nextBytes(noise);
         Fragment fragment = new Fragment(false, false, "", 0, ByteBuffer.wrap(noise));
         assertThat(fragment.compressed()).isSameAs(fragment);
-        Fragment small = ArchiveFixture.middle("a".repeat(1_000)); // Compression must not delay a small commit.
+        Fragment small = ArchiveFixture.middleFragment("a".repeat(1_000)); // Compression must not delay a small commit.
         assertThat(small.compressed()).isSameAs(small);
     }
 
     @Test
-    void compressedEventsOfAnotherLengthAreRefused() {
-        Fragment whole = ArchiveFixture.middle("row ".repeat(10_000)).compressed();
+    void compressedEventsWithAWrongLengthAreRejected() {
+        Fragment intact = ArchiveFixture.middleFragment("row ".repeat(10_000)).compressed();
         for (int length : new int[] {39_999, 40_001}) {
-            Fragment wrong = new Fragment(false, false, "", 0, whole.stored(), length);
+            Fragment wrong = new Fragment(false, false, "", 0, intact.stored(), length);
             assertThatThrownBy(wrong::events)
                     .isInstanceOf(LogCorruptException.class)
                     .hasMessageContaining(String.valueOf(length));
         }
         ByteBuffer tooLong = new Batch(
-                        1, 1, 1, List.of(new Fragment(false, false, "", 0, whole.stored(), Fragment.MAX_BYTES + 1)))
+                        1, 1, 1, List.of(new Fragment(false, false, "", 0, intact.stored(), Fragment.MAX_BYTES + 1)))
                 .encode();
         assertThatThrownBy(() -> LogPayload.read(tooLong)).isInstanceOf(LogCorruptException.class);
     }
 
     @Test
-    void payloadCutAnywhereOrTooLongIsRefused() {
+    void truncatedOrOverlongPayloadIsRejected() {
         Batch compressed = new Batch(
-                7, 2, 3, List.of(ArchiveFixture.middle("row ".repeat(5_000)).compressed()));
+                7,
+                2,
+                3,
+                List.of(ArchiveFixture.middleFragment("row ".repeat(5_000)).compressed()));
         for (LogPayload payload : List.of(EPOCH, BATCH, compressed)) {
-            ByteBuffer whole = payload.encode();
-            for (int length = 0; length < whole.limit(); length++) {
-                ByteBuffer cut = whole.slice(0, length);
-                assertThatThrownBy(() -> LogPayload.read(cut))
+            ByteBuffer intact = payload.encode();
+            for (int length = 0; length < intact.limit(); length++) {
+                ByteBuffer truncated = intact.slice(0, length);
+                assertThatThrownBy(() -> LogPayload.read(truncated))
                         .as("first %s bytes", length)
                         .isInstanceOf(LogCorruptException.class);
             }
-            ByteBuffer longer = ByteBuffer.allocate(whole.limit() + 1);
-            longer.put(whole.duplicate()).clear();
+            ByteBuffer longer = ByteBuffer.allocate(intact.limit() + 1);
+            longer.put(intact.duplicate()).clear();
             assertThatThrownBy(() -> LogPayload.read(longer)).isInstanceOf(LogCorruptException.class);
         }
     }
 
     @Test
-    void randomBytesAreRefusedOrRead() {
+    void randomBytesAreDecodedOrRejectedAsCorrupt() {
         Random random = new Random(11);
         for (int i = 0; i < 100_000; i++) {
             byte[] bytes = new byte[random.nextInt(80)];

@@ -12,7 +12,7 @@ class ThresholdWaitersTest {
         CompletableFuture<Void> near = waiters.whenReached(5);
         waiters.whenReached(Long.MAX_VALUE - 1).cancel(false);
         assertThat(waiters.size()).isOne();
-        waiters.reached(5);
+        waiters.advanceTo(5);
         assertThat(near).isCompleted();
         assertThat(waiters.size()).isZero();
     }

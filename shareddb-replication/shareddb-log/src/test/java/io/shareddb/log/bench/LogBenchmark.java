@@ -46,7 +46,7 @@ public final class LogBenchmark implements LogListener {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeId self;
-    private final CompletableFuture<Long> leading = new CompletableFuture<>();
+    private final CompletableFuture<Long> leaderTerm = new CompletableFuture<>();
 
     private LogBenchmark(NodeId self) {
         this.self = self;
@@ -64,7 +64,7 @@ public final class LogBenchmark implements LogListener {
         int entryBytes = Integer.parseInt(arguments[4]);
         Files.createDirectories(directory);
         if (number > 1) {
-            Thread bare = new Thread(() -> serveBare(port + NODES + number, directory));
+            Thread bare = new Thread(() -> runBaselineFollower(port + NODES + number, directory));
             bare.setDaemon(true);
             bare.start();
         }
@@ -91,9 +91,9 @@ public final class LogBenchmark implements LogListener {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port + number);
     }
 
-    private static void serveBare(int port, Path directory) {
+    private static void runBaselineFollower(int port, Path directory) {
         try {
-            BareQuorum.follow(port, directory);
+            QuorumBaseline.runFollower(port, directory);
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
@@ -108,7 +108,8 @@ public final class LogBenchmark implements LogListener {
                 address(port, self),
                 peer -> Optional.of(address(port, peer)),
                 tls ? Optional.of(NodeTls.ofSecret(self.value(), SECRET, Optional.empty())) : Optional.empty()));
-        LogSettings settings = LogSettings.of("bench", self, voters).withTimes(Duration.ofMillis(200), LEADER_TIMEOUT);
+        LogSettings settings =
+                LogSettings.of("bench", self, voters).withTimeouts(Duration.ofMillis(200), LEADER_TIMEOUT);
         RaftReplicatedLog opened = RaftReplicatedLog.open(settings, directory.resolve("log"), transport);
         opened.start(this);
         return opened;
@@ -116,14 +117,14 @@ public final class LogBenchmark implements LogListener {
 
     private void measure(RaftReplicatedLog leader, Path directory, int port, int seconds, int entryBytes)
             throws Exception {
-        long term = leading.get(60, TimeUnit.SECONDS);
-        Load.Operation append = done -> {
+        long term = leaderTerm.get(60, TimeUnit.SECONDS);
+        LoadGenerator.Operation append = onComplete -> {
             var unused = leader.append(term, ByteBuffer.allocate(entryBytes)).whenComplete((position, failure) -> {
                 if (failure != null) {
                     failure.printStackTrace(); // Leadership was lost because the machine is overloaded.
                     Runtime.getRuntime().halt(1);
                 }
-                done.run();
+                onComplete.run();
             });
         };
         if (entryBytes >= LARGE_ENTRY_BYTES) {
@@ -132,10 +133,10 @@ public final class LogBenchmark implements LogListener {
         }
         PrintStream out = System.out;
         for (int outstanding : OUTSTANDING) {
-            Load.run(outstanding, Math.max(2, seconds), append);
+            LoadGenerator.run(outstanding, Math.max(2, seconds), append);
         }
         List<Integer> bare = List.of(port + NODES + 2, port + NODES + 3);
-        BareQuorum.lead(bare, directory, 16, entryBytes, 2);
+        QuorumBaseline.runLeader(bare, directory, 16, entryBytes, 2);
         out.printf(
                 Locale.ROOT,
                 "%-34s %10s %9s %9s %9s   stages of the log, p50 in us: queue, write, sync, quorum%n",
@@ -145,13 +146,13 @@ public final class LogBenchmark implements LogListener {
                 "p99 ms",
                 "max ms");
         for (int outstanding : OUTSTANDING) {
-            Load.Result limit = BareQuorum.lead(bare, directory, outstanding, entryBytes, seconds);
-            print(out, "bare quorum, " + outstanding + " outstanding", limit, "");
+            LoadGenerator.Result baseline = QuorumBaseline.runLeader(bare, directory, outstanding, entryBytes, seconds);
+            print(out, "bare quorum, " + outstanding + " outstanding", baseline, "");
             LogTimings timings = leader.timings();
             List<Supplier<Histogram>> stages = List.of(timings::queue, timings::write, timings::sync, timings::quorum);
             List<Histogram> before = stages.stream().map(Supplier::get).toList();
             long cpu = cpuNanos();
-            Load.Result result = Load.run(outstanding, seconds, append);
+            LoadGenerator.Result result = LoadGenerator.run(outstanding, seconds, append);
             cpu = cpuNanos() - cpu;
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < stages.size(); i++) {
@@ -169,19 +170,20 @@ public final class LogBenchmark implements LogListener {
                     Locale.ROOT,
                     "%-34s %10.2f %9.2f%n",
                     "  ratio to the bare quorum",
-                    result.perSecond() / limit.perSecond(),
+                    result.perSecond() / baseline.perSecond(),
                     (double) result.latency().getValueAtPercentile(50)
-                            / limit.latency().getValueAtPercentile(50));
+                            / baseline.latency().getValueAtPercentile(50));
         }
     }
 
-    private static void measureLarge(Load.Operation append, int seconds, int entryBytes) throws InterruptedException {
-        Load.run(OUTSTANDING_LARGE[1], seconds, append);
+    private static void measureLarge(LoadGenerator.Operation append, int seconds, int entryBytes)
+            throws InterruptedException {
+        LoadGenerator.run(OUTSTANDING_LARGE[1], seconds, append);
         System.out.printf(
                 Locale.ROOT, "%-34s %9s %9s %9s %22s%n", "", "MB/s", "p50 ms", "max ms", "leader's CPU, ms per MB");
         for (int outstanding : OUTSTANDING_LARGE) {
             long cpu = cpuNanos();
-            Load.Result result = Load.run(outstanding, seconds, append);
+            LoadGenerator.Result result = LoadGenerator.run(outstanding, seconds, append);
             double megabytes = result.latency().getTotalCount() * entryBytes / 1e6;
             System.out.printf(
                     Locale.ROOT,
@@ -199,7 +201,7 @@ public final class LogBenchmark implements LogListener {
                 .getProcessCpuTime();
     }
 
-    private static void print(PrintStream out, String name, Load.Result result, String stages) {
+    private static void print(PrintStream out, String name, LoadGenerator.Result result, String stages) {
         Histogram latency = result.latency();
         out.printf(
                 Locale.ROOT,
@@ -218,19 +220,19 @@ public final class LogBenchmark implements LogListener {
     }
 
     @Override
-    public ByteBuffer takeMarker() {
+    public ByteBuffer takeSnapshot() {
         return ByteBuffer.allocate(0);
     }
 
     @Override
-    public void onMarker(Position position, ByteBuffer marker, long firstIndex) {
+    public void onSnapshot(Position position, ByteBuffer marker, long firstIndex) {
         // The benchmark has no state to restore.
     }
 
     @Override
     public void onLeader(long term) {
         if (self.equals(id(1))) {
-            leading.complete(term);
+            leaderTerm.complete(term);
         }
     }
 

@@ -26,7 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 public final class LogAlone implements LogListener {
     private static final byte[] SECRET = "known to all nodes".getBytes(StandardCharsets.UTF_8);
 
-    private final CompletableFuture<Long> leading = new CompletableFuture<>();
+    private final CompletableFuture<Long> leaderTerm = new CompletableFuture<>();
     private final BlockingQueue<Long> values = new LinkedBlockingQueue<>();
     private long appliedIndex;
     private long counter;
@@ -50,8 +50,8 @@ public final class LogAlone implements LogListener {
      * Returns a future that completes with the term when this node becomes the leader. After that,
      * {@code log.append(term, add(5))} adds 5 on every node.
      */
-    public CompletableFuture<Long> leading() {
-        return leading;
+    public CompletableFuture<Long> leaderTerm() {
+        return leaderTerm;
     }
 
     /** Returns a queue that receives each new value of the counter. */
@@ -84,19 +84,19 @@ public final class LogAlone implements LogListener {
     }
 
     @Override
-    public ByteBuffer takeMarker() {
+    public ByteBuffer takeSnapshot() {
         return ByteBuffer.allocate(Long.BYTES).putLong(counter).flip();
     }
 
     @Override
-    public void onMarker(Position position, ByteBuffer marker, long firstIndex) {
-        counter = marker.getLong();
+    public void onSnapshot(Position position, ByteBuffer snapshot, long firstIndex) {
+        counter = snapshot.getLong();
         appliedIndex = position.index();
     }
 
     @Override
     public void onLeader(long term) {
-        leading.complete(term);
+        leaderTerm.complete(term);
     }
 
     @Override

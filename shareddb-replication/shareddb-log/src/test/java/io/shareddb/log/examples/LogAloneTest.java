@@ -31,7 +31,7 @@ class LogAloneTest {
 
     @Test
     @Timeout(60)
-    void theExampleCountsOnAllNodes() throws Exception {
+    void counterIsReplicatedToAllNodes() throws Exception {
         Map<NodeId, InetSocketAddress> addresses = new TreeMap<>();
         for (String id : List.of("n1", "n2", "n3")) {
             addresses.put(new NodeId(id), new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort()));
@@ -57,7 +57,7 @@ class LogAloneTest {
 
     private static void append(Collection<ReplicatedLog> logs, long number) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!appended(logs, number)) { // An election is in progress.
+        while (!tryAppend(logs, number)) { // An election is in progress.
             assertThat(System.nanoTime()).isLessThan(deadline);
             LockSupport.parkNanos(1_000_000);
         }
@@ -67,7 +67,7 @@ class LogAloneTest {
      * Appends on the leader. Returns false, with nothing appended, if there is no leader or it has just lost its
      * leadership.
      */
-    private static boolean appended(Collection<ReplicatedLog> logs, long number) throws Exception {
+    private static boolean tryAppend(Collection<ReplicatedLog> logs, long number) throws Exception {
         for (ReplicatedLog log : logs) {
             LogState state = log.state();
             if (state.ready()) {

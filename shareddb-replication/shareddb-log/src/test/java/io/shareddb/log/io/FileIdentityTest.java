@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FileIdentityTest {
     @Test
-    void copyInThePlaceOfAFileIsNotThatFile(@TempDir Path directory) throws IOException {
+    void movedOrReplacedFileIsReportedAsLost(@TempDir Path directory) throws IOException {
         Path file = Files.createFile(directory.resolve("lock"));
         FileIdentity identity = new FileIdentity(file);
         assertThat(identity.isLost()).isFalse();

@@ -6,22 +6,22 @@ package io.shareddb.log.position;
  */
 public class FakeCodec implements PositionCodec {
     /** The id of the {@code number}th transaction. */
-    public record Id(String origin, long number) implements Gtid {
+    public record Id(String origin, long number) implements TransactionId {
         @Override
         public String text() {
             return origin + "-" + number;
         }
     }
 
-    private record Last(String text, long number) implements EnginePosition {
+    private record LastIdPosition(String text, long number) implements EnginePosition {
         @Override
-        public boolean contains(Gtid gtid) {
+        public boolean contains(TransactionId gtid) {
             return ((Id) gtid).number() <= number;
         }
 
         @Override
-        public EnginePosition plus(Gtid gtid) {
-            return new Last(gtid.text(), ((Id) gtid).number());
+        public EnginePosition plus(TransactionId gtid) {
+            return new LastIdPosition(gtid.text(), ((Id) gtid).number());
         }
     }
 
@@ -31,7 +31,7 @@ public class FakeCodec implements PositionCodec {
     }
 
     @Override
-    public Id gtid(String text) {
+    public Id parseTransactionId(String text) {
         int separator = text.lastIndexOf('-');
         if (separator < 0) {
             throw new IllegalArgumentException("gtid: '" + text + "' (expected: origin-number)");
@@ -40,7 +40,8 @@ public class FakeCodec implements PositionCodec {
     }
 
     @Override
-    public EnginePosition position(String text) {
-        return new Last(text, text.isEmpty() ? -1 : gtid(text).number());
+    public EnginePosition parsePosition(String text) {
+        return new LastIdPosition(
+                text, text.isEmpty() ? -1 : parseTransactionId(text).number());
     }
 }

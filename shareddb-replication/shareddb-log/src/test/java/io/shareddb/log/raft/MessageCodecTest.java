@@ -30,7 +30,7 @@ class MessageCodecTest {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private ByteBuf append() {
+    private ByteBuf appendRequestFrame() {
         List<RaftEntry> entries = List.of(
                 RaftEntry.of(8, 2, EntryKind.APPLICATION, bytes("eight")),
                 RaftEntry.of(9, 3, EntryKind.NEW_TERM, bytes("")));
@@ -40,8 +40,9 @@ class MessageCodecTest {
     }
 
     @Test
-    void anAppendIsReadAsItWasWritten() {
-        AppendEntriesRequest read = (AppendEntriesRequest) ((Inbound.Plain) codec.read(SENDER, append())).message();
+    void appendRequestSurvivesRoundTrip() {
+        AppendEntriesRequest read =
+                (AppendEntriesRequest) ((InboundMessage.Plain) codec.read(SENDER, appendRequestFrame())).message();
         assertThat(read.getSender()).isEqualTo(new Endpoint(SENDER));
         assertThat(read.getTerm()).isEqualTo(3);
         assertThat(read.getPreviousLogTerm()).isEqualTo(2);
@@ -57,9 +58,9 @@ class MessageCodecTest {
     }
 
     @Test
-    void theBytesOfASuccessAreTheDocumentedOnes() {
+    void successResponseMatchesDocumentedLayout() {
         RaftMessage success = models.createAppendEntriesSuccessResponseBuilder()
-                .setGroupId(MessageCodec.group())
+                .setGroupId(MessageCodec.groupId())
                 .setSender(new Endpoint(SENDER))
                 .setTerm(3)
                 .setLastLogIndex(9)
@@ -75,19 +76,19 @@ class MessageCodecTest {
                                 + "0000000000000009" // last index
                                 + "0000000000000005" // query sequence number
                                 + "0000000000000004"); // flow control sequence number
-        assertThat(((Inbound.Plain) codec.read(SENDER, frame)).message())
+        assertThat(((InboundMessage.Plain) codec.read(SENDER, frame)).message())
                 .isInstanceOfSatisfying(AppendEntriesSuccessResponse.class, read -> assertThat(read.getLastLogIndex())
                         .isEqualTo(9));
     }
 
     @Test
-    void aVoteRequestKeepsItsStickiness() {
+    void voteRequestKeepsStickyFlag() {
         for (boolean sticky : new boolean[] {true, false}) {
             ByteBuf frame = Unpooled.buffer();
             codec.write(
                     frame,
                     models.createVoteRequestBuilder()
-                            .setGroupId(MessageCodec.group())
+                            .setGroupId(MessageCodec.groupId())
                             .setSender(new Endpoint(SENDER))
                             .setTerm(3)
                             .setLastLogTerm(2)
@@ -95,48 +96,48 @@ class MessageCodecTest {
                             .setSticky(sticky)
                             .build(),
                     9);
-            VoteRequest read = (VoteRequest) ((Inbound.Plain) codec.read(SENDER, frame)).message();
+            VoteRequest read = (VoteRequest) ((InboundMessage.Plain) codec.read(SENDER, frame)).message();
             assertThat(read.isSticky()).isEqualTo(sticky);
             assertThat(read.getLastLogIndex()).isEqualTo(9);
         }
     }
 
     @Test
-    void fetchedEntriesKeepTheirPlaces() {
+    void fetchedEntriesKeepIndexAndTerm() {
         ByteBuf frame = Unpooled.buffer();
-        codec.writeFetched(frame, 1, 2, 5, List.of(new LogRecord(5, 4, EntryKind.APPLICATION, bytes("five"))));
-        Inbound.Fetched read = (Inbound.Fetched) codec.read(SENDER, frame);
-        assertThat(read.request()).isEqualTo(1);
+        codec.writeFetchResponse(frame, 1, 2, 5, List.of(new LogRecord(5, 4, EntryKind.APPLICATION, bytes("five"))));
+        InboundMessage.FetchResponse read = (InboundMessage.FetchResponse) codec.read(SENDER, frame);
+        assertThat(read.requestId()).isEqualTo(1);
         assertThat(read.firstIndex()).isEqualTo(2);
         assertThat(read.entries().get(0).getIndex()).isEqualTo(5);
         assertThat(read.entries().get(0).getTerm()).isEqualTo(4);
     }
 
     @Test
-    void anAppendStopsAtItsLimitButHasOneEntry() {
+    void appendRequestStopsAtSizeLimit() {
         List<RaftEntry> entries = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             entries.add(RaftEntry.of(1 + i, 1, EntryKind.APPLICATION, ByteBuffer.allocate(600_000)));
         }
         ByteBuf frame = Unpooled.buffer();
         codec.write(frame, codec.append(new Endpoint(SENDER), 1, 0, 0, 0, 0, 0, entries), 10);
-        AppendEntriesRequest read = (AppendEntriesRequest) ((Inbound.Plain) codec.read(SENDER, frame)).message();
+        AppendEntriesRequest read = (AppendEntriesRequest) ((InboundMessage.Plain) codec.read(SENDER, frame)).message();
         assertThat(read.getLogEntries()).hasSize(2);
     }
 
     @Test
-    void aMessageCutAnywhereIsMalformed() {
-        ByteBuf whole = append();
-        for (int length = 0; length < whole.readableBytes(); length++) {
-            ByteBuf cut = whole.slice(0, length);
-            assertThatThrownBy(() -> codec.read(SENDER, cut)).isInstanceOf(IllegalArgumentException.class);
+    void truncatedOrOverlongMessageIsRejected() {
+        ByteBuf complete = appendRequestFrame();
+        for (int length = 0; length < complete.readableBytes(); length++) {
+            ByteBuf truncated = complete.slice(0, length);
+            assertThatThrownBy(() -> codec.read(SENDER, truncated)).isInstanceOf(IllegalArgumentException.class);
         }
-        ByteBuf tooLong = Unpooled.wrappedBuffer(append(), Unpooled.wrappedBuffer(new byte[1]));
+        ByteBuf tooLong = Unpooled.wrappedBuffer(appendRequestFrame(), Unpooled.wrappedBuffer(new byte[1]));
         assertThatThrownBy(() -> codec.read(SENDER, tooLong)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void randomBytesAreReadOrRefusedButNothingElse() {
+    void randomBytesAreDecodedOrCleanlyRejected() {
         Random random = new Random(3);
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = new byte[random.nextInt(80)];

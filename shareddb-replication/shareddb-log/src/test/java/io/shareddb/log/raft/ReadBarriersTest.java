@@ -19,7 +19,7 @@ class ReadBarriersTest {
     void lateBarrierWaitsForTheNextRound() {
         CompletableFuture<Long> early = new CompletableFuture<>();
         CompletableFuture<Long> late = new CompletableFuture<>();
-        barriers.role(true, true);
+        barriers.onRoleChanged(true, true);
 
         barriers.add(early);
         barriers.add(late);

@@ -33,12 +33,12 @@ class RecordingListener implements LogListener {
     }
 
     @Override
-    public synchronized ByteBuffer takeMarker() {
+    public synchronized ByteBuffer takeSnapshot() {
         return ByteBuffer.wrap(String.join("\n", entries).getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
-    public synchronized void onMarker(Position position, ByteBuffer marker, long firstIndex) {
+    public synchronized void onSnapshot(Position position, ByteBuffer marker, long firstIndex) {
         lastIndex = position.index();
         entries.clear();
         String text = StandardCharsets.UTF_8.decode(marker).toString();

@@ -54,16 +54,16 @@ final class TcpCluster implements AutoCloseable {
                 bind,
                 peer -> Optional.ofNullable(addresses.get(peer)),
                 Optional.of(NodeTls.ofSecret(id.value(), SECRET, Optional.empty()))));
-        LogSettings own = settings.apply(LogSettings.of("test", id, voters)
+        LogSettings nodeSettings = settings.apply(LogSettings.of("test", id, voters)
                 .withSegmentBytes(1 << 20)
-                .withTimes(Duration.ofMillis(200), Duration.ofMillis(2_000)));
+                .withTimeouts(Duration.ofMillis(200), Duration.ofMillis(2_000)));
         StallingDisk disk = new StallingDisk(openDisk(id, transport));
         RaftReplicatedLog log = new RaftReplicatedLog(
-                own,
+                nodeSettings,
                 disk,
                 transport,
                 Runnable::run,
-                new Random(own.self().value().hashCode()));
+                new Random(nodeSettings.self().value().hashCode()));
         Node node = new Node(id, log, new RecordingListener(), disk);
         log.start(node.listener());
         addresses.put(id, transport.address());
@@ -93,11 +93,11 @@ final class TcpCluster implements AutoCloseable {
      * election that another node has already started.
      */
     Node leader() {
-        await("a leader of all", () -> agreed().isPresent());
-        return agreed().orElseThrow();
+        await("a leader of all", () -> agreedLeader().isPresent());
+        return agreedLeader().orElseThrow();
     }
 
-    private Optional<Node> agreed() {
+    private Optional<Node> agreedLeader() {
         return nodes().stream()
                 .filter(node -> node.listener().leadingTerm() > 0)
                 .filter(leader -> nodes().stream().allMatch(node -> {
@@ -113,15 +113,15 @@ final class TcpCluster implements AutoCloseable {
         return nodes().stream().filter(node -> !node.id().equals(leader.id())).toList();
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        await(what, Duration.ofSeconds(20), condition);
+    static void await(String description, BooleanSupplier condition) {
+        await(description, Duration.ofSeconds(20), condition);
     }
 
-    static void await(String what, Duration limit, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + limit.toNanos();
+    static void await(String description, Duration timeout, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("waited " + limit + " for " + what);
+                throw new AssertionError("waited " + timeout + " for " + description);
             }
             java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
         }

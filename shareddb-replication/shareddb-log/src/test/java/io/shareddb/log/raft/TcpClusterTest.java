@@ -49,7 +49,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void whatTheLeaderAppendsIsDeliveredOnAllNodesInOrder() throws Exception {
+    void appendedEntriesAreDeliveredOnAllNodesInOrder() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();
             List<String> expected = new ArrayList<>();
@@ -69,7 +69,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aDeadLeaderIsReplacedAndComesBack() throws Exception {
+    void stoppedLeaderIsReplacedAndRejoins() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node first = cluster.leader();
             append(first, "one");
@@ -83,7 +83,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aRestartBeginsAtTheMarker() throws Exception {
+    void restartBeginsAtLatestSnapshot() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings.withMarkerEvery(20))) {
             List<String> expected = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
@@ -103,7 +103,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aFollowerThatIsFarBehindFetchesFromFiles() throws Exception {
+    void laggingFollowerCatchesUpFromSegmentFiles() throws Exception {
         try (TcpCluster cluster = new TcpCluster(
                 directory, 3, settings -> settings.withMarkerEvery(20).withSegmentBytes(4096))) {
             NodeId follower = cluster.followers().get(0).id();
@@ -121,7 +121,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void whatWasDroppedEverywhereNeedsAReseed() throws Exception {
+    void followerNeedsReseedIfMissingEntriesWereCompacted() throws Exception {
         try (TcpCluster cluster = new TcpCluster(
                 directory, 3, settings -> settings.withMarkerEvery(20).withSegmentBytes(2048))) {
             NodeId follower = cluster.followers().get(0).id();
@@ -130,7 +130,7 @@ class TcpClusterTest {
                 append(cluster.leader(), "e" + i);
             }
             for (TcpCluster.Node node : cluster.nodes()) {
-                node.log().releaseUpTo(150);
+                node.log().compact(150);
                 TcpCluster.await("old segments gone", () -> node.log().state().firstIndex() > 20);
             }
             TcpCluster.Node late = cluster.start(follower);
@@ -140,7 +140,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void anAppendInAnOtherTermOrOnAFollowerIsNotAppended() throws Exception {
+    void appendInWrongTermOrOnFollowerIsRejected() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();
             long term = leader.listener().leadingTerm();
@@ -163,7 +163,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void leadershipIsHandedOver() throws Exception {
+    void leadershipIsTransferred() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             append(cluster.leader(), "one");
             TcpCluster.Node target = cluster.followers().get(0);
@@ -179,7 +179,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aReadBarrierIsAtOrBehindEverythingAcknowledged() throws Exception {
+    void readBarrierCoversAllAcknowledgedEntries() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();
             Position position = append(leader, "one");
@@ -196,7 +196,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aLeaderWithoutMajorityStepsDownAndItsAppendIsUnknown() throws Exception {
+    void leaderWithoutQuorumStepsDownAndAppendOutcomeIsUnknown() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();
             append(leader, "one");
@@ -221,7 +221,7 @@ class TcpClusterTest {
      * election timeout.
      */
     @Test
-    void disksThatStallCostNoLeader() throws Exception {
+    void stalledDisksDoNotCauseFailover() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();
             append(leader, "one");
@@ -230,7 +230,7 @@ class TcpClusterTest {
             cluster.nodes().forEach(node -> node.disk().stallOnce(Duration.ofSeconds(5)));
             append(leader, "two");
             TcpCluster.await("all have stalled", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.disk().stalled()));
+                    .allMatch(node -> node.disk().hasStalled()));
             awaitEntries(cluster, List.of("one", "two"));
             append(leader, "three");
             assertThat(leader.listener().leadingTerm()).isEqualTo(term);
@@ -238,7 +238,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aCursorReadsOldAndLiveEntries() throws Exception {
+    void cursorReadsOldAndLiveEntries() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings.withSegmentBytes(4096))) {
             TcpCluster.Node leader = cluster.leader();
             for (int i = 0; i < 100; i++) {
@@ -266,7 +266,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aDirectoryInUseIsRefusedByName() throws Exception {
+    void errorForLockedDirectoryNamesIt() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 1, settings -> settings)) {
             NodeId id = cluster.leader().id();
             assertThatThrownBy(() -> cluster.start(id))

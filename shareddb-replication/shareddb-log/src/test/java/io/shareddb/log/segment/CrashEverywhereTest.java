@@ -25,90 +25,91 @@ class CrashEverywhereTest {
     private static final int SEGMENT_BYTES = 1024;
 
     /** The state that the workload had made durable when it stopped, and the changes that were in progress. */
-    private static final class Promises {
+    private static final class ExpectedState {
         final List<String> written = new ArrayList<>();
-        int durable;
+        int durableCount;
         long term;
         long nextTerm;
-        long marker;
-        long nextMarker;
+        long snapshotIndex;
+        long nextSnapshotIndex;
 
         /** The number of records that remain after the truncation in progress, or -1 if there is none. */
         int truncatingTo = -1;
     }
 
-    private static void history(Disk disk, Promises promises) throws IOException {
+    private static void runWorkload(Disk disk, ExpectedState expected) throws IOException {
         TermStore terms = TermStore.open(disk);
-        MarkerStore markers = MarkerStore.open(disk);
-        term(terms, promises, 1);
+        SnapshotMetadataStore markers = SnapshotMetadataStore.open(disk);
+        saveTerm(terms, expected, 1);
         SegmentLog log =
                 SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, Position.START, false, (entry, location) -> {});
-        append(log, promises, 1, 6);
-        sync(log, promises);
-        append(log, promises, 1, 5);
-        sync(log, promises);
-        marker(log, markers, promises, 8);
-        append(log, promises, 1, 3);
-        term(terms, promises, 2);
-        truncate(log, promises, 10);
-        append(log, promises, 2, 8);
+        append(log, expected, 1, 6);
+        sync(log, expected);
+        append(log, expected, 1, 5);
+        sync(log, expected);
+        saveSnapshot(log, markers, expected, 8);
+        append(log, expected, 1, 3);
+        saveTerm(terms, expected, 2);
+        truncate(log, expected, 10);
+        append(log, expected, 2, 8);
         log.write();
-        append(log, promises, 2, 8);
-        sync(log, promises);
-        truncate(log, promises, 11);
-        term(terms, promises, 3);
-        append(log, promises, 3, 12);
-        sync(log, promises);
-        marker(log, markers, promises, 20);
+        append(log, expected, 2, 8);
+        sync(log, expected);
+        truncate(log, expected, 11);
+        saveTerm(terms, expected, 3);
+        append(log, expected, 3, 12);
+        sync(log, expected);
+        saveSnapshot(log, markers, expected, 20);
         log.deleteUpTo(8);
-        append(log, promises, 3, 1);
-        sync(log, promises);
-        append(log, promises, 3, 2);
+        append(log, expected, 3, 1);
+        sync(log, expected);
+        append(log, expected, 3, 2);
         log.write();
     }
 
-    private static void term(TermStore terms, Promises promises, long term) throws IOException {
-        promises.nextTerm = term;
+    private static void saveTerm(TermStore terms, ExpectedState expected, long term) throws IOException {
+        expected.nextTerm = term;
         terms.save(new TermStore.State(
                 "test", MEMBERS.get(0), true, MEMBERS, MEMBERS, term, Optional.of(MEMBERS.get((int) term % 3))));
-        promises.term = term;
+        expected.term = term;
     }
 
-    private static void append(SegmentLog log, Promises promises, long term, int count) throws IOException {
+    private static void append(SegmentLog log, ExpectedState expected, long term, int count) throws IOException {
         for (int i = 0; i < count; i++) {
             String text = "entry " + (log.lastIndex() + 1) + " of term " + term + "-".repeat(i * 7 % 40);
-            promises.written.add(text);
+            expected.written.add(text);
             log.append(log.lastIndex() + 1, term, 1, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
             // Starting a new segment syncs the previous one.
-            promises.durable = Math.max(promises.durable, (int) log.durableIndex());
+            expected.durableCount = Math.max(expected.durableCount, (int) log.durableIndex());
         }
     }
 
-    private static void sync(SegmentLog log, Promises promises) throws IOException {
+    private static void sync(SegmentLog log, ExpectedState expected) throws IOException {
         log.sync();
-        promises.durable = promises.written.size();
+        expected.durableCount = expected.written.size();
     }
 
-    private static void truncate(SegmentLog log, Promises promises, long from) throws IOException {
-        promises.truncatingTo = (int) from - 1;
+    private static void truncate(SegmentLog log, ExpectedState expected, long from) throws IOException {
+        expected.truncatingTo = (int) from - 1;
         log.truncateFrom(from);
-        promises.written.subList((int) from - 1, promises.written.size()).clear();
-        promises.durable = Math.min(promises.durable, (int) from - 1);
-        promises.truncatingTo = -1;
+        expected.written.subList((int) from - 1, expected.written.size()).clear();
+        expected.durableCount = Math.min(expected.durableCount, (int) from - 1);
+        expected.truncatingTo = -1;
     }
 
-    private static void marker(SegmentLog log, MarkerStore markers, Promises promises, long index) throws IOException {
-        promises.nextMarker = index;
-        markers.save(new MarkerStore.Marker(
+    private static void saveSnapshot(SegmentLog log, SnapshotMetadataStore markers, ExpectedState expected, long index)
+            throws IOException {
+        expected.nextSnapshotIndex = index;
+        markers.save(new SnapshotMetadataStore.StoredSnapshot(
                 new Position(log.read(index).term(), index), false, 0, MEMBERS, MEMBERS, ByteBuffer.allocate(3)));
-        promises.marker = index;
+        expected.snapshotIndex = index;
     }
 
     @Test
-    void whatWasSyncedIsThereAndNothingElseIsMadeUp() throws Exception {
-        MemoryDisk whole = new MemoryDisk("whole");
-        history(whole, new Promises());
-        long operations = whole.operations();
+    void recoveryKeepsSyncedRecordsAndInventsNone() throws Exception {
+        MemoryDisk healthyDisk = new MemoryDisk("whole");
+        runWorkload(healthyDisk, new ExpectedState());
+        long operations = healthyDisk.operations();
         assertThat(operations).isGreaterThan(40);
         int checked = 0;
         for (long operation = 0; operation <= operations; operation++) {
@@ -125,43 +126,47 @@ class CrashEverywhereTest {
 
     /** Crashes the workload at one point and verifies recovery. Returns the size of the interrupted write. */
     private static int crash(long operation, int bytes, Tearing tearing) throws IOException {
-        String where = "crash at operation " + operation + ", byte " + bytes + ", " + tearing;
+        String description = "crash at operation " + operation + ", byte " + bytes + ", " + tearing;
         MemoryDisk disk = new MemoryDisk("disk");
-        Promises promises = new Promises();
+        ExpectedState expected = new ExpectedState();
         disk.failAfter(operation, bytes);
         try {
-            history(disk, promises);
+            runWorkload(disk, expected);
         } catch (MemoryDisk.Fault e) {
             // The injected fault is expected.
         }
         disk.crash(new Random(operation * 31 + bytes), tearing);
         try {
-            check(disk, promises, where);
+            check(disk, expected, description);
         } catch (RuntimeException e) {
-            throw new AssertionError(where, e);
+            throw new AssertionError(description, e);
         }
         return disk.failedWriteBytes();
     }
 
-    private static void check(MemoryDisk disk, Promises promises, String where) throws IOException {
+    private static void check(MemoryDisk disk, ExpectedState expected, String description) throws IOException {
         long term = TermStore.open(disk).state().map(TermStore.State::term).orElse(0L);
-        assertThat(term).as(where).isIn(promises.term, promises.nextTerm);
-        Optional<MarkerStore.Marker> marker = MarkerStore.open(disk).marker();
+        assertThat(term).as(description).isIn(expected.term, expected.nextTerm);
+        Optional<SnapshotMetadataStore.StoredSnapshot> marker =
+                SnapshotMetadataStore.open(disk).metadata();
         long markerIndex = marker.map(m -> m.position().index()).orElse(0L);
-        assertThat(markerIndex).as(where).isIn(promises.marker, promises.nextMarker);
-        Position base = marker.map(MarkerStore.Marker::position).orElse(Position.START);
+        assertThat(markerIndex).as(description).isIn(expected.snapshotIndex, expected.nextSnapshotIndex);
+        Position base =
+                marker.map(SnapshotMetadataStore.StoredSnapshot::position).orElse(Position.START);
         SegmentLog log = SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, base, false, (entry, location) -> {});
-        int least = promises.truncatingTo < 0 ? promises.durable : Math.min(promises.durable, promises.truncatingTo);
-        assertThat(log.lastIndex()).as(where).isBetween((long) least, (long) promises.written.size());
+        int minLastIndex = expected.truncatingTo < 0
+                ? expected.durableCount
+                : Math.min(expected.durableCount, expected.truncatingTo);
+        assertThat(log.lastIndex()).as(description).isBetween((long) minLastIndex, (long) expected.written.size());
         SegmentReader reader = log.reader(log.firstIndex());
         for (@Nullable LogRecord entry = reader.next(); entry != null; entry = reader.next()) {
             String text = StandardCharsets.UTF_8.decode(entry.payload()).toString();
-            assertThat(text).as(where).isEqualTo(promises.written.get((int) entry.index() - 1));
+            assertThat(text).as(description).isEqualTo(expected.written.get((int) entry.index() - 1));
         }
         // The recovered log must accept new records.
         long next = log.lastIndex() + 1;
         log.append(next, 9, 1, ByteBuffer.allocate(10));
         log.sync();
-        assertThat(log.read(next).term()).as(where).isEqualTo(9);
+        assertThat(log.read(next).term()).as(description).isEqualTo(9);
     }
 }

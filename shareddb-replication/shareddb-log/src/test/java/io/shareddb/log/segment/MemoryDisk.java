@@ -37,7 +37,7 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    private static final int SECTOR = 512;
+    private static final int SECTOR_BYTES = 512;
 
     private final String name;
     private TreeMap<String, Content> names = new TreeMap<>();
@@ -47,10 +47,10 @@ public final class MemoryDisk implements Disk {
     private final List<TreeMap<String, Content>> unsyncedNames = new ArrayList<>();
 
     private long operations;
-    private long failAt = Long.MAX_VALUE;
+    private long failAtOperation = Long.MAX_VALUE;
     private int failBytes;
     private int failedWriteBytes;
-    private long largestNewFile = Long.MAX_VALUE;
+    private long maxNewFileBytes = Long.MAX_VALUE;
 
     public MemoryDisk(String name) {
         this.name = name;
@@ -60,12 +60,12 @@ public final class MemoryDisk implements Disk {
     private static final class Change {
         final long offset;
         final byte[] bytes;
-        final boolean cut;
+        final boolean truncation;
 
-        Change(long offset, byte[] bytes, boolean cut) {
+        Change(long offset, byte[] bytes, boolean truncation) {
             this.offset = offset;
             this.bytes = bytes;
-            this.cut = cut;
+            this.truncation = truncation;
         }
 
         long offset() {
@@ -76,8 +76,8 @@ public final class MemoryDisk implements Disk {
             return bytes;
         }
 
-        boolean cut() {
-            return cut;
+        boolean truncation() {
+            return truncation;
         }
     }
 
@@ -89,7 +89,7 @@ public final class MemoryDisk implements Disk {
         final List<Change> unsynced = new ArrayList<>();
 
         void apply(Change change) {
-            if (change.cut()) {
+            if (change.truncation()) {
                 size = (int) change.offset();
                 Arrays.fill(bytes, size, bytes.length, (byte) 0);
                 return;
@@ -120,21 +120,21 @@ public final class MemoryDisk implements Disk {
 
         private void tear(List<Change> changes, Random random, Tearing tearing) {
             if (tearing == Tearing.PREFIX && !changes.isEmpty()) {
-                int whole = random.nextInt(changes.size());
-                changes.subList(0, whole).forEach(this::apply);
-                Change torn = changes.get(whole);
-                if (!torn.cut()) {
+                int completeCount = random.nextInt(changes.size());
+                changes.subList(0, completeCount).forEach(this::apply);
+                Change torn = changes.get(completeCount);
+                if (!torn.truncation()) {
                     int keep = random.nextInt(torn.bytes().length + 1);
                     apply(new Change(torn.offset(), Arrays.copyOf(torn.bytes(), keep), false));
                 }
             } else if (tearing == Tearing.SECTORS) {
                 for (Change change : changes) {
-                    if (change.cut()) {
+                    if (change.truncation()) {
                         return; // The metadata of later changes depends on the truncation.
                     }
                     for (int from = 0; from < change.bytes().length; ) {
-                        int to = (int)
-                                Math.min(change.bytes().length, SECTOR - (change.offset() + from) % SECTOR + from);
+                        int to = (int) Math.min(
+                                change.bytes().length, SECTOR_BYTES - (change.offset() + from) % SECTOR_BYTES + from);
                         if (random.nextBoolean()) {
                             apply(new Change(
                                     change.offset() + from, Arrays.copyOfRange(change.bytes(), from, to), false));
@@ -148,12 +148,12 @@ public final class MemoryDisk implements Disk {
 
     /** Simulates the death of the process, which neither loses nor syncs any data. */
     public void kill() {
-        failAt = Long.MAX_VALUE;
+        failAtOperation = Long.MAX_VALUE;
     }
 
     /** Simulates a machine crash. */
     public void crash(Random random, Tearing tearing) {
-        failAt = Long.MAX_VALUE;
+        failAtOperation = Long.MAX_VALUE;
         if (!unsyncedNames.isEmpty() && tearing != Tearing.LOSE_ALL) {
             int kept = tearing == Tearing.KEEP_ALL ? unsyncedNames.size() : random.nextInt(unsyncedNames.size() + 1);
             durableNames = kept == 0 ? durableNames : unsyncedNames.get(kept - 1);
@@ -175,13 +175,13 @@ public final class MemoryDisk implements Disk {
      * it still writes {@code bytes} bytes.
      */
     public void failAfter(long count, int bytes) {
-        failAt = operations + count;
+        failAtOperation = operations + count;
         failBytes = bytes;
     }
 
     /** Makes the creation of any larger file fail after {@code bytes} bytes have been allocated. */
-    void limitNewFiles(long bytes) {
-        largestNewFile = bytes;
+    void limitNewFileSize(long bytes) {
+        maxNewFileBytes = bytes;
     }
 
     /**
@@ -192,19 +192,19 @@ public final class MemoryDisk implements Disk {
     }
 
     private boolean failsNow() throws IOException {
-        if (operations > failAt) {
+        if (operations > failAtOperation) {
             throw new Fault();
         }
-        return operations++ == failAt;
+        return operations++ == failAtOperation;
     }
 
-    private void change() throws IOException {
+    private void countOperation() throws IOException {
         if (failsNow()) {
             throw new Fault();
         }
     }
 
-    private void changedNames() {
+    private void recordDirectoryChange() {
         unsyncedNames.add(new TreeMap<>(names));
     }
 
@@ -224,16 +224,16 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public LogFile create(String file, long size) throws IOException {
-        change();
+        countOperation();
         Content content = new Content();
         if (size > 0) {
-            Change zeros = new Change(0, new byte[(int) Math.min(size, largestNewFile)], false);
+            Change zeros = new Change(0, new byte[(int) Math.min(size, maxNewFileBytes)], false);
             content.apply(zeros);
             content.unsynced.add(zeros);
         }
         names.put(file, content);
-        changedNames();
-        if (size > largestNewFile) {
+        recordDirectoryChange();
+        if (size > maxNewFileBytes) {
             throw new Fault();
         }
         return new File(content);
@@ -241,25 +241,25 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        change();
+        countOperation();
         Content content = names.remove(from);
         if (content == null) {
             throw new NoSuchFileException(from);
         }
         names.put(to, content);
-        changedNames();
+        recordDirectoryChange();
     }
 
     @Override
     public void delete(String file) throws IOException {
-        change();
+        countOperation();
         names.remove(file);
-        changedNames();
+        recordDirectoryChange();
     }
 
     @Override
-    public void syncNames() throws IOException {
-        change();
+    public void syncDirectory() throws IOException {
+        countOperation();
         durableNames = new TreeMap<>(names);
         unsyncedNames.clear();
     }
@@ -275,7 +275,7 @@ public final class MemoryDisk implements Disk {
     }
 
     /** Flips one bit of a file, in both its durable and its cached content. */
-    public void flip(String file, int offset) throws IOException {
+    public void flipBit(String file, int offset) throws IOException {
         Content content = names.get(file);
         if (content == null) {
             throw new NoSuchFileException(file);
@@ -333,15 +333,15 @@ public final class MemoryDisk implements Disk {
 
         @Override
         public void truncate(long size) throws IOException {
-            change();
-            Change cut = new Change(size, new byte[0], true);
-            content.apply(cut);
-            content.unsynced.add(cut);
+            countOperation();
+            Change truncation = new Change(size, new byte[0], true);
+            content.apply(truncation);
+            content.unsynced.add(truncation);
         }
 
         @Override
         public void sync() throws IOException {
-            change();
+            countOperation();
             content.sync();
         }
 

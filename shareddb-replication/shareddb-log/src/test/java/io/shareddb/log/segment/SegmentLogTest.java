@@ -33,8 +33,8 @@ class SegmentLogTest {
         return open(disk, Position.START, false);
     }
 
-    private static SegmentLog open(Disk disk, Position base, boolean replaced) throws IOException {
-        return SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, base, replaced, (entry, location) -> {});
+    private static SegmentLog open(Disk disk, Position base, boolean reseeded) throws IOException {
+        return SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, base, reseeded, (entry, location) -> {});
     }
 
     private static void append(SegmentLog log, long term, int count) throws IOException {
@@ -71,7 +71,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void theSameOnARealDirectory(@TempDir Path directory) throws Exception {
+    void recordsAreReadBackFromRealDirectory(@TempDir Path directory) throws Exception {
         try (Disk real = DirectoryDisk.open(directory);
                 SegmentLog log = open(real)) {
             append(log, 1, 50);
@@ -89,7 +89,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void aReaderSeesWhatWasWrittenAndNotWhatWaits() throws Exception {
+    void readerSeesWrittenButNotBufferedRecords() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 3);
             SegmentReader reader = log.reader(1);
@@ -102,7 +102,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void aRecordLargerThanASegmentGetsItsOwn() throws Exception {
+    void oversizedRecordGetsItsOwnSegment() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 1);
             log.append(2, 1, 1, ByteBuffer.allocate(10_000));
@@ -116,7 +116,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void aPayloadIsReadByItsHandleAndNothingElse() throws Exception {
+    void readByLocationVerifiesTheRecord() throws Exception {
         try (SegmentLog log = open(disk)) {
             Location location = log.append(1, 7, 1, bytes("payload"));
             log.sync();
@@ -126,14 +126,14 @@ class SegmentLogTest {
     }
 
     @Test
-    void wholeFilesAreDeletedFromTheStartAndTheRestCanBeRead() throws Exception {
+    void deletingOldSegmentsKeepsTheRestReadable() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
-            List<Long> firsts = log.firstIndexes();
-            log.deleteUpTo(firsts.get(3));
-            assertThat(log.firstIndex()).isEqualTo(firsts.get(3));
-            assertThat(read(log, firsts.get(3))).hasSize((int) (101 - firsts.get(3)));
+            List<Long> firstIndexes = log.firstIndexes();
+            log.deleteUpTo(firstIndexes.get(3));
+            assertThat(log.firstIndex()).isEqualTo(firstIndexes.get(3));
+            assertThat(read(log, firstIndexes.get(3))).hasSize((int) (101 - firstIndexes.get(3)));
             assertThatThrownBy(() -> log.reader(1).next()).isInstanceOf(IllegalStateException.class);
             log.deleteUpTo(1_000);
             assertThat(log.firstIndexes()).hasSize(1);
@@ -141,7 +141,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void truncationAcrossSegmentsIsDurableAtOnce() throws Exception {
+    void truncationAcrossSegmentsIsImmediatelyDurable() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
@@ -155,31 +155,31 @@ class SegmentLogTest {
     }
 
     @Test
-    void aDamagedRecordThatWasOnDiskIsCorruptAndNotATornTail() throws Exception {
+    void damagedDurableRecordIsNotTreatedAsTornTail() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 3);
             log.sync();
             append(log, 1, 3);
             log.sync();
         }
-        disk.flip(Segment.name(1), SegmentHeader.BYTES + RecordFormat.HEADER_BYTES);
+        disk.flipBit(Segment.name(1), SegmentHeader.BYTES + RecordFormat.HEADER_BYTES);
         assertThatThrownBy(() -> open(disk))
                 .isInstanceOf(LogCorruptException.class)
                 .hasMessageContaining("was on disk");
     }
 
     @Test
-    void aDamagedSealedSegmentIsCorrupt() throws Exception {
+    void damagedSealedSegmentIsDetected() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
         }
-        disk.flip(Segment.name(1), SegmentHeader.BYTES + RecordFormat.HEADER_BYTES);
+        disk.flipBit(Segment.name(1), SegmentHeader.BYTES + RecordFormat.HEADER_BYTES);
         assertThatThrownBy(() -> open(disk)).isInstanceOf(LogCorruptException.class);
     }
 
     @Test
-    void aMissingSegmentIsCorrupt() throws Exception {
+    void missingSegmentIsDetected() throws Exception {
         long second;
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
@@ -191,7 +191,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void aMissingNewestSegmentIsCorruptAlsoWhenItWasTheOnlyOne() throws Exception {
+    void missingNewestSegmentIsDetectedEvenIfItWasTheOnlyOne() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
@@ -211,7 +211,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void aNewestSegmentThatIsTooShortIsCorrupt() throws Exception {
+    void shortenedNewestSegmentIsDetected() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 3);
             log.sync();
@@ -225,16 +225,16 @@ class SegmentLogTest {
     }
 
     @Test
-    void damageOfOldRecordsIsFoundWhenTheyAreRead() throws Exception {
+    void damagedOldRecordsAreDetectedOnRead() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
-            disk.flip(Segment.name(1), SegmentHeader.BYTES + RecordFormat.HEADER_BYTES);
+            disk.flipBit(Segment.name(1), SegmentHeader.BYTES + RecordFormat.HEADER_BYTES);
             assertThatThrownBy(() -> read(log, 1))
                     .isInstanceOf(LogCorruptException.class)
                     .hasMessageContaining("entry 1 at offset 64");
             disk.delete(Segment.name(log.firstIndexes().get(1)));
-            log.handles().drop(Segment.name(log.firstIndexes().get(1)));
+            log.handles().evict(Segment.name(log.firstIndexes().get(1)));
             assertThatThrownBy(() -> read(log, log.firstIndexes().get(1)))
                     .isInstanceOf(LogCorruptException.class)
                     .hasMessageContaining("cannot read entry");
@@ -242,7 +242,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void aLogThatEndsBeforeItsMarkerIsCorruptUnlessItWasReplaced() throws Exception {
+    void logEndingBeforeSnapshotIsCorruptUnlessReseeded() throws Exception {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 10);
             log.sync();
@@ -255,13 +255,13 @@ class SegmentLogTest {
     }
 
     @Test
-    void withoutRoomForAFileAheadOfItsUseRecordsTakeWhatThereIs() throws Exception {
-        disk.limitNewFiles(SEGMENT_BYTES / 4);
+    void appendsSucceedWithoutSpaceForPreallocation() throws Exception {
+        disk.limitNewFileSize(SEGMENT_BYTES / 4);
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
             assertThat(log.firstIndexes()).hasSizeGreaterThan(5);
-            assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY));
+            assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY_SUFFIX));
         }
         try (SegmentLog log = open(disk)) {
             assertThat(read(log, 1)).hasSize(100);
@@ -269,13 +269,13 @@ class SegmentLogTest {
     }
 
     @Test
-    void filesAreMadeAheadForSmallWritesAlone() throws Exception {
+    void segmentsArePreallocatedOnlyForSmallWrites() throws Exception {
         try (SegmentLog log =
                 SegmentLog.open(disk, 4 << 20, Runnable::run, Position.START, false, (entry, location) -> {})) {
             for (int index = 1; index <= 10; index++) {
                 log.append(index, 1, 1, ByteBuffer.allocate(1 << 20));
                 log.sync();
-                assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY));
+                assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY_SUFFIX));
             }
             List<Long> files = log.firstIndexes();
             for (int i = 0; i < 50; i++) {
@@ -306,7 +306,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void readErrorOfTheMachineIsNotTakenForDamage(@TempDir Path directory) throws Exception {
+    void systemReadErrorIsNotReportedAsCorruption(@TempDir Path directory) throws Exception {
         try (Disk real = DirectoryDisk.open(directory);
                 SegmentLog log = open(real)) {
             append(log, 1, 100);

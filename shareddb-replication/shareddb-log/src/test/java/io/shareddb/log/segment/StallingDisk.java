@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /** A disk that can delay its next sync. */
 public final class StallingDisk implements Disk {
     private final Disk disk;
-    private final AtomicLong nextNanos = new AtomicLong();
+    private final AtomicLong nextStallNanos = new AtomicLong();
 
     public StallingDisk(Disk disk) {
         this.disk = disk;
@@ -18,12 +18,12 @@ public final class StallingDisk implements Disk {
 
     /** Delays the next sync by {@code duration}. */
     public void stallOnce(Duration duration) {
-        nextNanos.set(duration.toNanos());
+        nextStallNanos.set(duration.toNanos());
     }
 
     /** Returns whether the requested stall has started. */
-    public boolean stalled() {
-        return nextNanos.get() == 0;
+    public boolean hasStalled() {
+        return nextStallNanos.get() == 0;
     }
 
     @Override
@@ -52,8 +52,8 @@ public final class StallingDisk implements Disk {
     }
 
     @Override
-    public void syncNames() throws IOException {
-        disk.syncNames();
+    public void syncDirectory() throws IOException {
+        disk.syncDirectory();
     }
 
     @Override
@@ -95,9 +95,11 @@ public final class StallingDisk implements Disk {
 
         @Override
         public void sync() throws IOException {
-            long end = System.nanoTime() + nextNanos.getAndSet(0);
-            for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-                LockSupport.parkNanos(left);
+            long deadline = System.nanoTime() + nextStallNanos.getAndSet(0);
+            for (long remainingNanos = deadline - System.nanoTime();
+                    remainingNanos > 0;
+                    remainingNanos = deadline - System.nanoTime()) {
+                LockSupport.parkNanos(remainingNanos);
             }
             file.sync();
         }

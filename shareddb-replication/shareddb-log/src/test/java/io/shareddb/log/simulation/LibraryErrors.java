@@ -25,40 +25,40 @@ public final class LibraryErrors extends AppenderBase<ILoggingEvent> implements 
             return new ArrayList<>();
         }
     };
-    private final Logger library = (Logger) LoggerFactory.getLogger("io.microraft");
-    private final Logger ours = (Logger) LoggerFactory.getLogger("io.shareddb");
-    private final @Nullable Level oursBefore = ours.getLevel();
+    private final Logger microRaftLogger = (Logger) LoggerFactory.getLogger("io.microraft");
+    private final Logger sharedDbLogger = (Logger) LoggerFactory.getLogger("io.shareddb");
+    private final @Nullable Level originalLevel = sharedDbLogger.getLevel();
 
-    public static LibraryErrors watch() {
-        LibraryErrors watch = new LibraryErrors();
-        watch.setContext(watch.library.getLoggerContext());
-        watch.start();
-        watch.library.addAppender(watch);
-        watch.library.setAdditive(false);
-        watch.ours.setLevel(Level.OFF);
-        return watch;
+    public static LibraryErrors install() {
+        LibraryErrors appender = new LibraryErrors();
+        appender.setContext(appender.microRaftLogger.getLoggerContext());
+        appender.start();
+        appender.microRaftLogger.addAppender(appender);
+        appender.microRaftLogger.setAdditive(false);
+        appender.sharedDbLogger.setLevel(Level.OFF);
+        return appender;
     }
 
     @Override
     protected void append(ILoggingEvent event) {
         if (event.getLevel().isGreaterOrEqual(Level.ERROR)
                 && !event.getFormattedMessage().contains(LATE_RETRY)
-                && !isFault(event.getThrowableProxy())) {
+                && !isInjectedFault(event.getThrowableProxy())) {
             StringBuilder text = new StringBuilder(event.getFormattedMessage());
-            for (IThrowableProxy at = event.getThrowableProxy(); at != null; at = at.getCause()) {
-                text.append(" <- ").append(at.getClassName()).append(": ").append(at.getMessage());
-                if (at.getStackTraceElementProxyArray().length > 0) {
-                    text.append(' ').append(at.getStackTraceElementProxyArray()[0]);
+            for (IThrowableProxy cause = event.getThrowableProxy(); cause != null; cause = cause.getCause()) {
+                text.append(" <- ").append(cause.getClassName()).append(": ").append(cause.getMessage());
+                if (cause.getStackTraceElementProxyArray().length > 0) {
+                    text.append(' ').append(cause.getStackTraceElementProxyArray()[0]);
                 }
             }
             ERRORS.get().add(text.toString());
         }
     }
 
-    private static boolean isFault(@Nullable IThrowableProxy thrown) {
-        for (IThrowableProxy at = thrown; at != null; at = at.getCause()) {
-            if (at.getClassName().equals(MemoryDisk.Fault.class.getName())
-                    || String.valueOf(at.getMessage()).contains("the disk of the Raft log failed earlier")) {
+    private static boolean isInjectedFault(@Nullable IThrowableProxy thrown) {
+        for (IThrowableProxy cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause.getClassName().equals(MemoryDisk.Fault.class.getName())
+                    || String.valueOf(cause.getMessage()).contains("the disk of the Raft log failed earlier")) {
                 return true;
             }
         }
@@ -66,16 +66,16 @@ public final class LibraryErrors extends AppenderBase<ILoggingEvent> implements 
     }
 
     /** Returns and clears the errors that were logged on this thread since the last call. */
-    public List<String> take() {
-        List<String> taken = List.copyOf(ERRORS.get());
+    public List<String> drain() {
+        List<String> errors = List.copyOf(ERRORS.get());
         ERRORS.get().clear();
-        return taken;
+        return errors;
     }
 
     @Override
     public void close() {
-        library.detachAppender(this);
-        library.setAdditive(true);
-        ours.setLevel(oursBefore);
+        microRaftLogger.detachAppender(this);
+        microRaftLogger.setAdditive(true);
+        sharedDbLogger.setLevel(originalLevel);
     }
 }

@@ -19,9 +19,9 @@ public final class SimulatedNetwork {
     private final Random random;
     private final Map<NodeId, SimulatedTransport> nodes = new HashMap<>();
     private final Set<Link> cut = new LinkedHashSet<>();
-    private double loss;
-    private double doubling;
-    private double slowness;
+    private double lossRate;
+    private double duplicationRate;
+    private double delayRate;
 
     public SimulatedNetwork(VirtualTime time, Random random) {
         this.time = time;
@@ -29,10 +29,10 @@ public final class SimulatedNetwork {
     }
 
     /** Sets the probabilities that a frame is dropped, duplicated or given an extra delay. */
-    public void trouble(double nowLoss, double nowDoubling, double nowSlowness) {
-        loss = nowLoss;
-        doubling = nowDoubling;
-        slowness = nowSlowness;
+    public void setFaultRates(double newLossRate, double newDuplicationRate, double newDelayRate) {
+        lossRate = newLossRate;
+        duplicationRate = newDuplicationRate;
+        delayRate = newDelayRate;
     }
 
     void attach(NodeId id, SimulatedTransport transport) {
@@ -57,20 +57,20 @@ public final class SimulatedNetwork {
     }
 
     void send(NodeId from, NodeId to, byte[] bytes) {
-        if (cut.contains(new Link(from, to)) || random.nextDouble() < loss) {
+        if (cut.contains(new Link(from, to)) || random.nextDouble() < lossRate) {
             return;
         }
         deliver(from, to, bytes);
-        if (random.nextDouble() < doubling) {
+        if (random.nextDouble() < duplicationRate) {
             deliver(from, to, bytes);
         }
     }
 
     private void deliver(NodeId from, NodeId to, byte[] bytes) {
-        carry(from, to, () -> {
+        transmit(from, to, () -> {
             SimulatedTransport target = nodes.get(to);
             if (target != null) {
-                target.arrive(from, bytes);
+                target.receive(from, bytes);
             }
         });
     }
@@ -84,9 +84,9 @@ public final class SimulatedNetwork {
      * Runs {@code arrival} after a simulated network delay, unless the link from {@code from} to {@code to} is cut by
      * then.
      */
-    public void carry(NodeId from, NodeId to, Runnable arrival) {
+    public void transmit(NodeId from, NodeId to, Runnable arrival) {
         long delay = 50 * MICROS + random.nextInt(500) * MICROS;
-        if (random.nextDouble() < slowness) {
+        if (random.nextDouble() < delayRate) {
             delay += switch (random.nextInt(3)) {
                 case 0 -> random.nextInt(20) * MILLIS;
                 case 1 -> random.nextInt(300) * MILLIS;
@@ -104,11 +104,11 @@ public final class SimulatedNetwork {
      * Reports a refused connection to {@code peer} to each other node with the given probability, as if the peer had
      * died.
      */
-    public void refused(NodeId peer, double probability) {
+    public void reportRefused(NodeId peer, double probability) {
         for (Map.Entry<NodeId, SimulatedTransport> node : nodes.entrySet()) {
             if (!node.getKey().equals(peer) && random.nextDouble() < probability) {
                 SimulatedTransport transport = node.getValue();
-                time.after(random.nextInt(50) * MILLIS, () -> transport.refused(peer));
+                time.after(random.nextInt(50) * MILLIS, () -> transport.notifyRefused(peer));
             }
         }
     }

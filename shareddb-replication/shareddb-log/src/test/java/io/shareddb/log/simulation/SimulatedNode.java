@@ -30,26 +30,31 @@ final class SimulatedNode implements LogListener {
     private final SimulatedNetwork network;
     private final VirtualTime time;
     private final Random random;
-    private final Truth truth;
+    private final SafetyChecker checker;
     private @Nullable SimulatedTransport transport;
     private @Nullable RaftReplicatedLog log;
     private long lastIndex;
     private long leadingTerm;
-    private long knownTerm;
+    private long lastSeenTerm;
     private boolean failed;
     private boolean reseedRequired;
     private boolean removed;
     private boolean wasReset;
 
     SimulatedNode(
-            NodeId id, LogSettings settings, SimulatedNetwork network, VirtualTime time, Random random, Truth truth) {
+            NodeId id,
+            LogSettings settings,
+            SimulatedNetwork network,
+            VirtualTime time,
+            Random random,
+            SafetyChecker checker) {
         this.id = id;
         this.settings = settings;
         this.disk = new MemoryDisk("disk of " + id);
         this.network = network;
         this.time = time;
         this.random = random;
-        this.truth = truth;
+        this.checker = checker;
     }
 
     NodeId id() {
@@ -101,16 +106,16 @@ final class SimulatedNode implements LogListener {
         try {
             opened.start(this);
         } catch (RuntimeException e) {
-            if (!isFault(e)) {
+            if (!isInjectedFault(e)) {
                 throw e;
             }
             failed = true;
         }
     }
 
-    private static boolean isFault(@Nullable Throwable cause) {
-        for (Throwable at = cause; at != null; at = at.getCause()) {
-            if (at instanceof MemoryDisk.Fault) {
+    private static boolean isInjectedFault(@Nullable Throwable cause) {
+        for (Throwable current = cause; current != null; current = current.getCause()) {
+            if (current instanceof MemoryDisk.Fault) {
                 return true;
             }
         }
@@ -118,10 +123,10 @@ final class SimulatedNode implements LogListener {
     }
 
     /** Stops the node abruptly. None of its pending tasks run afterwards. */
-    void die() {
+    void kill() {
         SimulatedTransport running = transport;
         if (running != null) {
-            running.die();
+            running.kill();
         }
         transport = null;
         log = null;
@@ -134,14 +139,14 @@ final class SimulatedNode implements LogListener {
         return removed;
     }
 
-    void change(MemberChange.Kind kind, NodeId node) {
+    void changeMembership(MemberChange.Kind kind, NodeId node) {
         long expected = log().state().members().index();
-        var unused = log().change(new MemberChange(kind, node, expected));
+        var unused = log().changeMembers(new MemberChange(kind, node, expected));
     }
 
     void checkMembers() {
         if (isUp() && !removed && !wasReset) {
-            truth.members(id, log().state().committedMembers());
+            checker.recordMembers(id, log().state().committedMembers());
         }
     }
 
@@ -151,24 +156,24 @@ final class SimulatedNode implements LogListener {
         wasReset = true;
         try {
             Members members = donor.log().state().committedMembers();
-            RaftReplicatedLog.reset(disk, new Position(truth.termOf(index), index), members, marker(index));
+            RaftReplicatedLog.reset(disk, new Position(checker.termOf(index), index), members, snapshotPayload(index));
         } catch (IOException e) {
             throw new AssertionError("cannot reset " + id, e);
         }
     }
 
     void append(String text) {
-        long term = leadingTerm > 0 && random.nextInt(10) > 0 ? leadingTerm : knownTerm;
+        long term = leadingTerm > 0 && random.nextInt(10) > 0 ? leadingTerm : lastSeenTerm;
         var unused = log().append(term, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
-                .whenComplete((position, failure) -> appended(text, position, failure));
+                .whenComplete((position, failure) -> onAppendCompleted(text, position, failure));
     }
 
-    private void appended(String text, @Nullable Position position, @Nullable Throwable failure) {
+    private void onAppendCompleted(String text, @Nullable Position position, @Nullable Throwable failure) {
         if (position != null) {
-            truth.acknowledged(text, position);
+            checker.recordAcknowledged(text, position);
         } else if (cause(failure) instanceof AppendException e) {
             if (e.reason() == Reason.NOT_LEADER || e.reason() == Reason.OVERLOADED) {
-                truth.refused(text);
+                checker.recordRejected(text);
             }
         } else {
             throw new AssertionError("append failed in an unforeseen way", failure);
@@ -180,9 +185,9 @@ final class SimulatedNode implements LogListener {
     }
 
     void readBarrier() {
-        long acknowledged = truth.lastAcknowledged();
+        long acknowledged = checker.lastAcknowledged();
         var unused = log().readBarrier()
-                .whenComplete((index, failure) -> Truth.check(
+                .whenComplete((index, failure) -> SafetyChecker.check(
                         index == null || index >= acknowledged,
                         () -> "a read barrier on " + id + " gave " + index + " after entry " + acknowledged
                                 + " was acknowledged"));
@@ -191,56 +196,60 @@ final class SimulatedNode implements LogListener {
     @Override
     public void onCommitted(LogEntry entry) {
         Position position = entry.position();
-        Truth.check(
+        SafetyChecker.check(
                 position.index() == lastIndex + 1,
                 () -> id + " was told entry " + position.index() + " after entry " + lastIndex);
-        truth.committed(
+        checker.recordCommitted(
                 id, position, StandardCharsets.UTF_8.decode(entry.payload()).toString());
         lastIndex = position.index();
     }
 
-    private ByteBuffer marker(long index) {
-        return ByteBuffer.allocate(16).putLong(index).putLong(truth.hash(index)).flip();
+    private ByteBuffer snapshotPayload(long index) {
+        return ByteBuffer.allocate(16)
+                .putLong(index)
+                .putLong(checker.hash(index))
+                .flip();
     }
 
     @Override
-    public ByteBuffer takeMarker() {
-        return marker(lastIndex);
+    public ByteBuffer takeSnapshot() {
+        return snapshotPayload(lastIndex);
     }
 
     @Override
-    public void onMarker(Position position, ByteBuffer marker, long firstIndex) {
+    public void onSnapshot(Position position, ByteBuffer marker, long firstIndex) {
         long index = marker.getLong();
-        Truth.check(index == position.index(), () -> id + " got the marker of " + index + " for " + position);
+        SafetyChecker.check(index == position.index(), () -> id + " got the marker of " + index + " for " + position);
         long hash = marker.getLong();
-        Truth.check(hash == truth.hash(index), () -> id + " got a wrong marker at " + position);
-        Truth.check(lastIndex == 0, () -> id + " got a marker while running");
+        SafetyChecker.check(hash == checker.hash(index), () -> id + " got a wrong marker at " + position);
+        SafetyChecker.check(lastIndex == 0, () -> id + " got a marker while running");
         lastIndex = index;
     }
 
     @Override
     public void onLeader(long term) {
-        truth.leader(term, id);
+        checker.recordLeader(term, id);
         leadingTerm = term;
-        for (long index = truth.lastIndex(); index > lastIndex; index--) {
+        for (long index = checker.lastIndex(); index > lastIndex; index--) {
             long missing = index;
-            Truth.check(
-                    truth.termOf(index) >= term,
+            SafetyChecker.check(
+                    checker.termOf(index) >= term,
                     () -> id + " leads in term " + term + " before it was told " + missing);
         }
     }
 
     @Override
     public void onNotLeader(long term) {
-        Truth.check(leadingTerm == term, () -> id + " stopped leading in term " + term + ", but led in " + leadingTerm);
+        SafetyChecker.check(
+                leadingTerm == term, () -> id + " stopped leading in term " + term + ", but led in " + leadingTerm);
         leadingTerm = 0;
     }
 
     @Override
     public void onLeaderChanged(Optional<NodeId> leader, long term) {
-        Truth.check(term >= knownTerm || leadingTerm == 0, () -> id + " went back to term " + term);
-        knownTerm = term;
-        leader.ifPresent(node -> truth.leader(term, node));
+        SafetyChecker.check(term >= lastSeenTerm || leadingTerm == 0, () -> id + " went back to term " + term);
+        lastSeenTerm = term;
+        leader.ifPresent(node -> checker.recordLeader(term, node));
     }
 
     @Override
@@ -254,7 +263,7 @@ final class SimulatedNode implements LogListener {
             removed = true;
             return;
         }
-        if (!isFault(cause)) {
+        if (!isInjectedFault(cause)) {
             throw new AssertionError(id + " failed", cause);
         }
         failed = true;

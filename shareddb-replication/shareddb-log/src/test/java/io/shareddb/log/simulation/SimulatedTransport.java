@@ -19,7 +19,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     private final NodeId self;
     private final SimulatedNetwork network;
     private final VirtualTime time;
-    private final Consumer<Runnable> process;
+    private final Consumer<Runnable> taskRunner;
     private final List<Frame> unflushed = new ArrayList<>();
     private @Nullable Receiver receiver;
     private boolean connected = true;
@@ -28,17 +28,17 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     /**
      * Creates a transport.
      *
-     * @param process runs each task of the log thread, and may kill the simulated process during the task
+     * @param taskRunner runs each task of the log thread, and may kill the simulated process during the task
      */
-    public SimulatedTransport(NodeId self, SimulatedNetwork network, VirtualTime time, Consumer<Runnable> process) {
+    public SimulatedTransport(NodeId self, SimulatedNetwork network, VirtualTime time, Consumer<Runnable> taskRunner) {
         this.self = self;
         this.network = network;
         this.time = time;
-        this.process = process;
+        this.taskRunner = taskRunner;
     }
 
     /** Simulates the death of the process. None of its pending tasks run afterwards. */
-    public void die() {
+    public void kill() {
         alive = false;
         connected = false;
     }
@@ -54,25 +54,25 @@ public final class SimulatedTransport implements LogTransport, LogThread {
         network.attach(self, this);
     }
 
-    void arrive(NodeId from, byte[] bytes) {
+    void receive(NodeId from, byte[] bytes) {
         Receiver started = receiver;
         if (alive && connected && started != null) {
-            process.accept(() -> {
+            taskRunner.accept(() -> {
                 started.onFrame(from, Unpooled.wrappedBuffer(bytes));
                 started.onBatchEnd();
             });
         }
     }
 
-    void refused(NodeId peer) {
+    void notifyRefused(NodeId peer) {
         Receiver started = receiver;
         if (alive && connected && started != null) {
-            process.accept(() -> started.onRefused(peer));
+            taskRunner.accept(() -> started.onRefused(peer));
         }
     }
 
     @Override
-    public ByteBuf frame(int expectedBytes) {
+    public ByteBuf allocateFrame(int expectedBytes) {
         return Unpooled.buffer(expectedBytes);
     }
 
@@ -112,7 +112,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     public void schedule(Runnable task, Duration delay) {
         time.after(delay.toNanos(), () -> {
             if (alive) {
-                process.accept(task);
+                taskRunner.accept(task);
             }
         });
     }

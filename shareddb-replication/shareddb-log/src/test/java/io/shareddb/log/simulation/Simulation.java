@@ -21,18 +21,18 @@ final class Simulation {
     private static final long SECONDS = 1_000 * MILLIS;
     private static final int MAX_MEMBERS = 6;
     private static final int MAX_NODES = 12;
-    private static final long PATIENCE = 60 * SECONDS;
+    private static final long CONVERGENCE_TIMEOUT_NANOS = 60 * SECONDS;
 
     private final Random random;
     private final VirtualTime time = new VirtualTime();
     private final SimulatedNetwork network;
-    private final Truth truth = new Truth();
+    private final SafetyChecker checker = new SafetyChecker();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<NodeId> ids = new ArrayList<>();
     private final int appendEveryMillis;
-    private final int markerEvery;
+    private final int snapshotEvery;
     private final int segmentBytes;
-    private final boolean changing;
+    private final boolean changesMembership;
     private boolean peace;
     private int appends;
     private int crashes;
@@ -41,29 +41,29 @@ final class Simulation {
         this.random = new Random(seed);
         this.network = new SimulatedNetwork(time, random);
         int size = random.nextInt(5) == 0 ? 5 : 3;
-        this.changing = random.nextInt(3) > 0;
-        List<NodeId> first = IntStream.rangeClosed(1, changing ? random.nextInt(size) + 1 : size)
+        this.changesMembership = random.nextInt(3) > 0;
+        List<NodeId> initialVoters = IntStream.rangeClosed(1, changesMembership ? random.nextInt(size) + 1 : size)
                 .mapToObj(i -> new NodeId("n" + i))
                 .toList();
         this.appendEveryMillis = 10 + random.nextInt(80);
-        this.markerEvery = 10 + random.nextInt(30);
+        this.snapshotEvery = 10 + random.nextInt(30);
         this.segmentBytes = 1024 + random.nextInt(4096);
-        first.forEach(id -> node(id, first));
+        initialVoters.forEach(id -> addNode(id, initialVoters));
     }
 
-    private SimulatedNode node(NodeId id, List<NodeId> voters) {
+    private SimulatedNode addNode(NodeId id, List<NodeId> voters) {
         LogSettings settings = new LogSettings(
                 "simulation",
                 id,
                 voters,
                 segmentBytes,
-                markerEvery,
+                snapshotEvery,
                 200,
                 1 << 20,
                 random.nextInt(2_000),
                 Duration.ofMillis(100),
                 Duration.ofMillis(500));
-        SimulatedNode node = new SimulatedNode(id, settings, network, time, random, truth);
+        SimulatedNode node = new SimulatedNode(id, settings, network, time, random, checker);
         ids.add(id);
         nodes.add(node);
         return node;
@@ -76,44 +76,44 @@ final class Simulation {
      */
     int run() {
         nodes.forEach(SimulatedNode::start);
-        long trouble = (1 + random.nextInt(5)) * SECONDS;
-        network.trouble(
+        long faultPeriodNanos = (1 + random.nextInt(5)) * SECONDS;
+        network.setFaultRates(
                 random.nextInt(3) == 0 ? 0.1 * random.nextDouble() : 0,
                 random.nextInt(3) == 0 ? 0.1 * random.nextDouble() : 0,
                 random.nextInt(2) == 0 ? 0.1 * random.nextDouble() : 0.001);
         append();
-        disturb();
-        if (changing) {
-            change();
+        injectFault();
+        if (changesMembership) {
+            changeMembership();
         }
-        runUntil(time.nanos() + trouble);
-        peace();
-        return truth.acknowledgedCount();
+        runUntil(time.nanos() + faultPeriodNanos);
+        awaitConvergence();
+        return checker.acknowledgedCount();
     }
 
     /** Returns the number of membership changes that were observed as committed. */
     int memberChanges() {
-        return truth.membersCount();
+        return checker.membershipCount();
     }
 
     private void runUntil(long nanos) {
         while (time.step(nanos)) {
-            revive();
-            if (changing && random.nextInt(50) == 0) {
+            handleNodeFailures();
+            if (changesMembership && random.nextInt(50) == 0) {
                 nodes.forEach(SimulatedNode::checkMembers);
             }
         }
     }
 
     /** Stops removed nodes, crashes nodes whose disk has failed, and reseeds nodes that require it. */
-    private void revive() {
+    private void handleNodeFailures() {
         for (SimulatedNode node : nodes) {
             if (node.wasRemoved()) {
-                node.die();
+                node.kill();
             } else if (node.hasFailed()) {
-                end(node);
+                crash(node);
             } else if (node.isUp() && node.needsReseed()) {
-                node.die();
+                node.kill();
                 node.disk().kill();
                 reseed(node);
             }
@@ -140,35 +140,35 @@ final class Simulation {
         time.after(random.nextInt(2 * appendEveryMillis) * MILLIS, this::append);
     }
 
-    private void disturb() {
+    private void injectFault() {
         if (peace) {
             return;
         }
         SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
         switch (random.nextInt(12)) {
-            case 0, 1 -> end(node);
+            case 0, 1 -> crash(node);
             case 2, 3, 4 -> node.disk().failAfter(random.nextInt(30), random.nextInt(300));
-            case 5 -> nodes.forEach(this::end); // All nodes lose power.
+            case 5 -> nodes.forEach(this::crash); // All nodes lose power.
             case 6 -> network.isolate(node.id(), ids);
             case 7 -> network.cut(node.id(), ids.get(random.nextInt(ids.size())));
-            case 8 -> network.refused(node.id(), 0.5); // The node may in fact be alive.
-            case 9 -> release(node);
+            case 8 -> network.reportRefused(node.id(), 0.5); // The node may in fact be alive.
+            case 9 -> compact(node);
             case 10 -> transfer(node);
             default -> network.heal();
         }
         if (random.nextInt(3) == 0) {
             network.heal();
         }
-        time.after(random.nextInt(600) * MILLIS, this::disturb);
+        time.after(random.nextInt(600) * MILLIS, this::injectFault);
     }
 
-    private void release(SimulatedNode node) {
+    private void compact(SimulatedNode node) {
         if (node.isUp()) {
-            node.log().releaseUpTo(random.nextInt(3) == 0 ? node.lastIndex() : slowest());
+            node.log().compact(random.nextInt(3) == 0 ? node.lastIndex() : minDeliveredIndex());
         }
     }
 
-    private long slowest() {
+    private long minDeliveredIndex() {
         return nodes.stream()
                 .mapToLong(SimulatedNode::lastIndex)
                 .filter(index -> index > 0)
@@ -177,11 +177,11 @@ final class Simulation {
     }
 
     /** Asks a node that believes it is the leader to add, promote or remove a member. */
-    private void change() {
+    private void changeMembership() {
         if (peace) {
             return;
         }
-        time.after(random.nextInt(800) * MILLIS, this::change);
+        time.after(random.nextInt(800) * MILLIS, this::changeMembership);
         List<SimulatedNode> leaders = nodes.stream()
                 .filter(node -> node.isUp() && node.leadingTerm() > 0)
                 .toList();
@@ -191,15 +191,15 @@ final class Simulation {
         SimulatedNode leader = leaders.get(random.nextInt(leaders.size()));
         Members members = leader.log().state().members();
         List<NodeId> learners =
-                members.all().stream().filter(id -> !members.votes(id)).toList();
+                members.all().stream().filter(id -> !members.isVoter(id)).toList();
         if (!learners.isEmpty() && random.nextInt(3) > 0) {
-            leader.change(MemberChange.Kind.PROMOTE, learners.get(random.nextInt(learners.size())));
+            leader.changeMembership(MemberChange.Kind.PROMOTE, learners.get(random.nextInt(learners.size())));
         } else if (members.all().size() < MAX_MEMBERS && ids.size() < MAX_NODES && random.nextInt(5) > 0) {
-            SimulatedNode fresh = node(new NodeId("n" + (ids.size() + 1)), members.voters());
-            fresh.start();
-            leader.change(MemberChange.Kind.ADD, fresh.id());
+            SimulatedNode newNode = addNode(new NodeId("n" + (ids.size() + 1)), members.voters());
+            newNode.start();
+            leader.changeMembership(MemberChange.Kind.ADD, newNode.id());
         } else if (members.all().size() > 1) {
-            leader.change(
+            leader.changeMembership(
                     MemberChange.Kind.REMOVE,
                     members.all().get(random.nextInt(members.all().size())));
         }
@@ -212,25 +212,25 @@ final class Simulation {
         }
     }
 
-    private void end(SimulatedNode node) {
+    private void crash(SimulatedNode node) {
         if (node.wasRemoved() || (!node.isUp() && !node.hasFailed())) {
             return;
         }
         crashes++;
         boolean reseed = node.needsReseed();
-        node.die();
+        node.kill();
         if (random.nextInt(3) == 0) {
             node.disk().kill();
         } else {
             MemoryDisk.Tearing[] tearings = MemoryDisk.Tearing.values();
             node.disk().crash(random, tearings[random.nextInt(tearings.length)]);
         }
-        network.refused(node.id(), 0.6);
+        network.reportRefused(node.id(), 0.6);
         long delay = random.nextInt(4) == 0 ? random.nextInt(3_000) * MILLIS : random.nextInt(400) * MILLIS;
-        time.after(delay, () -> begin(node, reseed));
+        time.after(delay, () -> restart(node, reseed));
     }
 
-    private void begin(SimulatedNode node, boolean reseed) {
+    private void restart(SimulatedNode node, boolean reseed) {
         if (node.isUp() || node.wasRemoved()) {
             return;
         }
@@ -251,22 +251,22 @@ final class Simulation {
     }
 
     /** Stops injecting faults. Within a minute, a leader must commit a final entry and all members must deliver it. */
-    private void peace() {
+    private void awaitConvergence() {
         peace = true;
         network.heal();
-        network.trouble(0, 0, 0);
+        network.setFaultRates(0, 0, 0);
         nodes.forEach(node -> node.disk().failAfter(Integer.MAX_VALUE, 0));
-        long deadline = time.nanos() + PATIENCE;
-        long nextTry = time.nanos() + 250 * MILLIS;
-        int tries = 0;
-        while (!isAllDelivered(tries)) {
-            boolean stepped = time.step(Math.min(nextTry, deadline));
-            revive();
-            Truth.check(
+        long deadline = time.nanos() + CONVERGENCE_TIMEOUT_NANOS;
+        long nextAttemptNanos = time.nanos() + 250 * MILLIS;
+        int attempts = 0;
+        while (!isAllDelivered(attempts)) {
+            boolean stepped = time.step(Math.min(nextAttemptNanos, deadline));
+            handleNodeFailures();
+            SafetyChecker.check(
                     time.nanos() < deadline, () -> "no last entry on all nodes after a minute of peace: " + describe());
             if (!stepped) {
-                nextTry += 250 * MILLIS;
-                String text = "last entry " + ++tries;
+                nextAttemptNanos += 250 * MILLIS;
+                String text = "last entry " + ++attempts;
                 nodes.stream()
                         .filter(node -> node.isUp() && node.leadingTerm() > 0)
                         .findFirst()
@@ -275,11 +275,11 @@ final class Simulation {
         }
     }
 
-    private boolean isAllDelivered(int tries) {
-        return IntStream.rangeClosed(1, tries).anyMatch(i -> truth.isCommitted("last entry " + i))
+    private boolean isAllDelivered(int attempts) {
+        return IntStream.rangeClosed(1, attempts).anyMatch(i -> checker.isCommitted("last entry " + i))
                 && nodes.stream()
                         .filter(node -> isMember(node.id()))
-                        .allMatch(node -> node.isUp() && node.lastIndex() == truth.lastIndex());
+                        .allMatch(node -> node.isUp() && node.lastIndex() == checker.lastIndex());
     }
 
     /**
@@ -288,12 +288,12 @@ final class Simulation {
      */
     private boolean isMember(NodeId id) {
         return nodes.stream()
-                .filter(node -> node.isUp() && node.lastIndex() == truth.lastIndex())
-                .anyMatch(node -> node.log().state().members().has(id));
+                .filter(node -> node.isUp() && node.lastIndex() == checker.lastIndex())
+                .anyMatch(node -> node.log().state().members().contains(id));
     }
 
     private String describe() {
-        StringBuilder text = new StringBuilder("truth " + truth.lastIndex() + ", crashes " + crashes);
+        StringBuilder text = new StringBuilder("truth " + checker.lastIndex() + ", crashes " + crashes);
         for (SimulatedNode node : nodes) {
             text.append("; ")
                     .append(node.id())

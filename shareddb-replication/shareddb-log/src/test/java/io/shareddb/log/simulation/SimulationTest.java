@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs thousands of schedules with crashes, torn writes, partitions, and lost, delayed, duplicated and reordered
- * messages. {@link Simulation} generates the faults. {@link Truth} and {@link SimulatedNode} check the invariants at
+ * messages. {@link Simulation} generates the faults. {@link SafetyChecker} and {@link SimulatedNode} check the invariants at
  * every step.
  *
  * <p>{@code -Dshareddb.simulation.schedules=100000 -Dshareddb.test.seed=1} sets the number of schedules and the first
@@ -33,16 +33,17 @@ class SimulationTest {
     private static final int MAX_FAILURES = 5;
 
     @Test
-    void everyScheduleKeepsEveryPromise() throws Exception {
+    void invariantsHoldInEverySchedule() throws Exception {
         Map<Long, String> failures = new ConcurrentSkipListMap<>();
-        AtomicLong next = new AtomicLong(SEED);
+        AtomicLong nextSeed = new AtomicLong(SEED);
         AtomicLong acknowledged = new AtomicLong();
         AtomicLong changes = new AtomicLong();
         int threads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors()));
         ExecutorService executor = Executors.newFixedThreadPool(threads);
-        try (LibraryErrors errors = LibraryErrors.watch()) {
+        try (LibraryErrors errors = LibraryErrors.install()) {
             List<? extends Future<?>> workers = IntStream.range(0, threads)
-                    .mapToObj(i -> executor.submit(() -> work(next, acknowledged, changes, failures, errors)))
+                    .mapToObj(
+                            i -> executor.submit(() -> runSchedules(nextSeed, acknowledged, changes, failures, errors)))
                     .toList();
             for (Future<?> worker : workers) {
                 worker.get();
@@ -62,27 +63,27 @@ class SimulationTest {
         assertThat(changes).hasValueGreaterThan(SCHEDULES / 2);
     }
 
-    private static void work(
-            AtomicLong next,
+    private static void runSchedules(
+            AtomicLong nextSeed,
             AtomicLong acknowledged,
             AtomicLong changes,
             Map<Long, String> failures,
             LibraryErrors errors) {
-        for (long seed = next.getAndIncrement();
+        for (long seed = nextSeed.getAndIncrement();
                 seed < SEED + SCHEDULES && failures.size() < MAX_FAILURES;
-                seed = next.getAndIncrement()) {
+                seed = nextSeed.getAndIncrement()) {
             try {
                 Simulation simulation = new Simulation(seed);
                 acknowledged.addAndGet(simulation.run());
                 changes.addAndGet(simulation.memberChanges());
-                List<String> logged = errors.take();
+                List<String> logged = errors.drain();
                 if (!logged.isEmpty()) {
                     failures.put(seed, String.format(Locale.ROOT, "the library logged: %s", logged.get(0)));
                 }
             } catch (RuntimeException | Error e) {
                 java.io.StringWriter trace = new java.io.StringWriter();
                 e.printStackTrace(new java.io.PrintWriter(trace));
-                failures.put(seed, trace + " and the library logged " + errors.take());
+                failures.put(seed, trace + " and the library logged " + errors.drain());
             }
         }
     }

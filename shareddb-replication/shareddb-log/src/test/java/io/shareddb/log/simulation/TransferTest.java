@@ -18,16 +18,16 @@ import org.junit.jupiter.api.Test;
 @Tag(Tags.RANDOM)
 class TransferTest {
     private static final int TRANSFERS = Depth.rounds("shareddb.transfers", 40, 250, 1_000);
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final VirtualTime time = new VirtualTime();
     private final Random random = new Random(1);
     private final SimulatedNetwork network = new SimulatedNetwork(time, random);
-    private final Truth truth = new Truth();
+    private final SafetyChecker checker = new SafetyChecker();
     private final List<NodeId> ids =
             Stream.of("n1", "n2", "n3").map(NodeId::new).toList();
     private final List<SimulatedNode> nodes = ids.stream()
-            .map(id -> new SimulatedNode(id, LogSettings.of("transfers", id, ids), network, time, random, truth))
+            .map(id -> new SimulatedNode(id, LogSettings.of("transfers", id, ids), network, time, random, checker))
             .toList();
 
     /**
@@ -35,17 +35,17 @@ class TransferTest {
      * leader.
      */
     @Test
-    void costsOneTermEach() {
+    void eachTransferTakesExactlyOneTerm() {
         nodes.forEach(SimulatedNode::start);
-        run(() -> nodes.stream().anyMatch(node -> node.leadingTerm() > 0), LONG);
-        long first = leader().leadingTerm();
+        runUntil(() -> nodes.stream().anyMatch(node -> node.leadingTerm() > 0), TIMEOUT);
+        long firstTerm = leader().leadingTerm();
         for (int i = 1; i <= TRANSFERS; i++) {
             SimulatedNode from = leader();
             SimulatedNode to = nodes.get((nodes.indexOf(from) + 1 + random.nextInt(2)) % nodes.size());
-            var unused = from.log().transferLeadership(to.id(), LONG);
-            run(() -> to.leadingTerm() > 0, LONG);
-            assertThat(to.leadingTerm()).as("after %d transfers", i).isEqualTo(first + i);
-            run(() -> false, Duration.ofMillis(550 + random.nextInt(100)));
+            var unused = from.log().transferLeadership(to.id(), TIMEOUT);
+            runUntil(() -> to.leadingTerm() > 0, TIMEOUT);
+            assertThat(to.leadingTerm()).as("after %d transfers", i).isEqualTo(firstTerm + i);
+            runUntil(() -> false, Duration.ofMillis(550 + random.nextInt(100)));
             assertThat(leader()).as("leader, after %d transfers", i).isSameAs(to);
         }
     }
@@ -54,9 +54,9 @@ class TransferTest {
         return nodes.stream().filter(node -> node.leadingTerm() > 0).findFirst().orElseThrow();
     }
 
-    private void run(BooleanSupplier until, Duration limit) {
-        long end = time.nanos() + limit.toNanos();
-        while (!until.getAsBoolean() && time.step(end)) {
+    private void runUntil(BooleanSupplier condition, Duration timeout) {
+        long deadline = time.nanos() + timeout.toNanos();
+        while (!condition.getAsBoolean() && time.step(deadline)) {
             // The loop condition advances the simulation.
         }
     }

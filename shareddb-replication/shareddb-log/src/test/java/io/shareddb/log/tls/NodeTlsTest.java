@@ -42,22 +42,22 @@ class NodeTlsTest {
 
     /** The result of a handshake: the failure of each side, if any. */
     private record Outcome(Optional<Exception> client, Optional<Exception> server) {
-        boolean good() {
+        boolean succeeded() {
             return client.isEmpty() && server.isEmpty();
         }
     }
 
     private static Outcome connect(NodeTls client, NodeTls server) {
-        return connect(client.client("127.0.0.1", 7072), server.server());
+        return connect(client.newClientEngine("127.0.0.1", 7072), server.newServerEngine());
     }
 
     /** One side of a handshake, with its pending output and its failure. */
-    private static final class End {
+    private static final class Side {
         final SSLEngine engine;
         final ByteBuffer out = ByteBuffer.allocate(1 << 16);
         Optional<Exception> failure = Optional.empty();
 
-        End(SSLEngine engine) {
+        Side(SSLEngine engine) {
             this.engine = engine;
         }
 
@@ -93,8 +93,8 @@ class NodeTlsTest {
     }
 
     private static Outcome connect(SSLEngine clientEngine, SSLEngine serverEngine) {
-        End client = new End(clientEngine);
-        End server = new End(serverEngine);
+        Side client = new Side(clientEngine);
+        Side server = new Side(serverEngine);
         try {
             clientEngine.beginHandshake();
             serverEngine.beginHandshake();
@@ -102,9 +102,9 @@ class NodeTlsTest {
             throw new AssertionError(e);
         }
         for (int i = 0; i < 200; i++) {
-            boolean moved = client.step(server.out);
-            moved |= server.step(client.out);
-            if (!moved) {
+            boolean progressed = client.step(server.out);
+            progressed |= server.step(client.out);
+            if (!progressed) {
                 break;
             }
         }
@@ -112,12 +112,12 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoKnowsTheSecretIsANode() throws Exception {
+    void nodesWithSameSecretConnect() throws Exception {
         NodeTls one = node("n1", "the secret");
         NodeTls two = node("n2", "the secret");
-        SSLEngine client = two.client("127.0.0.1", 1);
-        SSLEngine server = one.server();
-        assertThat(connect(client, server).good()).isTrue();
+        SSLEngine client = two.newClientEngine("127.0.0.1", 1);
+        SSLEngine server = one.newServerEngine();
+        assertThat(connect(client, server).succeeded()).isTrue();
         assertThat(client.getSession().getProtocol()).isEqualTo("TLSv1.3");
         assertThat(client.getSession().getCipherSuite()).isEqualTo("TLS_AES_128_GCM_SHA256");
         assertThat(server.getSession().getPeerPrincipal().getName()).isEqualTo("CN=n2");
@@ -125,34 +125,34 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoKnowsAnotherSecretIsRefusedAndBothSidesSayWhy() {
-        NodeTls ours = node("n1", "the secret");
+    void wrongSecretIsRejectedAndBothSidesExplainWhy() {
+        NodeTls local = node("n1", "the secret");
         NodeTls stranger = node("n2", "a guess");
-        Outcome outcome = connect(stranger, ours);
+        Outcome outcome = connect(stranger, local);
         assertThat(stranger.explain(outcome.client().orElseThrow()).orElseThrow())
                 .startsWith("its certificate (CN=n1 of CN=shareddb authority ")
                 .contains("is not signed by CN=shareddb authority ")
                 .endsWith("is CLUSTER_SECRET the same on all nodes?");
-        assertThat(ours.explain(outcome.server().orElseThrow()).orElseThrow())
+        assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow())
                 .startsWith("it rejects this node's certificate")
                 .endsWith("is CLUSTER_SECRET the same on all nodes?");
     }
 
     @Test
-    void authorityFollowsFromTheSecretAlone() {
-        Authority one = Authority.of(bytes("the secret"));
-        Authority two = Authority.of(bytes("the secret"));
-        Authority other = Authority.of(bytes("The secret"));
-        assertThat(one.anchor().getCAPublicKey())
-                .isEqualTo(two.anchor().getCAPublicKey())
-                .isNotEqualTo(other.anchor().getCAPublicKey());
-        assertThat(one.anchor().getCAName())
+    void caDependsOnlyOnTheSecret() {
+        ClusterCa one = ClusterCa.of(bytes("the secret"));
+        ClusterCa two = ClusterCa.of(bytes("the secret"));
+        ClusterCa other = ClusterCa.of(bytes("The secret"));
+        assertThat(one.trustAnchor().getCAPublicKey())
+                .isEqualTo(two.trustAnchor().getCAPublicKey())
+                .isNotEqualTo(other.trustAnchor().getCAPublicKey());
+        assertThat(one.trustAnchor().getCAName())
                 .isEqualTo("CN=shareddb authority f8e00c67") // Nodes of different versions must derive the same name.
-                .isNotEqualTo(other.anchor().getCAName());
+                .isNotEqualTo(other.trustAnchor().getCAName());
     }
 
     @Test
-    void aSecretIsReplacedInThreeStepsWithEveryTwoNeighboursConnected() {
+    void nodesInAdjacentSecretRotationStepsConnect() {
         List<NodeTls> before = List.of(node("a", "old"));
         List<NodeTls> first = List.of(node("b", "old", "new"));
         List<NodeTls> second = List.of(node("c", "new", "old"));
@@ -163,90 +163,91 @@ class NodeTlsTest {
             together.forEach(nodes::addAll);
             for (NodeTls client : nodes) {
                 for (NodeTls server : nodes) {
-                    assertThat(connect(client, server).good()).isTrue();
+                    assertThat(connect(client, server).succeeded()).isTrue();
                 }
             }
         }
-        assertThat(connect(before.get(0), third.get(0)).good()).isFalse();
-        assertThat(connect(before.get(0), second.get(0)).good()).isFalse();
+        assertThat(connect(before.get(0), third.get(0)).succeeded()).isFalse();
+        assertThat(connect(before.get(0), second.get(0)).succeeded()).isFalse();
     }
 
     @Test
-    void whoShowsNoCertificateIsRefused() throws Exception {
-        NodeTls ours = node("n1", "the secret");
-        SSLContext anybody = SSLContext.getInstance("TLSv1.3");
-        anybody.init(null, new javax.net.ssl.TrustManager[] {new TrustsAll()}, null);
-        SSLEngine client = anybody.createSSLEngine("127.0.0.1", 1);
+    void clientWithoutCertificateIsRejected() throws Exception {
+        NodeTls local = node("n1", "the secret");
+        SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
+        anonymous.init(null, new javax.net.ssl.TrustManager[] {new TrustAllManager()}, null);
+        SSLEngine client = anonymous.createSSLEngine("127.0.0.1", 1);
         client.setUseClientMode(true);
-        Outcome outcome = connect(client, ours.server());
-        assertThat(ours.explain(outcome.server().orElseThrow()).orElseThrow()).startsWith("it has no certificate");
+        Outcome outcome = connect(client, local.newServerEngine());
+        assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow()).startsWith("it has no certificate");
     }
 
     @Test
-    void aNodeCannotVouchForOthers() throws Exception {
+    void nodeCertificateCannotActAsCa() throws Exception {
         // n2 uses its own key to issue a certificate to a client that does not know the secret.
-        Authority authority = Authority.of(bytes("the secret"));
-        KeyPair nodeKeys = CertificateMaker.newKeys();
-        X509Certificate node = authority.vouch("n2", nodeKeys);
-        KeyPair strangerKeys = CertificateMaker.newKeys();
-        X509Certificate stranger = CertificateMaker.issue(
+        ClusterCa authority = ClusterCa.of(bytes("the secret"));
+        KeyPair nodeKeys = CertificateIssuer.generateKeyPair();
+        X509Certificate node = authority.issue("n2", nodeKeys);
+        KeyPair strangerKeys = CertificateIssuer.generateKeyPair();
+        X509Certificate stranger = CertificateIssuer.issue(
                 node.getSubjectX500Principal(),
                 nodeKeys.getPrivate(),
                 strangerKeys.getPublic(),
-                new CertificateMaker.Content(
+                new CertificateIssuer.Content(
                         "n3", List.of(), Instant.EPOCH, Instant.now().plusSeconds(1_000)));
-        PeerTrust trust = new PeerTrust(Set.of(authority.anchor()));
+        PeerTrust trust = new PeerTrust(Set.of(authority.trustAnchor()));
         trust.checkClientTrusted(new X509Certificate[] {node}, "");
         assertThatThrownBy(() -> trust.checkClientTrusted(new X509Certificate[] {stranger, node}, ""))
-                .isInstanceOf(PeerTrust.RefusedException.class);
+                .isInstanceOf(PeerTrust.RejectedCertificateException.class);
     }
 
     @Test
     void olderVersionsOfTlsAreRefused() throws Exception {
-        NodeTls ours = node("n1", "the secret");
-        SSLEngine client = node("n2", "the secret").client("127.0.0.1", 1);
+        NodeTls local = node("n1", "the secret");
+        SSLEngine client = node("n2", "the secret").newClientEngine("127.0.0.1", 1);
         SSLParameters older = new SSLParameters();
         older.setProtocols(new String[] {"TLSv1.2"});
         older.setCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"});
         client.setSSLParameters(older);
-        Outcome outcome = connect(client, ours.server());
-        assertThat(ours.explain(outcome.server().orElseThrow()).orElseThrow()).startsWith("TLS failed");
+        Outcome outcome = connect(client, local.newServerEngine());
+        assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow()).startsWith("TLS failed");
     }
 
     @Test
-    void plainTextAndGarbageAreNamed() {
-        NodeTls ours = node("n1", "the secret");
+    void plainTextIsReportedAsMissingTls() {
+        NodeTls local = node("n1", "the secret");
         for (String text : List.of("GET /v1/node HTTP/1.1\r\n\r\n", "SDBL and so on and so forth")) {
-            SSLEngine server = ours.server();
+            SSLEngine server = local.newServerEngine();
             ByteBuffer in = ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII));
             SSLException failure = org.junit.jupiter.api.Assertions.assertThrows(
                     SSLException.class, () -> server.unwrap(in, ByteBuffer.allocate(1 << 16)));
-            assertThat(ours.explain(failure))
-                    .hasValueSatisfying(why -> assertThat(why).contains("does not use TLS"));
+            assertThat(local.explain(failure))
+                    .hasValueSatisfying(reason -> assertThat(reason).contains("does not use TLS"));
         }
-        assertThat(ours.explain(new IOException("Connection reset"))).isEmpty();
+        assertThat(local.explain(new IOException("Connection reset"))).isEmpty();
     }
 
     @Test
-    void certificatesOfOnesOwnAreTaken() throws Exception {
+    void externallyIssuedCertificatesAreAccepted() throws Exception {
         TestAuthority authority = new TestAuthority("Example CA", directory);
         NodeTls one = authority.node("db1", Duration.ofDays(10));
         NodeTls two = authority.node("db2", Duration.ofDays(10));
-        assertThat(connect(one, two).good()).isTrue();
+        assertThat(connect(one, two).succeeded()).isTrue();
         NodeTls stranger = new TestAuthority("Other CA", directory).node("db3", Duration.ofDays(10));
         Outcome outcome = connect(stranger, one);
         assertThat(stranger.explain(outcome.client().orElseThrow()).orElseThrow())
                 .contains("CLUSTER_TLS_CA");
-        assertThat(connect(node("db4", "the secret"), one).good()).isFalse();
+        assertThat(connect(node("db4", "the secret"), one).succeeded()).isFalse();
     }
 
     @Test
-    void expiredCertificatesAreRefusedByTheirOwnersAndByOthers() throws Exception {
+    void expiredCertificateIsRejectedLocallyAndByPeers() throws Exception {
         TestAuthority authority = new TestAuthority("Example CA", directory);
         TestAuthority.Files expired = authority.files("db2", Duration.ofDays(-1));
         PeerTrust others = new PeerTrust(Set.of(
-                new TrustAnchor(PemFiles.certificates(expired.authority()).get(0), null)));
-        X509Certificate[] chain = PemFiles.certificates(expired.certificate()).toArray(new X509Certificate[0]);
+                new TrustAnchor(PemFiles.readCertificates(expired.authority()).get(0), null)));
+        X509Certificate[] chain =
+                PemFiles.readCertificates(expired.certificate()).toArray(new X509Certificate[0]);
         assertThatThrownBy(() -> others.checkServerTrusted(chain, ""))
                 .hasMessageContaining("its certificate (CN=db2 of CN=Example CA) expired at");
         assertThatThrownBy(() -> authority.node("db1", Duration.ofDays(-1)))
@@ -256,7 +257,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void filesThatDoNotBelongTogetherAreNamed() throws Exception {
+    void errorNamesMismatchedFiles() throws Exception {
         TestAuthority authority = new TestAuthority("Example CA", directory);
         TestAuthority.Files db1 = authority.files("db1", Duration.ofDays(10));
         TestAuthority.Files db2 = authority.files("db2", Duration.ofDays(10));
@@ -270,7 +271,7 @@ class NodeTlsTest {
     }
 
     /** A trust manager that accepts every certificate. */
-    private static final class TrustsAll extends javax.net.ssl.X509ExtendedTrustManager {
+    private static final class TrustAllManager extends javax.net.ssl.X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, java.net.Socket socket) {}
 

@@ -19,17 +19,17 @@ class PemFilesTest {
     @TempDir
     Path directory;
 
-    private final KeyPair keys = CertificateMaker.newKeys();
+    private final KeyPair keys = CertificateIssuer.generateKeyPair();
 
-    private final X509Certificate certificate = CertificateMaker.selfSigned(
+    private final X509Certificate certificate = CertificateIssuer.selfSigned(
             keys,
-            new CertificateMaker.Content(
+            new CertificateIssuer.Content(
                     "db1",
                     List.of("db1.example.org", "192.0.2.1"),
                     Instant.parse("2026-01-01T00:00:00Z"),
                     Instant.parse("2036-01-01T00:00:00Z")));
 
-    private Path file(String name, String type, byte[] content) throws IOException {
+    private Path writePem(String name, String type, byte[] content) throws IOException {
         String text = "-----BEGIN " + type + "-----\n"
                 + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + type
                 + "-----\n";
@@ -37,12 +37,12 @@ class PemFilesTest {
     }
 
     @Test
-    void certificatesAndKeysSurviveTheirFiles() throws Exception {
-        Path certificates = file("certificate.pem", "CERTIFICATE", certificate.getEncoded());
-        Path key = file("key.pem", "PRIVATE KEY", keys.getPrivate().getEncoded());
-        assertThat(PemFiles.certificates(certificates)).containsExactly(certificate);
+    void certificatesAndKeysSurviveRoundTrip() throws Exception {
+        Path certificates = writePem("certificate.pem", "CERTIFICATE", certificate.getEncoded());
+        Path key = writePem("key.pem", "PRIVATE KEY", keys.getPrivate().getEncoded());
+        assertThat(PemFiles.readCertificates(certificates)).containsExactly(certificate);
         Signature signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(PemFiles.key(key));
+        signature.initSign(PemFiles.readPrivateKey(key));
         signature.update((byte) 1);
         byte[] signed = signature.sign();
         signature.initVerify(certificate);
@@ -51,7 +51,7 @@ class PemFilesTest {
     }
 
     @Test
-    void aCertificateNamesItsHosts() throws Exception {
+    void certificateListsHostsAsAlternativeNames() throws Exception {
         assertThat(certificate.getSubjectAlternativeNames())
                 .extracting(entry -> (Object) entry.get(1))
                 .containsExactly("db1.example.org", "192.0.2.1");
@@ -59,11 +59,12 @@ class PemFilesTest {
     }
 
     @Test
-    void whatAFileLacksIsSaidWithItsName() throws Exception {
-        Path certificates = file("certificate.pem", "CERTIFICATE", certificate.getEncoded());
-        assertThatThrownBy(() -> PemFiles.key(certificates))
+    void errorNamesFileAndMissingContent() throws Exception {
+        Path certificates = writePem("certificate.pem", "CERTIFICATE", certificate.getEncoded());
+        assertThatThrownBy(() -> PemFiles.readPrivateKey(certificates))
                 .hasMessageContaining("certificate.pem holds no unencrypted private");
         Path empty = Files.writeString(directory.resolve("empty.pem"), "");
-        assertThatThrownBy(() -> PemFiles.certificates(empty)).hasMessageContaining("empty.pem holds no certificate");
+        assertThatThrownBy(() -> PemFiles.readCertificates(empty))
+                .hasMessageContaining("empty.pem holds no certificate");
     }
 }

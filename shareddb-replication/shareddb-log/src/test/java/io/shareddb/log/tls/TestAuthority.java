@@ -22,7 +22,7 @@ final class TestAuthority {
     /** The TLS files of one node. */
     record Files(Path certificate, Path key, Path authority) {}
 
-    private final KeyPair keys = CertificateMaker.newKeys();
+    private final KeyPair keys = CertificateIssuer.generateKeyPair();
     private final X509Certificate certificate;
     private final Path directory;
 
@@ -41,26 +41,26 @@ final class TestAuthority {
                 .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())));
     }
 
-    /** Issues a certificate that is valid for {@code time} from now, and writes the node's files. */
-    Files files(String node, Duration time) throws Exception {
-        KeyPair own = CertificateMaker.newKeys();
-        X509Certificate issued = CertificateMaker.issue(
+    /** Issues a certificate that is valid for {@code validity} from now, and writes the node's files. */
+    Files files(String node, Duration validity) throws Exception {
+        KeyPair nodeKeys = CertificateIssuer.generateKeyPair();
+        X509Certificate issued = CertificateIssuer.issue(
                 certificate.getSubjectX500Principal(),
                 keys.getPrivate(),
-                own.getPublic(),
-                new CertificateMaker.Content(
-                        node, List.of(), Instant.EPOCH, Instant.now().plus(time)));
+                nodeKeys.getPublic(),
+                new CertificateIssuer.Content(
+                        node, List.of(), Instant.EPOCH, Instant.now().plus(validity)));
         return new Files(
                 write(node + ".crt", "CERTIFICATE", issued.getEncoded()),
-                write(node + ".key", "PRIVATE KEY", own.getPrivate().getEncoded()),
+                write(node + ".key", "PRIVATE KEY", nodeKeys.getPrivate().getEncoded()),
                 write(
                         certificate.getSubjectX500Principal().getName() + ".ca",
                         "CERTIFICATE",
                         certificate.getEncoded()));
     }
 
-    NodeTls node(String name, Duration time) throws Exception {
-        Files files = files(name, time);
+    NodeTls node(String name, Duration validity) throws Exception {
+        Files files = files(name, validity);
         return NodeTls.ofFiles(files.certificate(), files.key(), files.authority());
     }
 

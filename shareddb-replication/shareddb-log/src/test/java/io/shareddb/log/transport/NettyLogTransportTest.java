@@ -71,7 +71,7 @@ class NettyLogTransportTest {
 
         void send(NodeId to, String text) {
             transport.thread().execute(() -> {
-                ByteBuf frame = transport.frame(16);
+                ByteBuf frame = transport.allocateFrame(16);
                 frame.writeCharSequence(text, StandardCharsets.UTF_8);
                 transport.send(to, frame);
                 transport.flush();
@@ -107,7 +107,7 @@ class NettyLogTransportTest {
     }
 
     @BeforeEach
-    void listen() {
+    void captureWarnings() {
         appender.start();
         logger.addAppender(appender);
     }
@@ -133,7 +133,7 @@ class NettyLogTransportTest {
     }
 
     @Test
-    void aNodeThatDoesNotKnowTheSecretIsNotHeard() throws Exception {
+    void nodeWithWrongSecretIsRejected() throws Exception {
         Node a = start("a", "test", "secret");
         Node stranger = start("b", "test", "guess");
         Node c = start("c", "test", "secret");
@@ -142,7 +142,7 @@ class NettyLogTransportTest {
         c.send(a.id(), "hello");
         assertThat(a.next()).isEqualTo("c: hello");
         assertThat(stranger.received()).isEmpty();
-        assertThat(fourWarnings())
+        assertThat(awaitFourWarnings())
                 .as("each says what it found, and what it was told")
                 .anyMatch(text -> text.startsWith("a has no connection with node b at")
                         && text.contains("its certificate (CN=b of CN=shareddb authority ")
@@ -156,7 +156,7 @@ class NettyLogTransportTest {
                         && text.contains("it rejects this node's certificate"));
     }
 
-    private List<String> fourWarnings() throws InterruptedException {
+    private List<String> awaitFourWarnings() throws InterruptedException {
         List<String> found = new ArrayList<>();
         while (found.size() < 4) {
             found.add(String.valueOf(warnings.poll(20, TimeUnit.SECONDS)));
@@ -165,24 +165,24 @@ class NettyLogTransportTest {
     }
 
     @Test
-    void nodesOfTwoSecretsTalkWhileOneReplacesTheOther() throws Exception {
+    void nodesCommunicateDuringSecretRotation() throws Exception {
         Node old = start(
                 "a", "test", Optional.of(NodeTls.ofSecret("a", bytes("old secret"), Optional.of(bytes("new secret")))));
         Node changed = start(
                 "b", "test", Optional.of(NodeTls.ofSecret("b", bytes("new secret"), Optional.of(bytes("old secret")))));
-        Node done = start("c", "test", "new secret");
+        Node rotated = start("c", "test", "new secret");
         old.send(changed.id(), "one");
         assertThat(changed.next()).isEqualTo("a: one");
         changed.send(old.id(), "two");
         assertThat(old.next()).isEqualTo("b: two");
-        done.send(changed.id(), "three");
+        rotated.send(changed.id(), "three");
         assertThat(changed.next()).isEqualTo("c: three");
-        changed.send(done.id(), "four");
-        assertThat(done.next()).isEqualTo("b: four");
+        changed.send(rotated.id(), "four");
+        assertThat(rotated.next()).isEqualTo("b: four");
     }
 
     @Test
-    void aNodeWithoutTlsIsNotHeard() throws Exception {
+    void nodeWithoutTlsIsRejected() throws Exception {
         Node a = start("a", "test", "secret");
         Node plain = start("b", "test", Optional.<NodeTls>empty());
         plain.send(a.id(), "let me in");
@@ -193,7 +193,7 @@ class NettyLogTransportTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterIsNotHeard() throws Exception {
+    void nodeOfAnotherClusterIsRejected() throws Exception {
         Node a = start("a", "test", "secret");
         Node other = start("b", "other", "secret");
         Node c = start("c", "test", "secret");
@@ -203,26 +203,26 @@ class NettyLogTransportTest {
     }
 
     @Test
-    void aNodeThatIsGoneRefusesAndOneThatComesBackIsReached() throws Exception {
+    void stoppedPeerIsReportedAndReconnectedAfterRestart() throws Exception {
         Node a = start("a", "test", "secret");
         Node b = start("b", "test", "secret");
         a.send(b.id(), "one");
         assertThat(b.next()).isEqualTo("a: one");
         b.transport().close();
         assertThat(a.next()).isEqualTo("refused by b");
-        Node again = start("b", "test", "secret");
-        for (int i = 0; again.received().isEmpty() && i < 1_000; i++) {
+        Node restarted = start("b", "test", "secret");
+        for (int i = 0; restarted.received().isEmpty() && i < 1_000; i++) {
             a.send(b.id(), "two");
-            String heard = again.received().poll(20, TimeUnit.MILLISECONDS);
-            if (heard != null) {
-                again.received().add(heard);
+            String message = restarted.received().poll(20, TimeUnit.MILLISECONDS);
+            if (message != null) {
+                restarted.received().add(message);
             }
         }
-        assertThat(again.next()).isEqualTo("a: two");
+        assertThat(restarted.next()).isEqualTo("a: two");
     }
 
     @Test
-    void whatWaitsForANodeThatIsAwayIsVotesAndNotMegabytes() throws Exception {
+    void onlySmallFramesAreQueuedForUnreachablePeer() throws Exception {
         Node a = start("a", "test", "secret");
         NodeId b = new NodeId("b");
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -232,7 +232,7 @@ class NettyLogTransportTest {
         CompletableFuture<Void> sent = new CompletableFuture<>();
         a.transport().thread().execute(() -> {
             for (int i = 0; i < 100; i++) {
-                ByteBuf frame = a.transport().frame(16);
+                ByteBuf frame = a.transport().allocateFrame(16);
                 frame.writeZero(i == 0 ? 5 : 1 << 20);
                 frames.add(frame);
                 a.transport().send(b, frame);
@@ -245,22 +245,22 @@ class NettyLogTransportTest {
     }
 
     @Test
-    void aMalformedFrameEndsItsConnectionAlone() throws Exception {
+    void malformedFrameClosesOnlyItsConnection() throws Exception {
         Node a = start("a", "test", "secret");
         Node b = start("b", "test", "secret");
         b.send(a.id(), "one");
         assertThat(a.next()).isEqualTo("b: one");
         b.send(a.id(), "malformed");
-        String heard = null;
-        for (int i = 0; heard == null && i < 1_000; i++) {
+        String message = null;
+        for (int i = 0; message == null && i < 1_000; i++) {
             b.send(a.id(), "two");
-            heard = a.received().poll(20, TimeUnit.MILLISECONDS);
+            message = a.received().poll(20, TimeUnit.MILLISECONDS);
         }
-        assertThat(heard).isEqualTo("b: two");
+        assertThat(message).isEqualTo("b: two");
     }
 
     @Test
-    void garbageAndOversizedLengthsAreCutOff() throws Exception {
+    void garbageAndOversizedLengthsCloseTheConnection() throws Exception {
         Node a = start("a", "test", "secret");
         Random random = new Random(7);
         for (int i = 0; i < 20; i++) {
@@ -295,7 +295,7 @@ class NettyLogTransportTest {
     }
 
     @Test
-    void peerThatNeverAnswersTheGreetingIsGivenUp() throws Exception {
+    void handshakeWithSilentPeerTimesOut() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             NodeId peer = new NodeId("b");
             addresses.put(peer, new InetSocketAddress(silent.getInetAddress(), silent.getLocalPort()));

@@ -51,26 +51,26 @@ class SharedPortTest {
                         new InetSocketAddress(LOOPBACK, 0),
                         new InetSocketAddress(LOOPBACK, second.getLocalPort()),
                         pending);
-                Socket node = knock(port);
-                Socket ofNode = second.accept()) {
+                Socket node = connect(port);
+                Socket nodeServerSide = second.accept()) {
             pending.remove((InetSocketAddress) node.getLocalSocketAddress());
-            try (Socket older = knock(port);
-                    Socket ofOlder = second.accept();
-                    Socket newer = knock(port);
-                    Socket ofNewer = second.accept()) {
+            try (Socket older = connect(port);
+                    Socket olderServerSide = second.accept();
+                    Socket newer = connect(port);
+                    Socket newerServerSide = second.accept()) {
                 assertThat(older.getInputStream().read()).isEqualTo(-1);
                 // Returns when the port closes the connection.
-                ofOlder.getInputStream().transferTo(OutputStream.nullOutputStream());
+                olderServerSide.getInputStream().transferTo(OutputStream.nullOutputStream());
 
-                ofNode.getOutputStream().write(1);
-                ofNewer.getOutputStream().write(2);
+                nodeServerSide.getOutputStream().write(1);
+                newerServerSide.getOutputStream().write(2);
                 assertThat(node.getInputStream().read()).isEqualTo(1);
                 assertThat(newer.getInputStream().read()).isEqualTo(2);
             }
         }
     }
 
-    private static Socket knock(SharedPort port) throws IOException {
+    private static Socket connect(SharedPort port) throws IOException {
         Socket socket = new Socket(LOOPBACK, port.address().getPort());
         socket.getOutputStream().write('x');
         return socket;

@@ -18,20 +18,20 @@ import org.junit.jupiter.api.Test;
 @SharedDbTest(nodes = 1)
 class AdministrationPoolIT {
     @Test
-    void sessionWhosePoolIsClosedFailsLikeOneThatLostItsEngine(TestCluster cluster) throws Exception {
+    void closingThePoolFailsSessionsOnlyWithEngineException(TestCluster cluster) throws Exception {
         int port = cluster.leader().status().at("/engine/port").asInt();
         Credentials account = new Credentials(cluster.user(), cluster.password());
         for (int round = 0; round < 50; round++) {
-            DataSourceFactory.Connections pool = new AdministrationPool().open("127.0.0.1", port, account);
+            DataSourceFactory.Connections pool = new AdminPoolFactory().open("127.0.0.1", port, account);
             AdminSession session = AdminSession.open(pool.dataSource(), Duration.ofSeconds(30));
             Connection driver = session.connection().unwrap(JdbcConnection.class);
-            Thread closing = new Thread(pool::close);
-            closing.start();
-            while (closing.isAlive() && !driver.isClosed()) {
+            Thread closer = new Thread(pool::close);
+            closer.start();
+            while (closer.isAlive() && !driver.isClosed()) {
                 Thread.onSpinWait();
             }
             Throwable failure = catchThrowable(session::close);
-            closing.join();
+            closer.join();
 
             assertThat(Stream.ofNullable(failure)).hasOnlyElementsOfType(EngineException.class);
         }

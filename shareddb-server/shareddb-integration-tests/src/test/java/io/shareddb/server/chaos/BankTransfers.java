@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class BankTransfers implements Workload {
     private static final int ACCOUNTS = 20;
-    private static final int OPENING = 1_000;
+    private static final int OPENING_BALANCE = 1_000;
     private static final int READ_EVERY = 3;
 
     private final History history;
-    private final Told told = new Told();
-    private final AtomicInteger next = new AtomicInteger();
+    private final ReportedOutcomes outcomes = new ReportedOutcomes();
+    private final AtomicInteger sequence = new AtomicInteger();
 
     BankTransfers(History history) {
         this.history = history;
@@ -35,7 +35,7 @@ final class BankTransfers implements Workload {
         statement.execute("CREATE TABLE transfers (name VARCHAR(40) NOT NULL, source INT NOT NULL, target INT NOT NULL,"
                 + " amount INT NOT NULL, KEY (source), KEY (target))");
         for (int account = 0; account < ACCOUNTS; account++) {
-            statement.execute("INSERT INTO accounts VALUES (" + account + ", " + OPENING + ")");
+            statement.execute("INSERT INTO accounts VALUES (" + account + ", " + OPENING_BALANCE + ")");
         }
     }
 
@@ -44,24 +44,24 @@ final class BankTransfers implements Workload {
         Statement statement = connection.createStatement();
         statement.execute("SET SESSION innodb_lock_wait_timeout = 5");
         return () -> {
-            int number = next.incrementAndGet();
+            int number = sequence.incrementAndGet();
             if (number % READ_EVERY == 0) {
-                return look(node, statement);
+                return checkTotal(node, statement);
             }
             return transfer(client + "." + number, node, connection, statement);
         };
     }
 
-    private boolean look(int node, Statement statement) throws SQLException {
+    private boolean checkTotal(int node, Statement statement) throws SQLException {
         try {
             long sum = Rows.number(statement, "SELECT SUM(balance) FROM accounts");
-            if (sum != (long) ACCOUNTS * OPENING) {
-                history.violation(
-                        "bank: node " + node + " shows a sum of " + sum + " (expected: " + ACCOUNTS * OPENING + ")");
+            if (sum != (long) ACCOUNTS * OPENING_BALANCE) {
+                history.recordViolation("bank: node " + node + " shows a sum of " + sum + " (expected: "
+                        + ACCOUNTS * OPENING_BALANCE + ")");
             }
             return true;
         } catch (SQLException e) {
-            return !Outcome.lost(e);
+            return !Outcome.isConnectionLost(e);
         }
     }
 
@@ -70,7 +70,7 @@ final class BankTransfers implements Workload {
         int target = (source + 1 + ThreadLocalRandom.current().nextInt(ACCOUNTS - 1)) % ACCOUNTS;
         int amount = ThreadLocalRandom.current().nextInt(1, 10);
         History.Attempt attempt = history.begin(name(), node, name);
-        boolean asked = false;
+        boolean commitRequested = false;
         try {
             connection.setAutoCommit(false);
             statement
@@ -81,21 +81,21 @@ final class BankTransfers implements Workload {
             statement.executeUpdate("UPDATE accounts SET balance = balance + " + amount + " WHERE id = " + target);
             statement.executeUpdate(
                     "INSERT INTO transfers VALUES ('" + name + "', " + source + ", " + target + ", " + amount + ")");
-            asked = true;
+            commitRequested = true;
             connection.commit();
             attempt.committed();
-            told.committed(name);
+            outcomes.recordCommit(name);
         } catch (SQLException e) {
-            told.told(name, attempt.failed(e, asked));
-            if (Outcome.lost(e)) {
+            outcomes.recordOutcome(name, attempt.failed(e, commitRequested));
+            if (Outcome.isConnectionLost(e)) {
                 return false;
             }
         }
-        return ready(connection);
+        return resetConnection(connection);
     }
 
     /** Rolls back any transaction that an error left open, and returns whether the connection is still usable. */
-    private static boolean ready(Connection connection) {
+    private static boolean resetConnection(Connection connection) {
         try {
             connection.rollback();
             connection.setAutoCommit(true);
@@ -107,16 +107,16 @@ final class BankTransfers implements Workload {
 
     @Override
     public void check(Statement statement) throws SQLException {
-        told.contradictions(Rows.column(statement, "SELECT name FROM transfers"))
-                .forEach(what -> history.violation("bank: " + what));
-        try (ResultSet wrong =
-                statement.executeQuery("SELECT id, balance, expected FROM (SELECT id, balance, " + OPENING
+        outcomes.contradictions(Rows.column(statement, "SELECT name FROM transfers"))
+                .forEach(contradiction -> history.recordViolation("bank: " + contradiction));
+        try (ResultSet mismatches =
+                statement.executeQuery("SELECT id, balance, expected FROM (SELECT id, balance, " + OPENING_BALANCE
                         + " + COALESCE((SELECT SUM(amount) FROM transfers WHERE target = id), 0)"
                         + " - COALESCE((SELECT SUM(amount) FROM transfers WHERE source = id), 0) AS expected FROM accounts) AS a"
                         + " WHERE balance <> expected")) {
-            while (wrong.next()) {
-                history.violation("bank: account " + wrong.getInt(1) + " holds " + wrong.getInt(2) + " (expected: "
-                        + wrong.getInt(3) + " from its transfers)");
+            while (mismatches.next()) {
+                history.recordViolation("bank: account " + mismatches.getInt(1) + " holds " + mismatches.getInt(2)
+                        + " (expected: " + mismatches.getInt(3) + " from its transfers)");
             }
         }
     }

@@ -87,33 +87,34 @@ final class Chaos implements Callable<Integer> {
         engine.ifPresent(path ->
                 System.setProperty("shareddb.engine", path.toAbsolutePath().toString()));
         List<FaultKind> kinds = kinds();
-        long chosen = seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000));
+        long effectiveSeed = seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000));
         if (list) {
-            Arrays.stream(FaultKind.values()).forEach(kind -> print("%-15s %s".formatted(kind.id(), kind.meaning())));
-            Schedule schedule = new Schedule(chosen, kinds);
+            Arrays.stream(FaultKind.values())
+                    .forEach(kind -> print("%-15s %s".formatted(kind.id(), kind.description())));
+            FaultSchedule schedule = new FaultSchedule(effectiveSeed, kinds);
             Stream.generate(schedule::next).limit(20).forEach(fault -> print(fault.toString()));
             return 0;
         }
-        Path home = directory.toAbsolutePath().normalize();
-        print("seed " + chosen + ", " + home);
+        Path runDirectory = directory.toAbsolutePath().normalize();
+        print("seed " + effectiveSeed + ", " + runDirectory);
         Report report = ChaosRun.run(new Settings(
-                chosen,
+                effectiveSeed,
                 Duration.parse("PT" + duration.toUpperCase(Locale.ROOT)),
                 maxFaults,
                 perRound,
                 kinds,
                 nodes,
-                home));
+                runDirectory));
         print(report.toString());
         return report.violations().isEmpty() ? 0 : 1;
     }
 
     private List<FaultKind> kinds() {
-        List<FaultKind> named = faults.isEmpty()
+        List<FaultKind> included = faults.isEmpty()
                 ? List.of(FaultKind.values())
                 : faults.stream().map(FaultKind::ofId).toList();
-        List<FaultKind> left = without.stream().map(FaultKind::ofId).toList();
-        return named.stream().filter(kind -> !left.contains(kind)).toList();
+        List<FaultKind> excluded = without.stream().map(FaultKind::ofId).toList();
+        return included.stream().filter(kind -> !excluded.contains(kind)).toList();
     }
 
     private void print(String line) {

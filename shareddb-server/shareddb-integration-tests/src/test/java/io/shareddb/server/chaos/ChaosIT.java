@@ -18,7 +18,7 @@ class ChaosIT {
     private static final Path DIRECTORY = Path.of("target", "chaos-it").toAbsolutePath();
 
     @Test
-    void promisesHoldThroughARowOfFaults() throws Exception {
+    void guaranteesHoldThroughASeriesOfFaults() throws Exception {
         Report report = ChaosRun.run(new ChaosRun.Settings(
                 Seed.of(11),
                 Duration.ofMinutes(Integer.getInteger("shareddb.chaos.minutes", 30)),

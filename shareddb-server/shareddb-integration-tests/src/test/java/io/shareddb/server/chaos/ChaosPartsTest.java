@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the components of the chaos harness, including its ability to detect violations. */
 class ChaosPartsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private Path directory;
@@ -32,22 +32,22 @@ class ChaosPartsTest {
     @Test
     void sameSeedMeansSameFaults() {
         List<FaultKind> kinds = List.of(FaultKind.values());
-        assertThat(faults(new Schedule(7, kinds))).isEqualTo(faults(new Schedule(7, kinds)));
-        assertThat(faults(new Schedule(7, kinds))).isNotEqualTo(faults(new Schedule(8, kinds)));
+        assertThat(faults(new FaultSchedule(7, kinds))).isEqualTo(faults(new FaultSchedule(7, kinds)));
+        assertThat(faults(new FaultSchedule(7, kinds))).isNotEqualTo(faults(new FaultSchedule(8, kinds)));
     }
 
-    private static List<Fault> faults(Schedule schedule) {
+    private static List<Fault> faults(FaultSchedule schedule) {
         return Stream.generate(schedule::next).limit(100).toList();
     }
 
     @Test
-    void lostDoubledAndDishonestAnswersAreFound() {
-        Told told = new Told();
-        Stream.of("kept", "lost", "doubled").forEach(told::committed);
-        told.told("honest", Outcome.ROLLED_BACK);
-        told.told("dishonest", Outcome.ROLLED_BACK);
-        told.told("open", Outcome.UNKNOWN);
-        assertThat(told.contradictions(List.of("kept", "doubled", "doubled", "dishonest", "open")))
+    void detectsLostDuplicatedAndMisreportedWrites() {
+        ReportedOutcomes outcomes = new ReportedOutcomes();
+        Stream.of("kept", "lost", "doubled").forEach(outcomes::recordCommit);
+        outcomes.recordOutcome("honest", Outcome.ROLLED_BACK);
+        outcomes.recordOutcome("dishonest", Outcome.ROLLED_BACK);
+        outcomes.recordOutcome("open", Outcome.UNKNOWN);
+        assertThat(outcomes.contradictions(List.of("kept", "doubled", "doubled", "dishonest", "open")))
                 .containsExactly(
                         "happened twice (1): [doubled]",
                         "acknowledged and lost (1): [lost]",
@@ -55,7 +55,7 @@ class ChaosPartsTest {
     }
 
     @Test
-    void lostConnectionBeforeTheCommitTakesTheTransactionWithIt() {
+    void connectionLossBeforeCommitMeansRollback() {
         SQLException lost = new SQLException("gone", "08S01");
         assertThat(Outcome.of(lost, false)).isEqualTo(Outcome.ROLLED_BACK);
         assertThat(Outcome.of(lost, true)).isEqualTo(Outcome.UNKNOWN);
@@ -64,11 +64,11 @@ class ChaosPartsTest {
     }
 
     @Test
-    void silenceCountsFromTheFaultOn() throws IOException {
+    void outageIsMeasuredFromTheStartOfTheFault() throws IOException {
         try (History history = new History(directory.resolve("history"))) {
             history.begin("insert", 0, "before").committed();
-            long end = history.millis();
-            assertThat(history.longestSilence(end + 100, end + 350)).isEqualTo(Duration.ofMillis(250));
+            long end = history.elapsedMillis();
+            assertThat(history.longestOutage(end + 100, end + 350)).isEqualTo(Duration.ofMillis(250));
         }
         assertThat(Files.readAllLines(directory.resolve("history")))
                 .singleElement()
@@ -77,26 +77,26 @@ class ChaosPartsTest {
     }
 
     @Test
-    void cutDirectionCarriesNothingAndTheOtherOneDoes() throws Exception {
+    void cutBlocksOnlyOneDirection() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            server.setSoTimeout((int) LIMIT.toMillis());
+            server.setSoTimeout((int) TIMEOUT.toMillis());
             int port = server.getLocalPort();
             Network network = Network.open(List.of(Set.of(), Set.of(port)));
             try (network;
                     Socket client = new Socket()) {
-                client.connect(new InetSocketAddress(address(network, 0, 1), port), (int) LIMIT.toMillis());
-                try (Socket served = server.accept()) {
+                client.connect(new InetSocketAddress(address(network, 0, 1), port), (int) TIMEOUT.toMillis());
+                try (Socket accepted = server.accept()) {
                     send(client, 1);
-                    assertThat(receive(served, LIMIT)).isEqualTo(1);
+                    assertThat(receive(accepted, TIMEOUT)).isEqualTo(1);
                     network.cut(0, 1);
                     send(client, 2);
-                    send(served, 3);
-                    assertThat(receive(client, LIMIT)).isEqualTo(3);
-                    assertThat(receive(served, Duration.ofMillis(300))).isEqualTo(-1);
+                    send(accepted, 3);
+                    assertThat(receive(client, TIMEOUT)).isEqualTo(3);
+                    assertThat(receive(accepted, Duration.ofMillis(300))).isEqualTo(-1);
                     network.heal();
-                    assertThat(receive(served, LIMIT)).isEqualTo(2);
+                    assertThat(receive(accepted, TIMEOUT)).isEqualTo(2);
                     network.reset(0, 1);
-                    client.setSoTimeout((int) LIMIT.toMillis());
+                    client.setSoTimeout((int) TIMEOUT.toMillis());
                     assertThat(client.getInputStream().read()).isEqualTo(-1);
                 }
             }
@@ -104,31 +104,31 @@ class ChaosPartsTest {
     }
 
     @Test
-    void slowReceiverGetsEverything() throws Exception {
-        byte[] much = new byte[8 << 20];
-        Arrays.fill(much, (byte) 5);
+    void slowReceiverGetsAllData() throws Exception {
+        byte[] payload = new byte[8 << 20];
+        Arrays.fill(payload, (byte) 5);
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            server.setSoTimeout((int) LIMIT.toMillis());
+            server.setSoTimeout((int) TIMEOUT.toMillis());
             int port = server.getLocalPort();
             Network network = Network.open(List.of(Set.of(), Set.of(port)));
             try (network;
                     Socket client = new Socket()) {
-                client.connect(new InetSocketAddress(address(network, 0, 1), port), (int) LIMIT.toMillis());
-                try (Socket served = server.accept()) {
-                    served.setSoTimeout((int) LIMIT.toMillis());
+                client.connect(new InetSocketAddress(address(network, 0, 1), port), (int) TIMEOUT.toMillis());
+                try (Socket accepted = server.accept()) {
+                    accepted.setSoTimeout((int) TIMEOUT.toMillis());
                     CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> {
                         try {
-                            client.getOutputStream().write(much);
+                            client.getOutputStream().write(payload);
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }
                     });
-                    assertThat(receive(served, LIMIT)).isEqualTo(5);
+                    assertThat(receive(accepted, TIMEOUT)).isEqualTo(5);
                     network.cut(0, 1);
                     network.heal();
-                    assertThat(served.getInputStream().readNBytes(much.length - 1))
-                            .hasSize(much.length - 1);
-                    sending.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                    assertThat(accepted.getInputStream().readNBytes(payload.length - 1))
+                            .hasSize(payload.length - 1);
+                    sending.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 }
             }
         }
@@ -138,7 +138,7 @@ class ChaosPartsTest {
         Path hosts = directory.resolve("hosts");
         network.writeHosts(from, hosts);
         return Files.readAllLines(hosts).stream()
-                .filter(line -> line.endsWith(" " + Network.name(to)))
+                .filter(line -> line.endsWith(" " + Network.hostName(to)))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .findFirst()
                 .orElseThrow();
@@ -150,8 +150,8 @@ class ChaosPartsTest {
     }
 
     /** Returns the next byte, or -1 if none arrives in time. */
-    private static int receive(Socket socket, Duration limit) throws IOException {
-        socket.setSoTimeout((int) limit.toMillis());
+    private static int receive(Socket socket, Duration timeout) throws IOException {
+        socket.setSoTimeout((int) timeout.toMillis());
         try {
             return socket.getInputStream().read();
         } catch (SocketTimeoutException e) {

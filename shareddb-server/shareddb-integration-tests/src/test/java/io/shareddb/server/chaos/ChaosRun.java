@@ -5,8 +5,8 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
@@ -36,12 +36,12 @@ final class ChaosRun {
 
     private static final Logger log = LoggerFactory.getLogger(ChaosRun.class);
 
-    private static final Duration RECOVERED = Duration.ofMinutes(3);
-    private static final Duration DEFINE_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LOAD_ONLY = Duration.ofSeconds(2);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration DDL_PAUSE = Duration.ofSeconds(1);
+    private static final Duration WARM_UP = Duration.ofSeconds(2);
 
     private final Settings settings;
-    private final Schedule schedule;
+    private final FaultSchedule schedule;
     private final Report report = new Report();
     private long endNanos;
 
@@ -65,7 +65,7 @@ final class ChaosRun {
 
     private ChaosRun(Settings settings) {
         this.settings = settings;
-        this.schedule = new Schedule(settings.seed(), settings.kinds());
+        this.schedule = new FaultSchedule(settings.seed(), settings.kinds());
     }
 
     /** Executes a run and blocks until it has finished. */
@@ -76,14 +76,14 @@ final class ChaosRun {
     private Report run() throws IOException, SQLException, InterruptedException {
         if (Files.exists(settings.directory())) {
             for (int node = 1; node <= settings.nodes(); node++) {
-                SmallDisk.release(settings.directory().resolve("node" + node));
+                SmallDisk.unmountLeftover(settings.directory().resolve("node" + node));
             }
-            Trees.delete(settings.directory());
+            FileTrees.delete(settings.directory());
         }
         Files.createDirectories(settings.directory());
-        report.say("seed", settings.seed());
-        report.say("engine", EngineUnderTest.binaries().describe());
-        long began = System.nanoTime();
+        report.putHeader("seed", settings.seed());
+        report.putHeader("engine", EngineUnderTest.binaries().describe());
+        long startNanos = System.nanoTime();
         TestCluster cluster = TestCluster.builder()
                 .nodes(settings.nodes())
                 .mode(NodeMode.PROCESS)
@@ -93,20 +93,21 @@ final class ChaosRun {
         Machines machines = new Machines(cluster, settings.kinds());
         try (machines) {
             cluster.startNodes();
-            report.say("kinds", ids(settings.kinds().stream().filter(machines::can)));
-            report.say("not possible here", ids(settings.kinds().stream().filter(kind -> !machines.can(kind))));
+            report.putHeader("kinds", ids(settings.kinds().stream().filter(machines::supports)));
+            report.putHeader(
+                    "not possible here", ids(settings.kinds().stream().filter(kind -> !machines.supports(kind))));
             machines.cluster().awaitHealthy(SYNC_TIMEOUT);
             endNanos = System.nanoTime() + settings.duration().toNanos();
             int round = 0;
-            while (more() && report.violations().isEmpty()) {
-                round(machines, ++round);
-                report.say("rounds", round);
-                report.say("seconds", (System.nanoTime() - began) / 1_000_000_000);
+            while (shouldContinue() && report.violations().isEmpty()) {
+                runRound(machines, ++round);
+                report.putHeader("rounds", round);
+                report.putHeader("seconds", (System.nanoTime() - startNanos) / 1_000_000_000);
                 report.write(settings.directory());
             }
         }
         if (report.violations().isEmpty()) {
-            machines.delete();
+            machines.deleteFiles();
         }
         return report;
     }
@@ -115,28 +116,28 @@ final class ChaosRun {
         return kinds.map(FaultKind::id).toList();
     }
 
-    private boolean more() {
+    private boolean shouldContinue() {
         return System.nanoTime() < endNanos && report.faults() < settings.maxFaults();
     }
 
-    private void round(Machines machines, int round) throws IOException, InterruptedException {
+    private void runRound(Machines machines, int round) throws IOException, InterruptedException {
         String database = "chaos_" + round;
         History history = new History(settings.directory().resolve("history-" + round + ".jsonl"));
         try (history) {
             try {
-                play(machines, database, history);
+                runWorkloads(machines, database, history);
             } catch (AssertionError | RuntimeException | SQLException | IOException e) {
-                history.violation("the round could not be ended: " + e.getMessage());
+                history.recordViolation("the round could not be ended: " + e.getMessage());
                 log.error("round {}", round, e);
             }
         }
-        report.add(history);
+        report.addRound(history);
         if (history.violations().isEmpty()) {
             Files.delete(history.file());
         }
     }
 
-    private void play(Machines machines, String database, History history)
+    private void runWorkloads(Machines machines, String database, History history)
             throws IOException, SQLException, InterruptedException {
         List<Workload> workloads = List.of(
                 new UniqueInserts(history),
@@ -144,24 +145,21 @@ final class ChaosRun {
                 new ListAppends(history),
                 new Counters(history),
                 new ReadModifyWrites(history),
-                new Tokens(history, machines.cluster(), database),
-                new Definitions(history));
+                new ConsistencyTokenReads(history, machines.cluster(), database),
+                new DdlWorkload(history));
         prepare(machines, database, workloads);
         try (Clients clients = new Clients(machines.cluster(), database, history)) {
             for (Workload workload : workloads) {
-                boolean define = workload instanceof Definitions;
-                clients.start(
-                        workload,
-                        define ? 1 : machines.cluster().nodes().size(),
-                        define ? DEFINE_PAUSE : Duration.ZERO);
+                boolean ddl = workload instanceof DdlWorkload;
+                clients.start(workload, ddl ? 1 : machines.cluster().nodes().size(), ddl ? DDL_PAUSE : Duration.ZERO);
             }
-            pause(LOAD_ONLY);
+            pause(WARM_UP);
             for (int i = 0;
                     i < settings.faultsPerRound()
-                            && more()
+                            && shouldContinue()
                             && history.violations().isEmpty();
                     i++) {
-                fault(machines, database, history, schedule.next());
+                injectFault(machines, database, history, schedule.next());
             }
             awaitRecovery(machines, history);
         }
@@ -185,55 +183,57 @@ final class ChaosRun {
         machines.cluster().awaitHealthy(SYNC_TIMEOUT);
     }
 
-    private void fault(Machines machines, String database, History history, Fault fault)
+    private void injectFault(Machines machines, String database, History history, Fault fault)
             throws IOException, InterruptedException {
-        if (!machines.can(fault.kind())) {
+        if (!machines.supports(fault.kind())) {
             return;
         }
         Random random = new Random(fault.salt());
-        if (fault.kind().takesALog()) {
+        if (fault.kind().destroysLog()) {
             awaitRecovery(machines, history);
         }
-        int leader = Poll.value(() -> "a leader; " + machines.cluster().describe(), RECOVERED, () -> machines.cluster()
-                .findLeader()
-                .map(TestNode::index));
+        int leader = Poll.value(
+                () -> "a leader; " + machines.cluster().describe(),
+                RECOVERY_TIMEOUT,
+                () -> machines.cluster().findLeader().map(TestNode::index));
         int node = fault.leader()
                 ? leader
                 : (leader + 1 + random.nextInt(machines.cluster().nodes().size() - 1))
                         % machines.cluster().nodes().size();
-        boolean overlaps = !machines.ready();
+        boolean overlaps = !machines.allReady();
         log.info("{} at node{}", fault, node + 1);
-        history.note("fault", fault + " at node" + (node + 1));
-        long from = history.millis();
-        Harm.Healing healing = Harm.Healing.NOTHING;
+        history.recordEvent("fault", fault + " at node" + (node + 1));
+        long faultStartMillis = history.elapsedMillis();
+        FaultInjector.Healing healing = FaultInjector.Healing.NOTHING;
         try {
-            healing = new Harm(machines, EngineUnderTest.isMySql()).begin(fault.kind(), node, random, database);
-            if (lasts(fault.kind())) {
+            healing =
+                    new FaultInjector(machines, EngineUnderTest.isMySql()).inject(fault.kind(), node, random, database);
+            if (hasDuration(fault.kind())) {
                 pause(fault.hold());
             }
         } catch (SQLException | IOException e) {
-            history.note("skipped", fault + ": " + e);
+            history.recordEvent("skipped", fault + ": " + e);
             log.info("{} could not be done: {}", fault, e.toString());
             pause(fault.pause());
             return;
         } finally {
             healing.heal();
         }
-        history.note("healed", fault.toString());
-        long healed = history.millis();
+        history.recordEvent("healed", fault.toString());
+        long healedMillis = history.elapsedMillis();
         Duration recovery = Duration.ofMillis(-1);
-        if (fault.awaitRecovery() || fault.kind().takesALog()) {
+        if (fault.awaitRecovery() || fault.kind().destroysLog()) {
             pause(Duration.ofSeconds(1)); // The cluster must detect the fault before it can recover.
             awaitRecovery(machines, history);
-            recovery = Duration.ofMillis(history.millis() - healed);
+            recovery = Duration.ofMillis(history.elapsedMillis() - healedMillis);
         }
         pause(fault.pause());
-        Duration silence = history.longestSilence(from, history.millis());
-        log.info("{}: no write for {} ms, recovered after {} ms", fault, silence.toMillis(), recovery.toMillis());
-        report.fault(fault.group() + (overlaps ? ", overlapping" : ""), silence, recovery);
+        Duration outage = history.longestOutage(faultStartMillis, history.elapsedMillis());
+        log.info("{}: no write for {} ms, recovered after {} ms", fault, outage.toMillis(), recovery.toMillis());
+        report.recordFault(fault.group() + (overlaps ? ", overlapping" : ""), outage, recovery);
     }
 
-    private static boolean lasts(FaultKind kind) {
+    private static boolean hasDuration(FaultKind kind) {
         return switch (kind) {
             case DOWN,
                     STOP_OPERATOR,
@@ -276,9 +276,12 @@ final class ChaosRun {
     /** Waits for all nodes to recover without help, and records a violation if one does not. */
     private static void awaitRecovery(Machines machines, History history) {
         try {
-            Poll.until(() -> "every node is ready again; " + machines.cluster().describe(), RECOVERED, machines::ready);
+            Poll.until(
+                    () -> "every node is ready again; " + machines.cluster().describe(),
+                    RECOVERY_TIMEOUT,
+                    machines::allReady);
         } catch (AssertionError e) {
-            history.violation("a node needs a human: " + e.getMessage());
+            history.recordViolation("a node needs a human: " + e.getMessage());
         }
     }
 
@@ -292,11 +295,11 @@ final class ChaosRun {
             TreeSet<String> names = new TreeSet<>(first.keySet());
             names.addAll(other.keySet());
             for (String name : names) {
-                String here = first.getOrDefault(name, "(missing)");
-                String there = other.getOrDefault(name, "(missing)");
-                if (!here.equals(there)) {
-                    history.violation(name + " is " + here + " in the engine of node1, " + there + " in that of node"
-                            + (node + 1));
+                String expected = first.getOrDefault(name, "(missing)");
+                String actual = other.getOrDefault(name, "(missing)");
+                if (!expected.equals(actual)) {
+                    history.recordViolation(name + " is " + expected + " in the engine of node1, " + actual
+                            + " in that of node" + (node + 1));
                 }
             }
         }

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
  * whenever it loses its connection.
  */
 final class Clients implements AutoCloseable {
-    private static final Duration THINK = Duration.ofMillis(25);
-    private static final Duration AFTER_LOSS = Duration.ofMillis(50);
+    private static final Duration THINK_TIME = Duration.ofMillis(25);
+    private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
 
     /** The maximum lifetime of a connection. Without it, all clients would end up on the node that fails least. */
-    private static final Duration STAY = Duration.ofSeconds(10);
+    private static final Duration MAX_CONNECTION_AGE = Duration.ofSeconds(10);
 
     private final TestCluster cluster;
     private final String database;
@@ -34,16 +34,17 @@ final class Clients implements AutoCloseable {
     }
 
     /** Starts {@code count} clients of {@code workload}. */
-    void start(Workload workload, int count, Duration think) {
+    void start(Workload workload, int count, Duration thinkTime) {
         for (int i = 0; i < count; i++) {
             int client = i;
-            Thread thread = new Thread(() -> run(workload, client, THINK.plus(think)), workload.name() + "-" + client);
+            Thread thread =
+                    new Thread(() -> run(workload, client, THINK_TIME.plus(thinkTime)), workload.name() + "-" + client);
             thread.start();
             threads.add(thread);
         }
     }
 
-    private void run(Workload workload, int client, Duration think) {
+    private void run(Workload workload, int client, Duration thinkTime) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         int node = client % cluster.nodes().size();
         String options = client % 2 == 0 ? "" : "&useServerPrepStmts=true";
@@ -51,18 +52,19 @@ final class Clients implements AutoCloseable {
             while (stopped.getCount() > 0) {
                 try (Connection connection = cluster.node(node).connect(database, "&connectTimeout=3000" + options)) {
                     Workload.Session session = workload.session(client, node, connection);
-                    long end = System.nanoTime() + random.nextLong(STAY.toNanos());
-                    while (stopped.getCount() > 0 && System.nanoTime() < end && session.step()) {
-                        pause(think);
+                    long deadlineNanos = System.nanoTime() + random.nextLong(MAX_CONNECTION_AGE.toNanos());
+                    while (stopped.getCount() > 0 && System.nanoTime() < deadlineNanos && session.step()) {
+                        pause(thinkTime);
                     }
                 } catch (SQLException e) {
                     // No request was pending, so the client tries another node.
                 }
                 node = random.nextInt(cluster.nodes().size());
-                pause(AFTER_LOSS);
+                pause(RECONNECT_DELAY);
             }
         } catch (RuntimeException e) {
-            history.violation("the harness's client " + Thread.currentThread().getName() + " failed: " + e);
+            history.recordViolation(
+                    "the harness's client " + Thread.currentThread().getName() + " failed: " + e);
         }
     }
 

@@ -18,21 +18,21 @@ class ClockIT {
     Path directory;
 
     @Test
-    void clockOfAProcessGoesWrongAndRight() throws Exception {
-        Optional<Clock> made = Clock.of(directory.resolve("clock"));
-        assertThat(made).as("a C compiler is there").isPresent();
-        Clock clock = made.get();
-        clock.set(-86_400);
-        assertThat(lateness(clock)).isBetween(86_390L, 86_410L);
-        clock.set(0);
-        assertThat(lateness(clock)).isBetween(-10L, 10L);
+    void processClockCanBeShiftedAndRestored() throws Exception {
+        Optional<NodeClock> created = NodeClock.of(directory.resolve("clock"));
+        assertThat(created).as("a C compiler is there").isPresent();
+        NodeClock clock = created.get();
+        clock.setOffset(-86_400);
+        assertThat(secondsBehind(clock)).isBetween(86_390L, 86_410L);
+        clock.setOffset(0);
+        assertThat(secondsBehind(clock)).isBetween(-10L, 10L);
     }
 
     /** Returns the number of seconds by which the clock of a process started through a shell is behind. */
-    private static long lateness(Clock clock) throws Exception {
+    private static long secondsBehind(NodeClock clock) throws Exception {
         ProcessBuilder date = new ProcessBuilder("sh", "-c", "date +%s");
         date.environment().putAll(clock.environment());
-        String told = new String(date.start().getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-        return Instant.now().getEpochSecond() - Long.parseLong(told.strip());
+        String output = new String(date.start().getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        return Instant.now().getEpochSecond() - Long.parseLong(output.strip());
     }
 }

@@ -12,8 +12,8 @@ final class Counters implements Workload {
     private static final int COUNTERS = 8;
 
     private final History history;
-    private final AtomicLongArray certain = new AtomicLongArray(COUNTERS);
-    private final AtomicLongArray possible = new AtomicLongArray(COUNTERS);
+    private final AtomicLongArray committed = new AtomicLongArray(COUNTERS);
+    private final AtomicLongArray unknown = new AtomicLongArray(COUNTERS);
 
     Counters(History history) {
         this.history = history;
@@ -35,21 +35,21 @@ final class Counters implements Workload {
     @Override
     public Session session(int client, int node, Connection connection) throws SQLException {
         connection.createStatement().execute("SET SESSION innodb_lock_wait_timeout = 5");
-        PreparedStatement count = connection.prepareStatement("UPDATE counters SET n = n + 1 WHERE id = ?");
+        PreparedStatement increment = connection.prepareStatement("UPDATE counters SET n = n + 1 WHERE id = ?");
         return () -> {
             int counter = ThreadLocalRandom.current().nextInt(COUNTERS);
-            count.setInt(1, counter);
+            increment.setInt(1, counter);
             History.Attempt attempt = history.begin(name(), node, "counter " + counter);
             try {
-                count.executeUpdate();
+                increment.executeUpdate();
                 attempt.committed();
-                certain.incrementAndGet(counter);
+                committed.incrementAndGet(counter);
                 return true;
             } catch (SQLException e) {
                 if (attempt.failed(e, true) == Outcome.UNKNOWN) {
-                    possible.incrementAndGet(counter);
+                    unknown.incrementAndGet(counter);
                 }
-                return !Outcome.lost(e);
+                return !Outcome.isConnectionLost(e);
             }
         };
     }
@@ -58,11 +58,11 @@ final class Counters implements Workload {
     public void check(Statement statement) throws SQLException {
         for (int counter = 0; counter < COUNTERS; counter++) {
             long found = Rows.number(statement, "SELECT n FROM counters WHERE id = " + counter);
-            long least = certain.get(counter);
-            long most = least + possible.get(counter);
-            if (found < least || found > most) {
-                history.violation(
-                        "count: counter " + counter + " is " + found + " (expected: " + least + " to " + most + ")");
+            long min = committed.get(counter);
+            long max = min + unknown.get(counter);
+            if (found < min || found > max) {
+                history.recordViolation(
+                        "count: counter " + counter + " is " + found + " (expected: " + min + " to " + max + ")");
             }
         }
     }

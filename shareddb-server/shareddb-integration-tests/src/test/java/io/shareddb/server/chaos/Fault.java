@@ -17,8 +17,8 @@ record Fault(
         int number, FaultKind kind, boolean leader, Duration hold, boolean awaitRecovery, Duration pause, long salt) {
     /** Returns the name of the group in which the report compares similar faults. */
     String group() {
-        boolean nobody = !kind.leavesMajority() || kind == FaultKind.TRANSFER || kind.followersOnly();
-        return kind.id() + (nobody ? "" : leader ? " of the leader" : " of a follower");
+        boolean omitRole = !kind.keepsQuorum() || kind == FaultKind.TRANSFER || kind.followersOnly();
+        return kind.id() + (omitRole ? "" : leader ? " of the leader" : " of a follower");
     }
 
     @Override

@@ -42,14 +42,14 @@ enum FaultKind {
     CUT_POWER_OF_ALL("all nodes lose power at the same instant"),
     JUMP_CLOCK("a node's clock goes wrong by up to two days, forth or back, and right again later");
 
-    private final String meaning;
+    private final String description;
 
-    FaultKind(String meaning) {
-        this.meaning = meaning;
+    FaultKind(String description) {
+        this.description = description;
     }
 
-    String meaning() {
-        return meaning;
+    String description() {
+        return description;
     }
 
     /** Returns the name used in lists of faults, for example {@code kill-engine}. */
@@ -58,7 +58,7 @@ enum FaultKind {
     }
 
     /** Returns whether a quorum stays alive and connected throughout the fault, so that writes must resume soon. */
-    boolean leavesMajority() {
+    boolean keepsQuorum() {
         return this != KILL_MAJORITY && this != KILL_ALL && this != CUT_POWER_OF_MAJORITY && this != CUT_POWER_OF_ALL;
     }
 
@@ -83,7 +83,7 @@ enum FaultKind {
     /**
      * Returns whether the fault destroys a node's log. A quorum cannot repair this if it happens to two nodes at once.
      */
-    boolean takesALog() {
+    boolean destroysLog() {
         return this == DAMAGE_LOG || this == LOSE_LOG || this == REMOVE || this == FAIL_DISK;
     }
 

@@ -39,7 +39,7 @@ final class History implements AutoCloseable {
         return file;
     }
 
-    long millis() {
+    long elapsedMillis() {
         return (System.nanoTime() - startNanos) / 1_000_000;
     }
 
@@ -47,34 +47,34 @@ final class History implements AutoCloseable {
     final class Attempt {
         private final String workload;
         private final int node;
-        private final String what;
-        private final long asked = millis();
+        private final String description;
+        private final long startMillis = elapsedMillis();
 
-        private Attempt(String workload, int node, String what) {
+        private Attempt(String workload, int node, String description) {
             this.workload = workload;
             this.node = node;
-            this.what = what;
+            this.description = description;
         }
 
         void committed() {
-            told(Outcome.COMMITTED, "");
+            recordOutcome(Outcome.COMMITTED, "");
         }
 
         /** Records a failure and returns the transaction outcome that the error implies. */
-        Outcome failed(java.sql.SQLException e, boolean commitAsked) {
-            Outcome outcome = Outcome.of(e, commitAsked);
-            told(outcome, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
+        Outcome failed(java.sql.SQLException e, boolean commitRequested) {
+            Outcome outcome = Outcome.of(e, commitRequested);
+            recordOutcome(outcome, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
             return outcome;
         }
 
-        private void told(Outcome outcome, String error) {
-            long now = millis();
+        private void recordOutcome(Outcome outcome, String error) {
+            long now = elapsedMillis();
             Map<String, Object> line = new LinkedHashMap<>();
-            line.put("at", asked);
-            line.put("took", now - asked);
+            line.put("at", startMillis);
+            line.put("took", now - startMillis);
             line.put("node", node);
             line.put("workload", workload);
-            line.put("what", what);
+            line.put("what", description);
             line.put("outcome", outcome);
             if (!error.isEmpty()) {
                 line.put("error", error);
@@ -83,7 +83,7 @@ final class History implements AutoCloseable {
                 if (outcome == Outcome.COMMITTED) {
                     acknowledged.add(now);
                 } else {
-                    errors.merge(outcome + " " + kindOf(error), 1L, Long::sum);
+                    errors.merge(outcome + " " + normalizeError(error), 1L, Long::sum);
                 }
                 outcomes.computeIfAbsent(workload, name -> new EnumMap<>(Outcome.class))
                         .merge(outcome, 1L, Long::sum);
@@ -92,26 +92,26 @@ final class History implements AutoCloseable {
         }
     }
 
-    Attempt begin(String workload, int node, String what) {
-        return new Attempt(workload, node, what);
+    Attempt begin(String workload, int node, String description) {
+        return new Attempt(workload, node, description);
     }
 
     /** Records an event that is not a client request. */
-    void note(String kind, Object what) {
+    void recordEvent(String kind, Object description) {
         Map<String, Object> line = new LinkedHashMap<>();
-        line.put("at", millis());
-        line.put(kind, what);
+        line.put("at", elapsedMillis());
+        line.put(kind, description);
         synchronized (this) {
             write(line);
         }
     }
 
     /** Records a violated guarantee. */
-    void violation(String what) {
-        note("violation", what);
+    void recordViolation(String description) {
+        recordEvent("violation", description);
         synchronized (this) {
             if (violations.size() < MAX_VIOLATIONS) {
-                violations.add("at " + millis() + " ms: " + what);
+                violations.add("at " + elapsedMillis() + " ms: " + description);
             }
         }
     }
@@ -126,10 +126,10 @@ final class History implements AutoCloseable {
         return copy;
     }
 
-    private static String kindOf(String error) {
+    private static String normalizeError(String error) {
         String line = error.lines().findFirst().orElse("");
-        int text = line.indexOf(')') + 1; // The error number and SQLSTATE are kept.
-        return line.substring(0, text) + line.substring(text).replaceAll("\\d+", "N");
+        int messageStart = line.indexOf(')') + 1; // The error number and SQLSTATE are kept.
+        return line.substring(0, messageStart) + line.substring(messageStart).replaceAll("\\d+", "N");
     }
 
     /** Returns how often each error occurred, ignoring the numbers in its message. */
@@ -138,22 +138,22 @@ final class History implements AutoCloseable {
     }
 
     /**
-     * Returns the longest period without an acknowledged commit between two instants, both given as {@link #millis}.
+     * Returns the longest period without an acknowledged commit between two instants, both given as {@link #elapsedMillis}.
      */
-    synchronized Duration longestSilence(long from, long to) {
+    synchronized Duration longestOutage(long fromMillis, long toMillis) {
         int first = acknowledged.size();
-        while (first > 0 && acknowledged.get(first - 1) >= from) {
+        while (first > 0 && acknowledged.get(first - 1) >= fromMillis) {
             first--;
         }
-        long last = from;
+        long last = fromMillis;
         long longest = 0;
-        for (long at : acknowledged.subList(first, acknowledged.size())) {
-            if (at <= to) {
-                longest = Math.max(longest, at - last);
-                last = at;
+        for (long commitMillis : acknowledged.subList(first, acknowledged.size())) {
+            if (commitMillis <= toMillis) {
+                longest = Math.max(longest, commitMillis - last);
+                last = commitMillis;
             }
         }
-        return Duration.ofMillis(Math.max(longest, to - last));
+        return Duration.ofMillis(Math.max(longest, toMillis - last));
     }
 
     private void write(Map<String, Object> line) {

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 /** A restore that rolls back rows and DDL in a separate database, and that other faults may interrupt. */
 record InterruptedRestore(TestCluster cluster, int leader, String operation, List<String> earlier, List<String> later) {
     private static final Logger log = LoggerFactory.getLogger(InterruptedRestore.class);
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String DATABASE = "restored";
-    private static final String STAGING = "SHOW DATABASES LIKE 'shareddb_restore%'";
+    private static final String SHOW_STAGING_DATABASES = "SHOW DATABASES LIKE 'shareddb_restore%'";
 
     /** Starts a restore, and returns at a random moment soon after the restore has begun to write. */
     static InterruptedRestore start(TestCluster cluster, Random random)
@@ -42,20 +42,20 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
             List<String> earlier = DatabaseState.of(connection, DATABASE);
             statement.execute("DELETE FROM parents WHERE id = 2; ALTER TABLE children ADD n INT; DROP VIEW seen");
             List<String> later = DatabaseState.of(connection, DATABASE);
-            String answer = cluster.node(leader)
+            String response = cluster.node(leader)
                     .send("POST", "/v1/restore", "{\"toSeq\":\"" + seq + "\",\"only\":[\"restored\"]}")
                     .body();
             String operation =
-                    ClusterJson.mapper().readTree(answer).at("/operation/id").asText();
+                    ClusterJson.mapper().readTree(response).at("/operation/id").asText();
             if (operation.isEmpty()) {
-                throw new IOException(answer);
+                throw new IOException(response);
             }
             InterruptedRestore restore = new InterruptedRestore(cluster, leader, operation, earlier, later);
             Poll.until(
                     "the restore writes",
-                    LIMIT,
+                    TIMEOUT,
                     () -> !restore.state().equals("running")
-                            || !Rows.column(statement, STAGING).isEmpty());
+                            || !Rows.column(statement, SHOW_STAGING_DATABASES).isEmpty());
             TimeUnit.MILLISECONDS.sleep(random.nextInt(800));
             return restore;
         }
@@ -63,29 +63,29 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
 
     /** Returns the state of the operation, or an empty string if the node that ran it no longer has a record of it. */
     private String state() throws IOException, InterruptedException {
-        String answer = cluster.node(leader)
+        String response = cluster.node(leader)
                 .send("GET", "/v1/operations/" + operation + "?here=true", "")
                 .body();
-        return ClusterJson.mapper().readTree(answer).path("state").asText();
+        return ClusterJson.mapper().readTree(response).path("state").asText();
     }
 
-    void assertWholeOrNothing() {
-        String told = Poll.value(
-                () -> "the restore ends", LIMIT, () -> Optional.of(state()).filter(state -> !state.equals("running")));
-        List<String> found = Poll.value(() -> "clients write again", LIMIT, () -> {
+    void assertAtomic() {
+        String reportedState = Poll.value(() -> "the restore ends", TIMEOUT, () -> Optional.of(state())
+                .filter(state -> !state.equals("running")));
+        List<String> found = Poll.value(() -> "clients write again", TIMEOUT, () -> {
             try (Connection connection = cluster.node(
                                     cluster.findLeader().orElseThrow().index())
                             .connect(DATABASE, "");
                     Statement statement = connection.createStatement()) {
                 statement.execute("DELETE FROM parents WHERE id = 0");
                 List<String> all = new ArrayList<>(DatabaseState.of(connection, DATABASE));
-                all.addAll(Rows.column(statement, STAGING));
+                all.addAll(Rows.column(statement, SHOW_STAGING_DATABASES));
                 return Optional.of(all);
             }
         });
-        log.info("restore: told='{}' applied={}", told, found.equals(earlier));
-        if (!found.equals(earlier) && (told.equals("done") || !found.equals(later))) {
-            throw new AssertionError("a restore that is '" + told + "' left " + found);
+        log.info("restore: told='{}' applied={}", reportedState, found.equals(earlier));
+        if (!found.equals(earlier) && (reportedState.equals("done") || !found.equals(later))) {
+            throw new AssertionError("a restore that is '" + reportedState + "' left " + found);
         }
     }
 }

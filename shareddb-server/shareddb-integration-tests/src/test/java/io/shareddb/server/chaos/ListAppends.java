@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * connection.
  */
 final class ListAppends implements Workload {
-    private static final int PER_LIST = 150;
-    private static final int SIDE_BY_SIDE = 4;
+    private static final int APPENDS_PER_LIST = 150;
+    private static final int CONCURRENT_LISTS = 4;
 
     private final History history;
-    private final Told told = new Told();
-    private final AtomicInteger next = new AtomicInteger();
-    private final Map<Integer, String> longest = new ConcurrentHashMap<>();
+    private final ReportedOutcomes outcomes = new ReportedOutcomes();
+    private final AtomicInteger sequence = new AtomicInteger();
+    private final Map<Integer, String> longestReads = new ConcurrentHashMap<>();
 
     ListAppends(History history) {
         this.history = history;
@@ -42,55 +42,55 @@ final class ListAppends implements Workload {
     public Session session(int client, int node, Connection connection) throws SQLException {
         Statement statement = connection.createStatement();
         statement.execute("SET SESSION innodb_lock_wait_timeout = 5");
-        Map<Integer, String> before = new ConcurrentHashMap<>();
+        Map<Integer, String> previousReads = new ConcurrentHashMap<>();
         return () -> {
-            int number = next.incrementAndGet();
-            int list = number / (PER_LIST * SIDE_BY_SIDE) * SIDE_BY_SIDE
-                    + ThreadLocalRandom.current().nextInt(SIDE_BY_SIDE);
+            int number = sequence.incrementAndGet();
+            int list = number / (APPENDS_PER_LIST * CONCURRENT_LISTS) * CONCURRENT_LISTS
+                    + ThreadLocalRandom.current().nextInt(CONCURRENT_LISTS);
             String item = client + "." + number + ",";
             History.Attempt attempt = history.begin(name(), node, list + " " + item);
             try {
                 statement.executeUpdate("INSERT INTO lists VALUES (" + list + ", '" + item
                         + "') ON DUPLICATE KEY UPDATE items = CONCAT(items, VALUES(items))");
                 attempt.committed();
-                told.committed(item);
+                outcomes.recordCommit(item);
             } catch (SQLException e) {
-                told.told(item, attempt.failed(e, true));
-                return !Outcome.lost(e);
+                outcomes.recordOutcome(item, attempt.failed(e, true));
+                return !Outcome.isConnectionLost(e);
             }
-            return read(list, item, node, statement, before);
+            return read(list, item, node, statement, previousReads);
         };
     }
 
-    private boolean read(int list, String item, int node, Statement statement, Map<Integer, String> before) {
+    private boolean read(int list, String item, int node, Statement statement, Map<Integer, String> previousReads) {
         String items;
         try {
             items = String.join("", Rows.column(statement, "SELECT items FROM lists WHERE id = " + list));
         } catch (SQLException e) {
-            return !Outcome.lost(e);
+            return !Outcome.isConnectionLost(e);
         }
         String found = "append: node " + node + " shows list " + list + " as …" + tail(items);
         if (!("," + items).contains("," + item)) {
-            history.violation(found + " without " + item + " that the same session appended");
+            history.recordViolation(found + " without " + item + " that the same session appended");
         }
-        String last = before.getOrDefault(list, "");
+        String last = previousReads.getOrDefault(list, "");
         if (!items.startsWith(last)) {
-            history.violation(found + " after the same session read …" + tail(last));
+            history.recordViolation(found + " after the same session read …" + tail(last));
         }
-        before.put(list, items);
-        compare(found, list, items);
+        previousReads.put(list, items);
+        checkPrefix(found, list, items);
         return true;
     }
 
-    private void compare(String found, int list, String items) {
-        longest.compute(list, (id, longestSoFar) -> {
-            String known = longestSoFar == null ? "" : longestSoFar;
-            String more = known.length() > items.length() ? known : items;
-            String less = known.length() > items.length() ? items : known;
-            if (!more.startsWith(less)) {
-                history.violation(found + " where somebody read …" + tail(known));
+    private void checkPrefix(String found, int list, String items) {
+        longestReads.compute(list, (id, longestSoFar) -> {
+            String previous = longestSoFar == null ? "" : longestSoFar;
+            String longer = previous.length() > items.length() ? previous : items;
+            String shorter = previous.length() > items.length() ? items : previous;
+            if (!longer.startsWith(shorter)) {
+                history.recordViolation(found + " where somebody read …" + tail(previous));
             }
-            return more;
+            return longer;
         });
     }
 
@@ -104,12 +104,12 @@ final class ListAppends implements Workload {
         for (String row : Rows.column(statement, "SELECT CONCAT(id, ':', items) FROM lists")) {
             int colon = row.indexOf(':');
             String items = row.substring(colon + 1);
-            compare(
+            checkPrefix(
                     "append: at the end, list " + row.substring(0, colon) + " is …" + tail(items),
                     Integer.parseInt(row.substring(0, colon)),
                     items);
             Arrays.stream(items.split(",")).map(item -> item + ",").forEach(found::add);
         }
-        told.contradictions(found).forEach(what -> history.violation("append: " + what));
+        outcomes.contradictions(found).forEach(contradiction -> history.recordViolation("append: " + contradiction));
     }
 }

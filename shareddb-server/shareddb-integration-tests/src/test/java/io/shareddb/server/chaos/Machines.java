@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
@@ -26,18 +26,18 @@ import java.util.stream.Collectors;
 /** Gives each node of a cluster its own network, disk and clock, so that a run can break them. Thread-safe. */
 final class Machines implements AutoCloseable {
     private static final int DISK_MEGABYTES = 4_000;
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final TestCluster cluster;
     private final Network network;
     private final Map<Integer, SmallDisk> disks = new HashMap<>();
-    private final Map<Integer, Clock> clocks = new HashMap<>();
+    private final Map<Integer, NodeClock> clocks = new HashMap<>();
 
     /**
      * Prepares the nodes of {@code cluster}, which must not have started, and takes ownership of the cluster.
      *
-     * @param kinds the planned faults; {@link #can} returns which of them this host supports
+     * @param kinds the planned faults; {@link #supports} returns which of them this host supports
      */
     Machines(TestCluster cluster, List<FaultKind> kinds) throws IOException, InterruptedException {
         this.cluster = cluster;
@@ -46,12 +46,12 @@ final class Machines implements AutoCloseable {
                 .toList());
         for (TestNode node : cluster.nodes()) {
             useNetwork(node);
-            newBootId(node);
+            assignNewBootId(node);
             if (kinds.stream().anyMatch(FaultKind::needsDisk)) {
                 mountDisk(node);
             }
             if (kinds.contains(FaultKind.JUMP_CLOCK)) {
-                Clock.of(file(node, "clock")).ifPresent(clock -> {
+                NodeClock.of(file(node, "clock")).ifPresent(clock -> {
                     clocks.put(node.index(), clock);
                     clock.environment().forEach(node::setEnvironment);
                 });
@@ -63,9 +63,9 @@ final class Machines implements AutoCloseable {
         Path hosts = file(node, "hosts");
         network.writeHosts(node.index(), hosts);
         String peers = cluster.nodes().stream()
-                .map(peer -> Network.name(peer.index()) + ":" + peer.apiPort())
+                .map(peer -> Network.hostName(peer.index()) + ":" + peer.apiPort())
                 .collect(Collectors.joining(","));
-        node.set(Setting.ADVERTISE_HOST, Network.name(node.index()))
+        node.set(Setting.ADVERTISE_HOST, Network.hostName(node.index()))
                 .set(Setting.PEERS, peers)
                 .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
                 // The report should measure the nodes with production JVM flags.
@@ -76,7 +76,7 @@ final class Machines implements AutoCloseable {
     }
 
     /** Assigns a new boot id to the node's machine, as a reboot does. */
-    void newBootId(TestNode node) throws IOException {
+    void assignNewBootId(TestNode node) throws IOException {
         Files.writeString(file(node, "boot"), UUID.randomUUID().toString());
     }
 
@@ -107,32 +107,33 @@ final class Machines implements AutoCloseable {
         return Objects.requireNonNull(disks.get(node));
     }
 
-    Clock clock(int node) {
+    NodeClock clock(int node) {
         return Objects.requireNonNull(clocks.get(node));
     }
 
     /** Returns whether this host supports the fault. */
-    boolean can(FaultKind kind) {
+    boolean supports(FaultKind kind) {
         int count = cluster.nodes().size();
         return (!kind.needsDisk() || disks.size() == count) && (kind != FaultKind.JUMP_CLOCK || clocks.size() == count);
     }
 
     /** Returns whether every node is ready and votes. */
-    boolean ready() {
+    boolean allReady() {
         return cluster.nodes().stream()
                 .allMatch(node -> node.isReady() && node.status().path("votes").asBoolean());
     }
 
     /** Kills the node and its scratch engines without reading its files. */
-    void killAllOf(TestNode node) {
+    void killAllProcesses(TestNode node) {
         node.kill();
-        Poll.until("no process of " + node + " runs", LIMIT, () -> {
-            List<Long> left = ProcessHandle.allProcesses()
+        Poll.until("no process of " + node + " runs", TIMEOUT, () -> {
+            List<Long> remaining = ProcessHandle.allProcesses()
                     .map(ProcessHandle::pid)
-                    .filter(pid -> Processes.mentions(pid, node.layout().directory()))
+                    .filter(pid ->
+                            Processes.commandLineContains(pid, node.layout().directory()))
                     .toList();
-            left.forEach(Processes::kill);
-            return left.isEmpty();
+            remaining.forEach(Processes::kill);
+            return remaining.isEmpty();
         });
     }
 
@@ -141,34 +142,34 @@ final class Machines implements AutoCloseable {
      *
      * @throws IOException if the operation does not succeed
      */
-    void ask(int index, String method, String path, String body) throws IOException {
+    void runOperation(int index, String method, String path, String body) throws IOException {
         TestNode node = cluster.node(index);
-        HttpResponse<String> answer = node.send(method, path, body);
-        JsonNode operation = JSON.readTree(answer.body()).path("operation");
+        HttpResponse<String> response = node.send(method, path, body);
+        JsonNode operation = JSON.readTree(response.body()).path("operation");
         if (operation.path("state").asText().equals("running")) {
             String progress = "/v1/operations/" + operation.path("id").asText();
             try {
-                operation = Poll.value(() -> path + " ends", LIMIT, () -> Optional.of(
+                operation = Poll.value(() -> path + " ends", TIMEOUT, () -> Optional.of(
                                 JSON.readTree(node.send("GET", progress, "").body()))
-                        .filter(now -> !now.path("state").asText().equals("running")));
+                        .filter(current -> !current.path("state").asText().equals("running")));
             } catch (AssertionError e) {
                 throw new IOException(e.getMessage(), e);
             }
         }
-        if (answer.statusCode() / 100 != 2
+        if (response.statusCode() / 100 != 2
                 || !(operation.isMissingNode()
                         || operation.path("state").asText().equals("done"))) {
-            throw new IOException(path + " " + body + ": " + answer.statusCode() + " " + answer.body() + operation);
+            throw new IOException(path + " " + body + ": " + response.statusCode() + " " + response.body() + operation);
         }
     }
 
     /** Deletes the nodes' files after {@link #close}. Keeps the operators' logs, which explain long pauses. */
-    void delete() throws IOException {
+    void deleteFiles() throws IOException {
         for (TestNode node : cluster.nodes()) {
             if (Files.exists(node.layout().operatorLog())) {
                 Files.move(node.layout().operatorLog(), file(node, "log"));
             }
-            Trees.delete(node.layout().directory());
+            FileTrees.delete(node.layout().directory());
             Files.deleteIfExists(file(node, "disk"));
         }
     }

@@ -36,10 +36,10 @@ import java.util.stream.IntStream;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write or close fails only on a channel that is already closed.
 final class Network implements AutoCloseable {
-    private static final int CONNECT_MILLIS = 3_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
-    private final int nodes;
-    private final int block = ThreadLocalRandom.current().nextInt(16, 240);
+    private final int nodeCount;
+    private final int subnet = ThreadLocalRandom.current().nextInt(16, 240);
     private final EventLoopGroup group = EventLoops.start(1, "network");
     private final EventLoop loop = group.next();
     private final Direction[][] directions;
@@ -47,16 +47,17 @@ final class Network implements AutoCloseable {
     /** The traffic from one node to another. Event loop only. */
     private static final class Direction {
         final Set<Pipe> pipes = new HashSet<>();
-        final List<Runnable> waiting = new ArrayList<>(); // These connection attempts wait until the cut is healed.
+        final List<Runnable> pendingConnects =
+                new ArrayList<>(); // These connection attempts wait until the cut is healed.
         boolean cut;
         long delayMillis;
     }
 
-    private Network(int nodes) {
-        this.nodes = nodes;
-        directions = new Direction[nodes][nodes];
+    private Network(int nodeCount) {
+        this.nodeCount = nodeCount;
+        directions = new Direction[nodeCount][nodeCount];
         for (Direction[] from : directions) {
-            for (int to = 0; to < nodes; to++) {
+            for (int to = 0; to < nodeCount; to++) {
                 from[to] = new Direction();
             }
         }
@@ -82,19 +83,19 @@ final class Network implements AutoCloseable {
     }
 
     private String address(int from, int to) {
-        return "127." + block + "." + (from + 1) + "." + (to + 1);
+        return "127." + subnet + "." + (from + 1) + "." + (to + 1);
     }
 
     /** Returns the host name that a node advertises. */
-    static String name(int node) {
+    static String hostName(int node) {
         return "node" + (node + 1) + ".chaos.test";
     }
 
     /** Writes the hosts file that {@code node} must use as {@code jdk.net.hosts.file}. */
     void writeHosts(int node, Path file) throws IOException {
         List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
-        IntStream.range(0, nodes)
-                .mapToObj(other -> (other == node ? "127.0.0.1" : address(node, other)) + " " + name(other))
+        IntStream.range(0, nodeCount)
+                .mapToObj(other -> (other == node ? "127.0.0.1" : address(node, other)) + " " + hostName(other))
                 .forEach(lines::add);
         Files.write(file, lines, StandardCharsets.US_ASCII);
     }
@@ -118,33 +119,33 @@ final class Network implements AutoCloseable {
 
     /** Connects to the target as soon as neither direction is cut. */
     private void connect(Channel accepted, int from, int to, int port) {
-        Direction there = directions[from][to];
-        Direction back = directions[to][from];
-        Direction cut = there.cut ? there : back;
+        Direction outbound = directions[from][to];
+        Direction inbound = directions[to][from];
+        Direction cut = outbound.cut ? outbound : inbound;
         if (cut.cut) {
-            cut.waiting.add(() -> connect(accepted, from, to, port));
+            cut.pendingConnects.add(() -> connect(accepted, from, to, port));
             return;
         }
         Bootstrap bootstrap = new Bootstrap()
                 .group(group)
                 .channel(EventLoops.clientChannel(group))
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new ChannelInboundHandlerAdapter());
-        bootstrap.connect("127.0.0.1", port).addListener(done -> {
-            Channel target = ((io.netty.channel.ChannelFuture) done).channel();
-            if (!done.isSuccess() || !accepted.isActive()) {
+        bootstrap.connect("127.0.0.1", port).addListener(future -> {
+            Channel target = ((io.netty.channel.ChannelFuture) future).channel();
+            if (!future.isSuccess() || !accepted.isActive()) {
                 accepted.close();
                 target.close();
                 return;
             }
-            Pipe forth = new Pipe(accepted, target, there);
-            Pipe reply = new Pipe(target, accepted, back);
-            accepted.pipeline().addLast(forth);
+            Pipe forward = new Pipe(accepted, target, outbound);
+            Pipe reply = new Pipe(target, accepted, inbound);
+            accepted.pipeline().addLast(forward);
             target.pipeline().addLast(reply);
-            target.pipeline().addLast(new Drained(forth));
-            accepted.pipeline().addLast(new Drained(reply));
+            target.pipeline().addLast(new ResumeOnWritable(forward));
+            accepted.pipeline().addLast(new ResumeOnWritable(reply));
         });
     }
 
@@ -166,36 +167,36 @@ final class Network implements AutoCloseable {
             direction.pipes.add(this);
             source.closeFuture().addListener(closed -> {
                 direction.pipes.remove(this);
-                later(target::close);
+                runDelayed(target::close);
             });
-            pace();
+            updateAutoRead();
         }
 
-        void pace() {
+        void updateAutoRead() {
             source.config().setAutoRead(!direction.cut && target.isWritable());
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            later(() -> {
+            runDelayed(() -> {
                 if (target.isActive()) {
                     target.writeAndFlush(message);
                 } else {
                     ReferenceCountUtil.release(message);
                 }
-                pace();
+                updateAutoRead();
             });
         }
 
         /** Runs {@code task} after the direction's delay, in order of arrival. */
-        private void later(Runnable task) {
+        private void runDelayed(Runnable task) {
             long now = System.nanoTime();
-            long due = Math.max(lastDueNanos, now + TimeUnit.MILLISECONDS.toNanos(direction.delayMillis));
-            lastDueNanos = due;
-            if (due <= now) {
+            long dueNanos = Math.max(lastDueNanos, now + TimeUnit.MILLISECONDS.toNanos(direction.delayMillis));
+            lastDueNanos = dueNanos;
+            if (dueNanos <= now) {
                 task.run();
             } else {
-                source.eventLoop().schedule(task, due - now, TimeUnit.NANOSECONDS);
+                source.eventLoop().schedule(task, dueNanos - now, TimeUnit.NANOSECONDS);
             }
         }
 
@@ -206,16 +207,16 @@ final class Network implements AutoCloseable {
     }
 
     /** A handler on the target channel of a pipe that resumes reading when the target becomes writable again. */
-    private static final class Drained extends ChannelInboundHandlerAdapter {
+    private static final class ResumeOnWritable extends ChannelInboundHandlerAdapter {
         private final Pipe pipe;
 
-        Drained(Pipe pipe) {
+        ResumeOnWritable(Pipe pipe) {
             this.pipe = pipe;
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
-            pipe.pace();
+            pipe.updateAutoRead();
         }
     }
 
@@ -232,14 +233,14 @@ final class Network implements AutoCloseable {
     /** Closes the connections between two nodes. New connections remain possible. */
     void reset(int one, int other) {
         for (Direction direction : List.of(directions[one][other], directions[other][one])) {
-            onLoop(() -> List.copyOf(direction.pipes).forEach(pipe -> pipe.source.close()));
+            runOnEventLoop(() -> List.copyOf(direction.pipes).forEach(pipe -> pipe.source.close()));
         }
     }
 
     /** Removes all cuts and delays. */
     void heal() {
-        for (int from = 0; from < nodes; from++) {
-            for (int to = 0; to < nodes; to++) {
+        for (int from = 0; from < nodeCount; from++) {
+            for (int to = 0; to < nodeCount; to++) {
                 change(from, to, direction -> {
                     direction.cut = false;
                     direction.delayMillis = 0;
@@ -248,9 +249,9 @@ final class Network implements AutoCloseable {
         }
         for (Direction[] from : directions) {
             for (Direction direction : from) {
-                onLoop(() -> {
-                    List<Runnable> waiting = List.copyOf(direction.waiting);
-                    direction.waiting.clear();
+                runOnEventLoop(() -> {
+                    List<Runnable> waiting = List.copyOf(direction.pendingConnects);
+                    direction.pendingConnects.clear();
                     waiting.forEach(Runnable::run);
                 });
             }
@@ -259,13 +260,13 @@ final class Network implements AutoCloseable {
 
     private void change(int from, int to, Consumer<Direction> change) {
         Direction direction = directions[from][to];
-        onLoop(() -> {
+        runOnEventLoop(() -> {
             change.accept(direction);
-            direction.pipes.forEach(Pipe::pace);
+            direction.pipes.forEach(Pipe::updateAutoRead);
         });
     }
 
-    private void onLoop(Runnable task) {
+    private void runOnEventLoop(Runnable task) {
         loop.submit(task).awaitUninterruptibly(10, TimeUnit.SECONDS);
     }
 

@@ -13,15 +13,15 @@ enum Outcome {
     /**
      * Returns the outcome of a transaction that failed with {@code e}.
      *
-     * @param asked whether the client had requested the commit; before that, a lost connection rolls the transaction
+     * @param commitRequested whether the client had requested the commit; before that, a lost connection rolls the transaction
      *     back
      */
-    static Outcome of(SQLException e, boolean asked) {
-        return asked && lost(e) ? UNKNOWN : ROLLED_BACK;
+    static Outcome of(SQLException e, boolean commitRequested) {
+        return commitRequested && isConnectionLost(e) ? UNKNOWN : ROLLED_BACK;
     }
 
     /** Returns whether the error means that the connection is no longer usable. */
-    static boolean lost(SQLException e) {
+    static boolean isConnectionLost(SQLException e) {
         return e.getSQLState() == null || e.getSQLState().startsWith("08");
     }
 }

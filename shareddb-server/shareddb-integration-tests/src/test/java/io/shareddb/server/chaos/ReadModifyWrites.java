@@ -19,8 +19,8 @@ final class ReadModifyWrites implements Workload {
     private static final int COUNTERS = 6;
 
     private final History history;
-    private final AtomicLongArray certain = new AtomicLongArray(COUNTERS);
-    private final AtomicLongArray possible = new AtomicLongArray(COUNTERS);
+    private final AtomicLongArray committedIncrements = new AtomicLongArray(COUNTERS);
+    private final AtomicLongArray unknownIncrements = new AtomicLongArray(COUNTERS);
 
     ReadModifyWrites(History history) {
         this.history = history;
@@ -41,24 +41,24 @@ final class ReadModifyWrites implements Workload {
 
     @Override
     public Session session(int client, int node, Connection connection) throws SQLException {
-        return new OneConnection(node, connection);
+        return new CounterSession(node, connection);
     }
 
     /** The workload of one connection. Not thread-safe. */
-    private final class OneConnection implements Session {
+    private final class CounterSession implements Session {
         private final int node;
         private final Connection connection;
-        private final PreparedStatement plain;
-        private final PreparedStatement locking;
+        private final PreparedStatement plainSelect;
+        private final PreparedStatement lockingSelect;
         private final PreparedStatement write;
-        private final long[] seen = new long[COUNTERS];
+        private final long[] lastSeenVersions = new long[COUNTERS];
 
-        OneConnection(int node, Connection connection) throws SQLException {
+        CounterSession(int node, Connection connection) throws SQLException {
             this.node = node;
             this.connection = connection;
             connection.createStatement().execute("SET SESSION innodb_lock_wait_timeout = 5");
-            plain = connection.prepareStatement("SELECT n, version FROM versions WHERE id = ?");
-            locking = connection.prepareStatement("SELECT n, version FROM versions WHERE id = ? FOR UPDATE");
+            plainSelect = connection.prepareStatement("SELECT n, version FROM versions WHERE id = ?");
+            lockingSelect = connection.prepareStatement("SELECT n, version FROM versions WHERE id = ? FOR UPDATE");
             write = connection.prepareStatement(
                     "UPDATE versions SET n = ?, version = version + 1 WHERE id = ? AND version = ?");
         }
@@ -66,32 +66,32 @@ final class ReadModifyWrites implements Workload {
         @Override
         public boolean step() {
             int counter = ThreadLocalRandom.current().nextInt(COUNTERS);
-            boolean locks = ThreadLocalRandom.current().nextBoolean();
-            History.Attempt attempt = history.begin(name(), node, (locks ? "lock " : "look ") + counter);
-            boolean asked = false;
+            boolean useLock = ThreadLocalRandom.current().nextBoolean();
+            History.Attempt attempt = history.begin(name(), node, (useLock ? "lock " : "look ") + counter);
+            boolean commitSent = false;
             try {
-                connection.setAutoCommit(!locks);
-                long[] found = read(locks ? locking : plain, counter);
-                asked = !locks;
+                connection.setAutoCommit(!useLock);
+                long[] found = read(useLock ? lockingSelect : plainSelect, counter);
+                commitSent = !useLock;
                 boolean written = write(counter, found);
-                if (locks) {
-                    asked = true;
+                if (useLock) {
+                    commitSent = true;
                     connection.commit();
                 }
                 if (written) {
                     attempt.committed();
-                    certain.incrementAndGet(counter);
-                    seen[counter] = found[1] + 1;
-                } else if (locks) {
-                    history.violation("modify: node " + node + " changed counter " + counter + " under a lock");
+                    committedIncrements.incrementAndGet(counter);
+                    lastSeenVersions[counter] = found[1] + 1;
+                } else if (useLock) {
+                    history.recordViolation("modify: node " + node + " changed counter " + counter + " under a lock");
                 }
             } catch (SQLException e) {
-                if (attempt.failed(e, asked) == Outcome.UNKNOWN) {
-                    possible.incrementAndGet(counter);
+                if (attempt.failed(e, commitSent) == Outcome.UNKNOWN) {
+                    unknownIncrements.incrementAndGet(counter);
                 }
-                return !Outcome.lost(e) && ready();
+                return !Outcome.isConnectionLost(e) && resetConnection();
             }
-            return ready();
+            return resetConnection();
         }
 
         private long[] read(PreparedStatement statement, int counter) throws SQLException {
@@ -99,15 +99,15 @@ final class ReadModifyWrites implements Workload {
             try (ResultSet row = statement.executeQuery()) {
                 row.next();
                 long[] found = {row.getLong(1), row.getLong(2)};
-                if (found[1] < seen[counter]) {
-                    history.violation("modify: node " + node + " shows version " + found[1] + " of counter " + counter
-                            + " after the same session read or wrote " + seen[counter]);
+                if (found[1] < lastSeenVersions[counter]) {
+                    history.recordViolation("modify: node " + node + " shows version " + found[1] + " of counter "
+                            + counter + " after the same session read or wrote " + lastSeenVersions[counter]);
                 }
                 if (found[0] != found[1]) {
-                    history.violation("modify: node " + node + " shows counter " + counter + " as " + found[0]
+                    history.recordViolation("modify: node " + node + " shows counter " + counter + " as " + found[0]
                             + " in version " + found[1]);
                 }
-                seen[counter] = Math.max(seen[counter], found[1]);
+                lastSeenVersions[counter] = Math.max(lastSeenVersions[counter], found[1]);
                 return found;
             }
         }
@@ -120,7 +120,7 @@ final class ReadModifyWrites implements Workload {
         }
 
         /** Rolls back any transaction that an error left open, and returns whether the connection is still usable. */
-        private boolean ready() {
+        private boolean resetConnection() {
             try {
                 if (!connection.getAutoCommit()) {
                     connection.rollback();
@@ -137,11 +137,11 @@ final class ReadModifyWrites implements Workload {
     public void check(Statement statement) throws SQLException {
         for (int counter = 0; counter < COUNTERS; counter++) {
             long found = Rows.number(statement, "SELECT n FROM versions WHERE id = " + counter);
-            long least = certain.get(counter);
-            long most = least + possible.get(counter);
-            if (found < least || found > most) {
-                history.violation(
-                        "modify: counter " + counter + " is " + found + " (expected: " + least + " to " + most + ")");
+            long min = committedIncrements.get(counter);
+            long max = min + unknownIncrements.get(counter);
+            if (found < min || found > max) {
+                history.recordViolation(
+                        "modify: counter " + counter + " is " + found + " (expected: " + min + " to " + max + ")");
             }
         }
     }

@@ -16,16 +16,16 @@ import java.util.TreeMap;
 
 /** The results of a chaos run. Not thread-safe. */
 final class Report {
-    private final Map<String, Object> head = new LinkedHashMap<>();
-    private final Map<String, List<Long>> silences = new TreeMap<>();
-    private final Map<String, List<Long>> recoveries = new TreeMap<>();
+    private final Map<String, Object> header = new LinkedHashMap<>();
+    private final Map<String, List<Long>> downtimeMillis = new TreeMap<>();
+    private final Map<String, List<Long>> recoveryMillis = new TreeMap<>();
     private final Map<String, Map<Outcome, Long>> outcomes = new TreeMap<>();
     private final Map<String, Long> errors = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
     private int faults;
 
-    void say(String name, Object value) {
-        head.put(name, value);
+    void putHeader(String name, Object value) {
+        header.put(name, value);
     }
 
     /**
@@ -33,19 +33,19 @@ final class Report {
      *
      * @param group the group of comparable faults; a fault that overlaps an earlier one may leave the cluster without a
      *     quorum
-     * @param silence the longest time without an acknowledged write
+     * @param downtime the longest time without an acknowledged write
      * @param recovery the time until every node served again, or a negative value if the run did not wait for recovery
      */
-    void fault(String group, Duration silence, Duration recovery) {
+    void recordFault(String group, Duration downtime, Duration recovery) {
         faults++;
-        silences.computeIfAbsent(group, unused -> new ArrayList<>()).add(silence.toMillis());
+        downtimeMillis.computeIfAbsent(group, unused -> new ArrayList<>()).add(downtime.toMillis());
         if (!recovery.isNegative()) {
-            recoveries.computeIfAbsent(group, unused -> new ArrayList<>()).add(recovery.toMillis());
+            recoveryMillis.computeIfAbsent(group, unused -> new ArrayList<>()).add(recovery.toMillis());
         }
     }
 
     /** Adds the outcomes, errors and violations of a finished round. */
-    void add(History history) {
+    void addRound(History history) {
         history.outcomes()
                 .forEach((workload, counts) ->
                         counts.forEach((outcome, count) -> outcomes.computeIfAbsent(workload, name -> new TreeMap<>())
@@ -62,34 +62,34 @@ final class Report {
         return List.copyOf(violations);
     }
 
-    /** Returns the smallest value that at least the fraction {@code share} of the values do not exceed. */
-    static long percentile(List<Long> values, double share) {
+    /** Returns the smallest value that at least the fraction {@code fraction} of the values do not exceed. */
+    static long percentile(List<Long> values, double fraction) {
         List<Long> sorted = new ArrayList<>(values);
         Collections.sort(sorted);
-        return sorted.get((int) Math.ceil(share * sorted.size()) - 1);
+        return sorted.get((int) Math.ceil(fraction * sorted.size()) - 1);
     }
 
     void write(Path directory) throws IOException {
-        Map<String, Object> all = new LinkedHashMap<>(head);
-        all.put("faults", faults);
-        all.put("violations", violations);
-        all.put("outcomes", outcomes);
-        all.put("errors", errors);
-        all.put("unavailableMillis", silences);
-        all.put("recoveredMillis", recoveries);
+        Map<String, Object> json = new LinkedHashMap<>(header);
+        json.put("faults", faults);
+        json.put("violations", violations);
+        json.put("outcomes", outcomes);
+        json.put("errors", errors);
+        json.put("unavailableMillis", downtimeMillis);
+        json.put("recoveredMillis", recoveryMillis);
         Files.writeString(
                 directory.resolve("report.json"),
                 JsonMapper.builder()
                         .enable(SerializationFeature.INDENT_OUTPUT)
                         .build()
-                        .writeValueAsString(all));
+                        .writeValueAsString(json));
         Files.writeString(directory.resolve("report.txt"), this + "\n");
     }
 
     @Override
     public String toString() {
         List<String> lines = new ArrayList<>();
-        head.forEach((name, value) -> lines.add(name + ": " + value));
+        header.forEach((name, value) -> lines.add(name + ": " + value));
         lines.add("faults: " + faults + ", violations: " + violations.size());
         violations.forEach(violation -> lines.add("  VIOLATION " + violation));
         lines.add(String.format(
@@ -99,8 +99,8 @@ final class Report {
                 "count",
                 "no write, ms p50/p99/max",
                 "recovered, ms p50/max"));
-        silences.forEach((group, values) -> {
-            List<Long> recovered = recoveries.getOrDefault(group, List.of());
+        downtimeMillis.forEach((group, values) -> {
+            List<Long> recovered = recoveryMillis.getOrDefault(group, List.of());
             lines.add(String.format(
                     Locale.ROOT,
                     "%-44s %5d %10d %8d %8d %19s",

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class UniqueInserts implements Workload {
     private final History history;
-    private final Told told = new Told();
-    private final AtomicInteger next = new AtomicInteger();
+    private final ReportedOutcomes outcomes = new ReportedOutcomes();
+    private final AtomicInteger nextNumber = new AtomicInteger();
 
     UniqueInserts(History history) {
         this.history = history;
@@ -35,24 +35,24 @@ final class UniqueInserts implements Workload {
     public Session session(int client, int node, Connection connection) throws SQLException {
         PreparedStatement insert = connection.prepareStatement("INSERT INTO inserts (name) VALUES (?)");
         return () -> {
-            String name = client + "." + next.incrementAndGet();
+            String name = client + "." + nextNumber.incrementAndGet();
             insert.setString(1, name);
             History.Attempt attempt = history.begin(name(), node, name);
             try {
                 insert.executeUpdate();
                 attempt.committed();
-                told.committed(name);
+                outcomes.recordCommit(name);
                 return true;
             } catch (SQLException e) {
-                told.told(name, attempt.failed(e, true));
-                return !Outcome.lost(e);
+                outcomes.recordOutcome(name, attempt.failed(e, true));
+                return !Outcome.isConnectionLost(e);
             }
         };
     }
 
     @Override
     public void check(Statement statement) throws SQLException {
-        told.contradictions(Rows.column(statement, "SELECT name FROM inserts"))
-                .forEach(what -> history.violation("insert: " + what));
+        outcomes.contradictions(Rows.column(statement, "SELECT name FROM inserts"))
+                .forEach(contradiction -> history.recordViolation("insert: " + contradiction));
     }
 }

@@ -41,33 +41,33 @@ class ComposeIT {
 
     @Test
     void managedEnginesLoseNoAcknowledgedRow(@TempDir Path directory) throws Exception {
-        exercise("managed.yaml", directory, Map.of());
+        runWithFaults("managed.yaml", directory, Map.of());
     }
 
     @Test
     void mySqlContainersLoseNoAcknowledgedRow(@TempDir Path directory, @TempDir Path context) throws Exception {
         String image = Images.engine(System.getProperty("shareddb.test.mysqlImage", "mysql:9.6"), context);
-        exercise("mysql.yaml", directory, Map.of("MYSQL_IMAGE", image));
+        runWithFaults("mysql.yaml", directory, Map.of("MYSQL_IMAGE", image));
     }
 
     @Test
     void mariaDbContainersLoseNoAcknowledgedRow(@TempDir Path directory, @TempDir Path context) throws Exception {
-        exercise("mariadb.yaml", directory, Map.of("MARIADB_IMAGE", Images.engine("mariadb:10.11", context)));
+        runWithFaults("mariadb.yaml", directory, Map.of("MARIADB_IMAGE", Images.engine("mariadb:10.11", context)));
     }
 
-    private void exercise(String file, Path directory, Map<String, String> images) throws Exception {
+    private void runWithFaults(String file, Path directory, Map<String, String> images) throws Exception {
         Files.copy(Shell.REPOSITORY.resolve("docs/deploy/compose/" + file), directory.resolve(file));
         Shell shell = new Shell(directory, variables(images));
         String program = shell.succeeds("docker compose version") ? "docker compose" : "docker-compose";
         String compose = program + " -f " + file;
-        String up = documented("up -d --wait", compose);
-        shell.run(documented("mkdir -m 700 secrets", compose));
+        String up = documentedCommand("up -d --wait", compose);
+        shell.run(documentedCommand("mkdir -m 700 secrets", compose));
         String password = shell.run("cat secrets/password");
         try {
             shell.run(up);
             assertThat(shell.run(compose + " exec -T node1 shareddb status")).contains("node1", "node2", "node3");
-            Host.sql(clientPort(1), password, "CREATE DATABASE shop");
-            Host.sql(clientPort(2), password, "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
+            Host.execute(clientPort(1), password, "CREATE DATABASE shop");
+            Host.execute(clientPort(2), password, "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
 
             Writer writer = new Writer(password);
             try (writer) {
@@ -92,13 +92,13 @@ class ComposeIT {
                 shell.run(up);
                 writer.awaitProgress("the kill of all containers");
 
-                shell.run(documented("managed.yaml down", compose));
+                shell.run(documentedCommand("managed.yaml down", compose));
                 shell.run(up);
                 writer.awaitProgress("the recreation of all containers");
             }
             for (int node : NODES) {
-                Poll.until("node" + node + " has all acknowledged rows", Host.LIMIT, () -> new HashSet<>(
-                                Host.sql(clientPort(node), password, "SELECT id FROM shop.orders"))
+                Poll.until("node" + node + " has all acknowledged rows", Host.TIMEOUT, () -> new HashSet<>(
+                                Host.execute(clientPort(node), password, "SELECT id FROM shop.orders"))
                         .containsAll(writer.acknowledged));
             }
         } catch (AssertionError | SQLException e) {
@@ -120,12 +120,12 @@ class ComposeIT {
         return variables;
     }
 
-    private static String documented(String text, String compose) throws IOException {
+    private static String documentedCommand(String text, String compose) throws IOException {
         return Guide.block("docker-compose.md", text).replace("docker compose -f managed.yaml", compose);
     }
 
     private int awaitLeaderOtherThan(int former) {
-        return Poll.value(() -> "a leader other than node" + former, Host.LIMIT, () -> {
+        return Poll.value(() -> "a leader other than node" + former, Host.TIMEOUT, () -> {
             for (int node : NODES) {
                 if (node != former && Host.get(adminPort(node), "/primary").statusCode() == 200) {
                     return Optional.of(node);
@@ -139,7 +139,7 @@ class ComposeIT {
         for (int node : NODES) {
             Poll.until(
                     "node" + node + " is ready",
-                    Host.LIMIT,
+                    Host.TIMEOUT,
                     () -> Host.get(adminPort(node), "/readyz").statusCode() == 200);
         }
     }
@@ -159,7 +159,7 @@ class ComposeIT {
     /** Inserts rows through all nodes, with one thread per node, and records the acknowledged rows. */
     private final class Writer implements AutoCloseable {
         private static final int PROGRESS_ROWS = 20;
-        private static final Duration PACE = Duration.ofMillis(100);
+        private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
 
         private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
         private final List<Thread> threads;
@@ -175,25 +175,25 @@ class ComposeIT {
         private void write(int node, String password) {
             for (int id = node; !closed; id += NODES.size()) {
                 try {
-                    Host.sql(clientPort(node), password, "INSERT INTO shop.orders VALUES (" + id + ")");
+                    Host.execute(clientPort(node), password, "INSERT INTO shop.orders VALUES (" + id + ")");
                     acknowledged.add(String.valueOf(id));
                 } catch (SQLException e) {
                     log.debug("Row {} was not acknowledged: {}", id, e.getMessage());
                 }
-                LockSupport.parkNanos(PACE.toNanos());
+                LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
             }
         }
 
         void awaitProgress(String event) {
             int target = acknowledged.size() + PROGRESS_ROWS;
-            Poll.until("writes succeed after " + event, Host.LIMIT, () -> acknowledged.size() >= target);
+            Poll.until("writes succeed after " + event, Host.TIMEOUT, () -> acknowledged.size() >= target);
             log.info("{} rows are acknowledged after {}.", acknowledged.size(), event);
         }
 
         @Override
         public void close() {
             closed = true;
-            Poll.until("the writers stop", Host.LIMIT, () -> threads.stream().noneMatch(Thread::isAlive));
+            Poll.until("the writers stop", Host.TIMEOUT, () -> threads.stream().noneMatch(Thread::isAlive));
         }
     }
 }

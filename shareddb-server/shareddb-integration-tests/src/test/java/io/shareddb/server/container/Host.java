@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /** A client on the Docker host, which reaches nodes through their published ports. */
 final class Host {
-    static final Duration LIMIT = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -32,7 +32,7 @@ final class Host {
     }
 
     /** Runs {@code sql} as root, and returns the first column of its result. */
-    static List<String> sql(int port, String password, String sql) throws SQLException {
+    static List<String> execute(int port, String password, String sql) throws SQLException {
         List<String> values = new ArrayList<>();
         try (Connection connection = connect(port, password);
                 Statement statement = connection.createStatement()) {
@@ -49,7 +49,7 @@ final class Host {
 
     /** Waits until {@code sql} returns the single value {@code expected}. */
     static void awaitValue(int port, String password, String sql, String expected) {
-        Poll.until(sql + " returns " + expected + " on port " + port, LIMIT, () -> sql(port, password, sql)
+        Poll.until(sql + " returns " + expected + " on port " + port, TIMEOUT, () -> execute(port, password, sql)
                 .equals(List.of(expected)));
     }
 

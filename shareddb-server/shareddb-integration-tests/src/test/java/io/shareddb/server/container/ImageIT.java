@@ -69,14 +69,14 @@ class ImageIT {
     @Test
     void passwordAloneStartsANodeThatStopsWithExitCodeZero() throws Exception {
         String name = prefix + "single";
-        Shell.ROOT.run(documented("docker run -p 3307:3307 -e DB_INIT_PASS=yourpassword shareddb")
+        Shell.ROOT.run(documentedCommand("docker run -p 3307:3307 -e DB_INIT_PASS=yourpassword shareddb")
                 .replace("docker run", "docker run -d --name " + name));
 
-        Poll.until("the log says that the node is ready", Host.LIMIT, () -> Shell.ROOT
+        Poll.until("the log says that the node is ready", Host.TIMEOUT, () -> Shell.ROOT
                 .run("docker logs " + name)
                 .contains("is ready. Connect with: mysql -h"));
-        Host.sql(clientPort, PASSWORD, "CREATE DATABASE shop");
-        assertThatThrownBy(() -> Host.sql(clientPort, "wrong", "SELECT 1"))
+        Host.execute(clientPort, PASSWORD, "CREATE DATABASE shop");
+        assertThatThrownBy(() -> Host.execute(clientPort, "wrong", "SELECT 1"))
                 .isInstanceOfSatisfying(
                         SQLException.class, e -> assertThat(e.getErrorCode()).isEqualTo(1045));
         awaitHealthy(name);
@@ -117,10 +117,10 @@ class ImageIT {
                             .withCapDrop(Capability.ALL)
                             .withMemory(1L << 30)
                             .withNanoCPUs(500_000_000L))
-                    .waitingFor(Wait.forHealthcheck().withStartupTimeout(Host.LIMIT))
+                    .waitingFor(Wait.forHealthcheck().withStartupTimeout(Host.TIMEOUT))
                     .start();
 
-            assertThat(Host.sql(node.getMappedPort(3307), PASSWORD, "SELECT id FROM shop.t"))
+            assertThat(Host.execute(node.getMappedPort(3307), PASSWORD, "SELECT id FROM shop.t"))
                     .containsExactly("7");
             String cli = "docker exec " + node.getContainerId() + " shareddb ";
             shell.run(cli + "backup create --wait");
@@ -142,22 +142,22 @@ class ImageIT {
     @Test
     void singleNodeServesTheWebUiAndGrowsIntoACluster() throws Exception {
         String first = prefix + "node1";
-        Shell.ROOT.run(documented("--name node1"));
+        Shell.ROOT.run(documentedCommand("--name node1"));
         awaitHealthy(first);
-        Host.sql(clientPort, PASSWORD, "CREATE DATABASE shop");
-        Host.sql(clientPort, PASSWORD, "CREATE TABLE shop.t (id INT PRIMARY KEY) SELECT 1 AS id");
+        Host.execute(clientPort, PASSWORD, "CREATE DATABASE shop");
+        Host.execute(clientPort, PASSWORD, "CREATE TABLE shop.t (id INT PRIMARY KEY) SELECT 1 AS id");
         assertWebUiUsesHttps(first);
-        Shell.ROOT.run(documented("shareddb backup create"));
+        Shell.ROOT.run(documentedCommand("shareddb backup create"));
 
         String name = Shell.ROOT.run("docker exec " + first + " cat /data/node.name");
-        Shell.ROOT.run("docker stop " + first + "; docker rm " + first + "; " + documented("--name node1"));
+        Shell.ROOT.run("docker stop " + first + "; docker rm " + first + "; " + documentedCommand("--name node1"));
         awaitHealthy(first);
         assertThat(Shell.ROOT.run("docker exec " + first + " shareddb status")).contains(name + " ");
 
-        Shell.ROOT.run(documented("cluster.secret") + "\n" + documented("docker network create"));
+        Shell.ROOT.run(documentedCommand("cluster.secret") + "\n" + documentedCommand("docker network create"));
         Poll.until(
                 "three nodes vote",
-                Host.LIMIT,
+                Host.TIMEOUT,
                 () -> Shell.ROOT
                                 .run("docker exec " + first + " shareddb status || true")
                                 .lines()
@@ -165,8 +165,8 @@ class ImageIT {
                                 .count()
                         == 3);
         docker.killContainerCmd(first).exec();
-        Poll.until("a new node accepts a write", Host.LIMIT, () -> {
-            Host.sql(clientPort + 1, PASSWORD, "REPLACE INTO shop.t VALUES (2)");
+        Poll.until("a new node accepts a write", Host.TIMEOUT, () -> {
+            Host.execute(clientPort + 1, PASSWORD, "REPLACE INTO shop.t VALUES (2)");
             return true;
         });
         Host.awaitValue(clientPort + 2, PASSWORD, "SELECT SUM(id) FROM shop.t", "3");
@@ -205,7 +205,7 @@ class ImageIT {
     }
 
     /** Returns the guide's block that contains {@code text}, with this test's image, names and host ports. */
-    private String documented(String text) throws IOException, InterruptedException {
+    private String documentedCommand(String text) throws IOException, InterruptedException {
         return Guide.block("docker.md", text)
                 .replaceAll("(network|network create) shareddb", "$1 " + prefix + "network")
                 .replaceAll("(?m) shareddb$", " " + Images.sharedDb())
@@ -217,7 +217,7 @@ class ImageIT {
     }
 
     private void awaitHealthy(String container) {
-        Poll.until(container + " is healthy", Host.LIMIT, () -> "healthy"
+        Poll.until(container + " is healthy", Host.TIMEOUT, () -> "healthy"
                 .equals(state(container).getHealth().getStatus()));
     }
 

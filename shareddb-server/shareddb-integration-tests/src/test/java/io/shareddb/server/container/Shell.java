@@ -22,7 +22,7 @@ record Shell(Path directory, Map<String, String> variables) {
             .normalize();
     static final Shell ROOT = new Shell(REPOSITORY, Map.of());
 
-    private static final int LIMIT_MINUTES = 14;
+    private static final int TIMEOUT_MINUTES = 14;
 
     private record Result(int exitCode, String output) {}
 
@@ -47,7 +47,7 @@ record Shell(Path directory, Map<String, String> variables) {
         Process process = builder.start();
         try {
             process.getOutputStream().close();
-            int exitCode = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES) ? process.exitValue() : -1;
+            int exitCode = process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES) ? process.exitValue() : -1;
             return new Result(exitCode, new String(Files.readAllBytes(output), UTF_8));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how the management API reports and terminates the sessions and statements of a three-node cluster. */
 @OnFeatureCluster
 class ActivityIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -50,7 +50,7 @@ class ActivityIT {
         }
     }
 
-    private static HttpResponse<String> ask(int node, String method, String path)
+    private static HttpResponse<String> send(int node, String method, String path)
             throws IOException, InterruptedException {
         return ApiContract.sendLocally(HTTP, request(node, method, path).build());
     }
@@ -62,7 +62,7 @@ class ActivityIT {
     }
 
     /** Sends a request as the account {@code app}. */
-    private static HttpResponse<String> askAsApp(int node, String method, String path)
+    private static HttpResponse<String> sendAsApp(int node, String method, String path)
             throws IOException, InterruptedException {
         String login = Base64.getEncoder().encodeToString("app:x".getBytes(StandardCharsets.UTF_8));
         HttpRequest request = request(node, method, path)
@@ -72,30 +72,30 @@ class ActivityIT {
     }
 
     private static JsonNode get(int node, String path) throws IOException, InterruptedException {
-        HttpResponse<String> answer = ask(node, "GET", path);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return JSON.readTree(answer.body());
+        HttpResponse<String> response = send(node, "GET", path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return JSON.readTree(response.body());
     }
 
-    private static Optional<JsonNode> find(JsonNode list, Predicate<JsonNode> wanted) {
+    private static Optional<JsonNode> find(JsonNode list, Predicate<JsonNode> condition) {
         return StreamSupport.stream(list.path("items").spliterator(), false)
-                .filter(wanted)
+                .filter(condition)
                 .findFirst();
     }
 
-    private static JsonNode await(int node, String path, Predicate<JsonNode> wanted) {
+    private static JsonNode awaitItem(int node, String path, Predicate<JsonNode> condition) {
         JsonNode[] last = new JsonNode[1];
-        return Poll.value(() -> path + " has it; " + last[0], LIMIT, () -> {
+        return Poll.value(() -> path + " has it; " + last[0], TIMEOUT, () -> {
             last[0] = get(node, path);
-            return find(last[0], wanted);
+            return find(last[0], condition);
         });
     }
 
-    private static Predicate<JsonNode> has(String field, String text) {
+    private static Predicate<JsonNode> fieldContains(String field, String text) {
         return item -> item.path(field).asText().contains(text);
     }
 
-    private static CompletableFuture<Void> execute(int node, String sql) {
+    private static CompletableFuture<Void> executeAsync(int node, String sql) {
         return CompletableFuture.runAsync(() -> {
             try (Connection connection = cluster.node(node).connect("shop");
                     Statement statement = connection.createStatement()) {
@@ -111,19 +111,21 @@ class ActivityIT {
      * statements.
      */
     @Test
-    void sessionTellsWhoBlocksItAndWhoDoesCanBeEnded() throws Exception {
+    void blockedSessionNamesItsBlockerWhichCanBeKilled() throws Exception {
         int leader = cluster.leader().index();
         int blocking = (leader + 1) % cluster.nodes().size();
         int blocked = (leader + 2) % cluster.nodes().size();
         try (Connection holder = cluster.node(blocking).connect("shop");
-                Statement holds = holder.createStatement()) {
+                Statement holderStatement = holder.createStatement()) {
             holder.setAutoCommit(false);
-            holds.execute("UPDATE product SET price = 11 WHERE id = 1");
-            CompletableFuture<Void> waits = execute(blocked, "UPDATE product SET price = 12 WHERE id = 1");
+            holderStatement.execute("UPDATE product SET price = 11 WHERE id = 1");
+            CompletableFuture<Void> blockedUpdate = executeAsync(blocked, "UPDATE product SET price = 12 WHERE id = 1");
 
-            JsonNode waiting = await(leader, "/v1/sessions", has("state", "waiting for lock"));
-            JsonNode idle = await(
-                    leader, "/v1/sessions", has("id", waiting.path("blockedBy").asText("none")));
+            JsonNode waiting = awaitItem(leader, "/v1/sessions", fieldContains("state", "waiting for lock"));
+            JsonNode idle = awaitItem(
+                    leader,
+                    "/v1/sessions",
+                    fieldContains("id", waiting.path("blockedBy").asText("none")));
 
             assertThat(waiting.path("statement").asText()).contains("price = 12");
             assertThat(waiting.path("node").asText()).isEqualTo("node" + (blocked + 1));
@@ -133,66 +135,67 @@ class ActivityIT {
             assertThat(idle.path("transaction").path("rows").asInt()).isEqualTo(1);
             assertThat(idle.path("tiedBy").toString()).contains("transaction");
 
-            await(
+            awaitItem(
                     leader,
                     "/v1/sessions",
                     item -> item.path("id").equals(waiting.path("id"))
                             // // The engine is queried for the wait reason of long-running statements.
                             && item.path("seconds").asDouble() > 2.5);
             String path = "/v1/sessions/" + idle.path("id").asText();
-            assertThat(ask(blocked, "DELETE", path).statusCode()).isEqualTo(204);
+            assertThat(send(blocked, "DELETE", path).statusCode()).isEqualTo(204);
 
-            waits.join();
-            assertThatThrownBy(() -> holds.execute("COMMIT")).isInstanceOf(SQLException.class);
+            blockedUpdate.join();
+            assertThatThrownBy(() -> holderStatement.execute("COMMIT")).isInstanceOf(SQLException.class);
         }
-        JsonNode slow = await(leader, "/v1/statements/slow?range=1h", has("text", "price = 12"));
+        JsonNode slow = awaitItem(leader, "/v1/statements/slow?range=1h", fieldContains("text", "price = 12"));
         assertThat(slow.path("reason").asText()).contains("for a lock held by root from");
     }
 
     @Test
-    void statementIsEndedOnWhicheverNodeItRuns() throws Exception {
+    void statementCanBeKilledThroughAnyNode() throws Exception {
         int follower = cluster.follower().index();
-        CompletableFuture<Void> sleeps = execute(follower, "SELECT SLEEP(60), COUNT(*) FROM product");
-        JsonNode running = await(cluster.leader().index(), "/v1/sessions", has("statement", "SLEEP(60)"));
+        CompletableFuture<Void> sleepQuery = executeAsync(follower, "SELECT SLEEP(60), COUNT(*) FROM product");
+        JsonNode running = awaitItem(cluster.leader().index(), "/v1/sessions", fieldContains("statement", "SLEEP(60)"));
 
         String path = "/v1/sessions/" + running.path("id").asText() + "/query";
-        assertThat(ask(cluster.leader().index(), "DELETE", path).statusCode()).isEqualTo(204);
+        assertThat(send(cluster.leader().index(), "DELETE", path).statusCode()).isEqualTo(204);
 
-        assertThat(sleeps.handle((done, failure) -> true)).succeedsWithin(Duration.ofSeconds(10));
-        assertThat(ask(0, "DELETE", "/v1/sessions/1").statusCode()).isEqualTo(404);
-        assertThat(ask(0, "DELETE", "/v1/sessions/x").statusCode()).isEqualTo(400);
+        assertThat(sleepQuery.handle((done, failure) -> true)).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(send(0, "DELETE", "/v1/sessions/1").statusCode()).isEqualTo(404);
+        assertThat(send(0, "DELETE", "/v1/sessions/x").statusCode()).isEqualTo(400);
     }
 
     @Test
-    void statementsAreAddedUpOverNodesWithoutTheirValues() throws Exception {
+    void statementsAreAggregatedAcrossNodesWithoutLiterals() throws Exception {
         for (TestNode node : cluster.nodes()) {
-            execute(node.index(), "SELECT id, 'secret' FROM product WHERE price > " + node.index())
+            executeAsync(node.index(), "SELECT id, 'secret' FROM product WHERE price > " + node.index())
                     .join();
         }
-        JsonNode counted = await(
-                0, "/v1/statements", item -> has("text", "SELECT id, ? FROM").test(item));
-        assertThat(counted.path("text").asText()).isEqualTo("SELECT id, ? FROM product WHERE price > ?");
-        assertThat(counted.path("count").asInt()).isEqualTo(cluster.nodes().size());
-        assertThat(counted.path("rowsSent").asDouble()).isEqualTo(3);
-        assertThat(counted.path("leaderShare").asDouble()).isLessThan(1);
-        assertThat(counted.path("fullScanShare").asDouble()).isEqualTo(1);
-        assertThat(ask(0, "GET", "/v1/statements?range=1y").statusCode()).isEqualTo(400);
+        JsonNode summary = awaitItem(0, "/v1/statements", item -> fieldContains("text", "SELECT id, ? FROM")
+                .test(item));
+        assertThat(summary.path("text").asText()).isEqualTo("SELECT id, ? FROM product WHERE price > ?");
+        assertThat(summary.path("count").asInt()).isEqualTo(cluster.nodes().size());
+        assertThat(summary.path("rowsSent").asDouble()).isEqualTo(3);
+        assertThat(summary.path("leaderShare").asDouble()).isLessThan(1);
+        assertThat(summary.path("fullScanShare").asDouble()).isEqualTo(1);
+        assertThat(send(0, "GET", "/v1/statements?range=1y").statusCode()).isEqualTo(400);
     }
 
     @Test
-    void accountWithoutPrivilegesSeesItsOwnSessionsAlone() throws Exception {
+    void unprivilegedAccountSeesOnlyItsOwnSessions() throws Exception {
         int follower = cluster.follower().index();
-        execute(follower, "CREATE USER app IDENTIFIED BY 'x'").join();
-        try (Connection others = cluster.node(follower).connect("shop")) {
-            assertThat(others.isValid(5)).isTrue();
-            JsonNode known = await(follower, "/v1/sessions", has("user", "root"));
+        executeAsync(follower, "CREATE USER app IDENTIFIED BY 'x'").join();
+        try (Connection rootConnection = cluster.node(follower).connect("shop")) {
+            assertThat(rootConnection.isValid(5)).isTrue();
+            JsonNode rootSession = awaitItem(follower, "/v1/sessions", fieldContains("user", "root"));
 
-            HttpResponse<String> seen = askAsApp(follower, "GET", "/v1/sessions");
-            assertThat(seen.statusCode()).as(seen.body()).isEqualTo(200);
-            assertThat(seen.body()).doesNotContain("root");
-            assertThat(askAsApp(follower, "GET", "/v1/statements").statusCode()).isEqualTo(403);
-            String path = "/v1/sessions/" + known.path("id").asText();
-            assertThat(askAsApp(cluster.leader().index(), "DELETE", path).statusCode())
+            HttpResponse<String> appResponse = sendAsApp(follower, "GET", "/v1/sessions");
+            assertThat(appResponse.statusCode()).as(appResponse.body()).isEqualTo(200);
+            assertThat(appResponse.body()).doesNotContain("root");
+            assertThat(sendAsApp(follower, "GET", "/v1/statements").statusCode())
+                    .isEqualTo(403);
+            String path = "/v1/sessions/" + rootSession.path("id").asText();
+            assertThat(sendAsApp(cluster.leader().index(), "DELETE", path).statusCode())
                     .isEqualTo(403);
         }
         assertThat(get(follower, "/v1/statements").toString())
@@ -201,15 +204,15 @@ class ActivityIT {
     }
 
     @Test
-    void nodeThatDoesNotAnswerIsNamed() throws Exception {
+    void unresponsiveNodeIsListedAsMissing() throws Exception {
         TestNode follower = cluster.follower();
         long pid = follower.operatorPid();
-        Processes.stop(pid);
+        Processes.suspend(pid);
         try {
             for (String path : new String[] {"/v1/sessions", "/v1/statements", "/v1/statements/slow"}) {
 
-                JsonNode partly = get(cluster.leader().index(), path);
-                assertThat(partly.path("missing").toString()).isEqualTo("[\"" + follower.name() + "\"]");
+                JsonNode partialResult = get(cluster.leader().index(), path);
+                assertThat(partialResult.path("missing").toString()).isEqualTo("[\"" + follower.name() + "\"]");
             }
         } finally {
             Processes.resume(pid);

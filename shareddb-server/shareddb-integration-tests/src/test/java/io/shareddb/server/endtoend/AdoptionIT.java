@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a cluster adopts an existing database that is in use. */
 class AdoptionIT {
-    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final List<String> SCHEMA = List.of(
             "CREATE DATABASE rental",
@@ -64,7 +64,7 @@ class AdoptionIT {
     private TestCluster cluster;
 
     @BeforeEach
-    void build() throws IOException {
+    void createCluster() throws IOException {
         cluster = TestCluster.builder().build();
     }
 
@@ -75,39 +75,39 @@ class AdoptionIT {
     }
 
     @Test
-    void databaseInUseMovesIntoAClusterAndOutlivesItsServer() throws Exception {
+    void liveDatabaseIsAdoptedAndSurvivesTheLossOfItsOriginalServer() throws Exception {
         EngineBinaries binaries = EngineUnderTest.binaries();
-        ExternalServer original = engine(
+        ExternalServer original = createEngine(
                 binaries,
-                ExternalServer.template(binaries, directory.resolve("template")),
+                ExternalServer.createTemplate(binaries, directory.resolve("template")),
                 "original",
-                FreePorts.block(1));
+                FreePorts.allocate(1));
         original.start();
         execute(original, SCHEMA);
         List<String> proxies = cluster.nodes().stream()
-                .map(node -> "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + ExternalServer.OPTIONS)
+                .map(node -> "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + ExternalServer.URL_SUFFIX)
                 .toList();
-        try (Payments payments = Payments.start(original, proxies)) {
-            payments.awaitMore(200);
+        try (PaymentWriters payments = PaymentWriters.start(original, proxies)) {
+            payments.awaitAcknowledged(200);
             original.assignTo(cluster.node(0));
             cluster.startNodes();
             cluster.awaitReady();
-            payments.awaitMore(100); // // The clients now write through the nodes.
+            payments.awaitAcknowledged(100); // // The clients now write through the nodes.
 
             cluster.node(0).stop();
             original.kill();
-            payments.awaitMore(100);
+            payments.awaitAcknowledged(100);
 
             original.start();
             cluster.node(0).start();
             cluster.awaitReady();
-            payments.awaitMore(50);
+            payments.awaitAcknowledged(50);
             payments.stop();
             for (TestNode node : cluster.nodes()) {
-                Poll.until(() -> "no payment is missing in " + node.status(), LONG, () -> payments.missing(node)
+                Poll.until(() -> "no payment is missing in " + node.status(), TIMEOUT, () -> payments.missingRows(node)
                         .isEmpty());
             }
-            assertThat(payments.throughProxies()).isPositive();
+            assertThat(payments.proxiedWrites()).isPositive();
         }
         cluster.assertEnginesEqual();
         try (Connection connection = cluster.node(1).connect("");
@@ -119,12 +119,12 @@ class AdoptionIT {
     }
 
     @Test
-    void twoDatabasesFormNothingUntilOneIsNamed() throws Exception {
+    void twoEnginesWithDataFormNoClusterUntilOneIsChosen() throws Exception {
         EngineBinaries binaries = EngineUnderTest.binaries();
-        Path template = ExternalServer.template(binaries, directory.resolve("template"));
-        int enginePort = FreePorts.block(2);
-        ExternalServer first = engine(binaries, template, "first", enginePort);
-        ExternalServer second = engine(binaries, template, "second", enginePort + 1);
+        Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));
+        int enginePort = FreePorts.allocate(2);
+        ExternalServer first = createEngine(binaries, template, "first", enginePort);
+        ExternalServer second = createEngine(binaries, template, "second", enginePort + 1);
         first.start();
         second.start();
         execute(first, SCHEMA);
@@ -140,8 +140,8 @@ class AdoptionIT {
         second.assignTo(cluster.node(1));
         cluster.startNodes();
         for (TestNode node : cluster.nodes()) {
-            Poll.until(
-                    () -> "refused: " + node.status(), LONG, () -> node.reason().contains("The engines differ"));
+            Poll.until(() -> "refused: " + node.status(), TIMEOUT, () -> node.reason()
+                    .contains("The engines differ"));
             assertThat(node.reason())
                     .startsWith("2 engines hold data: ")
                     .contains("database office is on node2 only", "table rental.payment is on node1 only")
@@ -162,7 +162,7 @@ class AdoptionIT {
     }
 
     @Test
-    void newNodeWithAnEngineFolderOfSomebodyElseIsRefused() throws Exception {
+    void newNodeWithAForeignEngineDirectoryIsRefused() throws Exception {
         Path data = Files.createDirectories(cluster.node(0).layout().data());
         Files.writeString(data.resolve("ibdata1"), "precious");
         cluster.node(0).start();
@@ -180,10 +180,10 @@ class AdoptionIT {
         }
     }
 
-    private ExternalServer engine(EngineBinaries binaries, Path data, String name, int port) throws IOException {
+    private ExternalServer createEngine(EngineBinaries binaries, Path data, String name, int port) throws IOException {
         List<String> options = binaries.product() == EngineBinaries.Product.MARIADB
-                ? ExternalServer.DOCUMENTED.subList(0, 1) // // Only log_bin is required.
-                : ExternalServer.DOCUMENTED_MYSQL;
+                ? ExternalServer.MARIADB_OPTIONS.subList(0, 1) // // Only log_bin is required.
+                : ExternalServer.MYSQL_OPTIONS;
         ExternalServer engine = new ExternalServer(binaries, data, directory.resolve(name), port, options);
         engines.add(engine);
         return engine;

@@ -40,9 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ApiAccessIT {
-    private static final String ROOT = basic("root", TestCluster.DEFAULT_PASSWORD);
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String VALUE = "the value of a secret";
+    private static final String ROOT = basicAuth("root", TestCluster.DEFAULT_PASSWORD);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String SECRET_VALUE = "the value of a secret";
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -62,7 +62,7 @@ class ApiAccessIT {
         follower = cluster.follower().index();
     }
 
-    private static String basic(String user, String password) {
+    private static String basicAuth(String user, String password) {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
@@ -83,14 +83,14 @@ class ApiAccessIT {
         return ApiContract.send(HTTP, request.build());
     }
 
-    private static JsonNode json(int node, String method, String path, String body, String authorization)
+    private static JsonNode sendForJson(int node, String method, String path, String body, String authorization)
             throws Exception {
-        HttpResponse<String> answer = send(node, method, path, body, authorization);
-        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 299);
-        return JSON.readTree(answer.body());
+        HttpResponse<String> response = send(node, method, path, body, authorization);
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
+        return JSON.readTree(response.body());
     }
 
-    private static void sql(String... statements) throws Exception {
+    private static void execute(String... statements) throws Exception {
         try (Connection connection = cluster.node(leader).connect("");
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
@@ -100,9 +100,9 @@ class ApiAccessIT {
     }
 
     @Test
-    void whateverIsNotDescribedAsOpenNeedsALogin() throws Exception {
-        JsonNode api = json(follower, "GET", "/v1/openapi.json", "", "");
-        List<String> open = new ArrayList<>();
+    void allRoutesExceptThePublicOnesRequireALogin() throws Exception {
+        JsonNode api = sendForJson(follower, "GET", "/v1/openapi.json", "", "");
+        List<String> publicRoutes = new ArrayList<>();
         api.path("paths")
                 .properties()
                 .forEach(path -> path.getValue().properties().forEach(method -> {
@@ -110,17 +110,17 @@ class ApiAccessIT {
                     if (name.equals("PARAMETERS")) {
                         return;
                     }
-                    String concrete = path.getKey().replaceAll("\\{[a-z]+}", "node1");
+                    String concretePath = path.getKey().replaceAll("\\{[a-z]+}", "node1");
                     try {
-                        int status = send(follower, name, concrete, "", "").statusCode();
+                        int status = send(follower, name, concretePath, "", "").statusCode();
                         if (status != 401) {
-                            open.add(name + " " + path.getKey());
+                            publicRoutes.add(name + " " + path.getKey());
                         }
                     } catch (Exception e) {
-                        throw new AssertionError(name + " " + concrete, e);
+                        throw new AssertionError(name + " " + concretePath, e);
                     }
                 }));
-        assertThat(open)
+        assertThat(publicRoutes)
                 .containsExactlyInAnyOrder(
                         "GET /v1/openapi.json",
                         "POST /v1/login",
@@ -133,51 +133,54 @@ class ApiAccessIT {
     }
 
     @Test
-    void accountsHaveTheRightsThatTheDatabaseGivesThemThere() throws Exception {
-        sql(
+    void apiScopeFollowsTheDatabasePrivilegesOfTheAccount() throws Exception {
+        execute(
                 "CREATE USER app@'%' IDENTIFIED BY 'x'",
                 "CREATE USER far@'10.1.1.1' IDENTIFIED BY 'x'",
                 "CREATE USER locked@'%' IDENTIFIED BY 'x' ACCOUNT LOCK");
-        assertThat(json(follower, "GET", "/v1/login", "", ROOT).path("scope").asText())
+        assertThat(sendForJson(follower, "GET", "/v1/login", "", ROOT)
+                        .path("scope")
+                        .asText())
                 .isEqualTo("admin");
-        assertThat(json(follower, "GET", "/v1/login", "", basic("app", "x"))
+        assertThat(sendForJson(follower, "GET", "/v1/login", "", basicAuth("app", "x"))
                         .path("scope")
                         .asText())
                 .isEqualTo("write");
-        assertThat(send(follower, "POST", "/v1/cluster/switchover", "{}", basic("app", "x"))
+        assertThat(send(follower, "POST", "/v1/cluster/switchover", "{}", basicAuth("app", "x"))
                         .statusCode())
                 .isEqualTo(403);
-        assertThat(send(follower, "GET", "/v1/audit", "", basic("app", "x")).statusCode())
+        assertThat(send(follower, "GET", "/v1/audit", "", basicAuth("app", "x")).statusCode())
                 .isEqualTo(403);
         for (String user : List.of("far", "locked", "nobody")) {
-            assertThat(send(follower, "GET", "/v1/login", "", basic(user, "x")).statusCode())
+            assertThat(send(follower, "GET", "/v1/login", "", basicAuth(user, "x"))
+                            .statusCode())
                     .as(user)
                     .isEqualTo(401);
         }
     }
 
     @Test
-    void secretIsForThoseWhoHaveATokenForItAndNowhereElse() throws Exception {
-        String body = "{\"value\":\"" + VALUE + "\"}";
-        assertThat(json(follower, "PUT", "/v1/secrets/KEY", body, ROOT)
+    void secretIsReadableWithItsTokenAndLeaksNowhere() throws Exception {
+        String body = "{\"value\":\"" + SECRET_VALUE + "\"}";
+        assertThat(sendForJson(follower, "PUT", "/v1/secrets/KEY", body, ROOT)
                         .path("version")
                         .asInt())
                 .isEqualTo(1);
         JsonNode token =
-                json(leader, "POST", "/v1/tokens", "{\"name\":\"shop\",\"scope\":\"secrets\",\"days\":1}", ROOT);
+                sendForJson(leader, "POST", "/v1/tokens", "{\"name\":\"shop\",\"scope\":\"secrets\",\"days\":1}", ROOT);
         String bearer = "Bearer " + token.path("token").asText();
         for (TestNode node : cluster.nodes()) {
             Poll.until("node " + node.index() + " has it", Duration.ofSeconds(10), () -> send(
                             node.index(), "GET", "/v1/secrets/KEY", "", bearer)
                     .body()
-                    .contains(VALUE));
+                    .contains(SECRET_VALUE));
             assertThat(send(node.index(), "GET", "/v1/cluster", "", bearer).statusCode())
                     .isEqualTo(403);
             assertThat(Files.readString(node.layout().operatorLog()))
-                    .doesNotContain(VALUE)
+                    .doesNotContain(SECRET_VALUE)
                     .doesNotContain(token.path("token").asText());
         }
-        assertThat(send(follower, "GET", "/v1/secrets/KEY", "", basic("root", "wrong"))
+        assertThat(send(follower, "GET", "/v1/secrets/KEY", "", basicAuth("root", "wrong"))
                         .statusCode())
                 .isEqualTo(401);
         try (Connection connection = cluster.node(leader).connect("shareddb");
@@ -198,68 +201,70 @@ class ApiAccessIT {
 
     @Test
     @Order(1) // // Runs first, so that no audit entries of other tests are pending.
-    void auditLogShowsWhoChangedWhatAndThatItWasNotAltered() throws Exception {
-        json(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + VALUE + "\"}", ROOT);
+    void auditLogRecordsChangesAndDetectsTampering() throws Exception {
+        sendForJson(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + SECRET_VALUE + "\"}", ROOT);
         Poll.until("the log has it", Duration.ofSeconds(10), () -> send(leader, "GET", "/v1/audit", "", ROOT)
                 .body()
                 .contains("PUT /v1/secrets/audited"));
         String export = send(leader, "GET", "/v1/audit/export", "", ROOT).body();
-        AuditChain.Result whole = AuditChain.verify(new StringReader(export));
-        assertThat(whole.problem()).isNull();
+        AuditChain.Result verification = AuditChain.verify(new StringReader(export));
+        assertThat(verification.problem()).isNull();
         assertThat(export)
                 .contains("\"user\":\"root\",\"address\":\"127.0.0.1\"")
-                .doesNotContain(VALUE);
-        json(leader, "POST", "/v1/audit/verify", "", ROOT);
+                .doesNotContain(SECRET_VALUE);
+        sendForJson(leader, "POST", "/v1/audit/verify", "", ROOT);
 
-        sql(
+        execute(
                 "CREATE TABLE shareddb.kept AS SELECT * FROM shareddb.audit",
                 "UPDATE shareddb.audit SET entry = REPLACE(entry, '127.0.0.1', '127.0.0.2') WHERE number = 1");
         assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body())
                 .contains("audit-altered", "entry 1 was altered");
-        sql(
+        execute(
                 "REPLACE INTO shareddb.audit SELECT * FROM shareddb.kept",
                 "DELETE FROM shareddb.audit WHERE number = (SELECT MAX(number) FROM shareddb.kept)");
         assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered", "missing");
-        sql("REPLACE INTO shareddb.audit SELECT * FROM shareddb.kept", "DROP TABLE shareddb.kept");
-        json(leader, "POST", "/v1/audit/verify", "", ROOT);
+        execute("REPLACE INTO shareddb.audit SELECT * FROM shareddb.kept", "DROP TABLE shareddb.kept");
+        sendForJson(leader, "POST", "/v1/audit/verify", "", ROOT);
     }
 
-    private static String audit(String newest) {
-        return Poll.value(() -> "the audit log has " + newest, LIMIT, () -> Optional.of(
+    private static String awaitAuditEntry(String entry) {
+        return Poll.value(() -> "the audit log has " + entry, TIMEOUT, () -> Optional.of(
                         send(leader, "GET", "/v1/audit/export", "", ROOT).body())
-                .filter(log -> log.contains(newest)));
+                .filter(log -> log.contains(entry)));
     }
 
-    private static String count(String table) throws Exception {
-        return json(leader, "POST", "/v1/query", "{\"sql\":\"SELECT COUNT(*) FROM " + table + "\"}", ROOT)
+    private static String countRows(String table) throws Exception {
+        return sendForJson(leader, "POST", "/v1/query", "{\"sql\":\"SELECT COUNT(*) FROM " + table + "\"}", ROOT)
                 .at("/rows/0/0")
                 .asText();
     }
 
     @Test
-    void changesOfAccountsCountAtOnce() throws Exception {
-        sql("CREATE USER dan@'%' IDENTIFIED BY 'first'", "GRANT SUPER ON *.* TO dan@'%'");
-        json(leader, "GET", "/v1/tokens", "", basic("dan", "first"));
-        sql("REVOKE SUPER ON *.* FROM dan@'%'");
-        assertThat(send(leader, "GET", "/v1/tokens", "", basic("dan", "first")).statusCode())
+    void accountChangesTakeEffectImmediately() throws Exception {
+        execute("CREATE USER dan@'%' IDENTIFIED BY 'first'", "GRANT SUPER ON *.* TO dan@'%'");
+        sendForJson(leader, "GET", "/v1/tokens", "", basicAuth("dan", "first"));
+        execute("REVOKE SUPER ON *.* FROM dan@'%'");
+        assertThat(send(leader, "GET", "/v1/tokens", "", basicAuth("dan", "first"))
+                        .statusCode())
                 .isEqualTo(403);
-        sql("ALTER USER dan@'%' IDENTIFIED BY 'second'");
-        assertThat(send(leader, "GET", "/v1/cluster", "", basic("dan", "first")).statusCode())
+        execute("ALTER USER dan@'%' IDENTIFIED BY 'second'");
+        assertThat(send(leader, "GET", "/v1/cluster", "", basicAuth("dan", "first"))
+                        .statusCode())
                 .isEqualTo(401);
     }
 
     @Test
     void dryRunChangesNothingAndIsNeverIgnored() throws Exception {
-        sql("CREATE DATABASE dry", "CREATE TABLE dry.t (id INT PRIMARY KEY)", "INSERT INTO dry.t VALUES (1)");
-        json(leader, "PUT", "/v1/secrets/dry", "{\"value\":\"kept\"}", ROOT);
+        execute("CREATE DATABASE dry", "CREATE TABLE dry.t (id INT PRIMARY KEY)", "INSERT INTO dry.t VALUES (1)");
+        sendForJson(leader, "PUT", "/v1/secrets/dry", "{\"value\":\"kept\"}", ROOT);
 
-        json(leader, "PUT", "/v1/secrets/dry?dryRun=true", "{\"value\":\"other\"}", ROOT);
-        json(leader, "DELETE", "/v1/secrets/dry?dryRun=true", "", ROOT);
-        json(leader, "POST", "/v1/tokens?dryRun=true", "{\"name\":\"never made\"}", ROOT);
+        sendForJson(leader, "PUT", "/v1/secrets/dry?dryRun=true", "{\"value\":\"other\"}", ROOT);
+        sendForJson(leader, "DELETE", "/v1/secrets/dry?dryRun=true", "", ROOT);
+        sendForJson(leader, "POST", "/v1/tokens?dryRun=true", "{\"name\":\"never made\"}", ROOT);
         String rows = "/v1/databases/dry/tables/t/rows";
-        json(leader, "POST", rows + "?dryRun=true", "{\"values\":{\"id\":2}}", ROOT);
-        json(leader, "PATCH", rows + "/1?dryRun=true", "{\"values\":{\"id\":3}}", ROOT);
-        json(leader, "DELETE", rows + "/1?dryRun=true", "", ROOT);
+        sendForJson(leader, "POST", rows + "?dryRun=true", "{\"values\":{\"id\":2}}", ROOT);
+        sendForJson(leader, "PATCH", rows + "/1?dryRun=true", "{\"values\":{\"id\":3}}", ROOT);
+        sendForJson(leader, "DELETE", rows + "/1?dryRun=true", "", ROOT);
         for (String option : List.of("dryrun=true", "dry_run=true", "dryRun", "dryRun=1")) {
             assertThat(send(leader, "DELETE", "/v1/secrets/dry?" + option, "", ROOT)
                             .statusCode())
@@ -273,14 +278,14 @@ class ApiAccessIT {
                         .statusCode())
                 .isEqualTo(400);
 
-        assertThat(json(leader, "GET", rows, "", ROOT).path("rows")).hasToString("[[1]]");
+        assertThat(sendForJson(leader, "GET", rows, "", ROOT).path("rows")).hasToString("[[1]]");
         assertThat(send(leader, "GET", "/v1/secrets/dry", "", ROOT).body()).contains("kept");
         assertThat(send(leader, "GET", "/v1/tokens", "", ROOT).body()).doesNotContain("never made");
     }
 
     @Test
-    void requestWithTheSameKeyHappensOnceWhicheverNodeGetsIt() throws Exception {
-        sql("CREATE DATABASE once", "CREATE TABLE once.t (id INT AUTO_INCREMENT PRIMARY KEY, v INT)");
+    void requestWithTheSameIdempotencyKeyRunsOnceAcrossNodes() throws Exception {
+        execute("CREATE DATABASE once", "CREATE TABLE once.t (id INT AUTO_INCREMENT PRIMARY KEY, v INT)");
         String rows = "/v1/databases/once/tables/t/rows";
         String row = "{\"values\":{\"v\":1}}";
         HttpResponse<String> first = send(leader, "POST", rows, row, ROOT, "Idempotency-Key", "k");
@@ -293,54 +298,55 @@ class ApiAccessIT {
         assertThat(send(follower, "POST", rows, row.replace('1', '2'), ROOT, "Idempotency-Key", "k")
                         .statusCode())
                 .isEqualTo(422);
-        assertThat(count("once.t")).isEqualTo("1");
+        assertThat(countRows("once.t")).isEqualTo("1");
         assertThat(JSON.readTree(first.body()).path("seq").asLong())
-                .isGreaterThanOrEqualTo(json(leader, "GET", "/v1/transactions?table=once.t&kind=insert", "", ROOT)
-                        .at("/items/0/seq")
-                        .asLong());
+                .isGreaterThanOrEqualTo(
+                        sendForJson(leader, "GET", "/v1/transactions?table=once.t&kind=insert", "", ROOT)
+                                .at("/items/0/seq")
+                                .asLong());
     }
 
     @Test
-    void nothingEscapesTheAuditLogAndNoValueEntersIt() throws Exception {
-        json(leader, "PUT", "/v1/secrets/watched", "{\"value\":\"x\"}", ROOT);
+    void auditLogRecordsEveryRequestButNoValues() throws Exception {
+        sendForJson(leader, "PUT", "/v1/secrets/watched", "{\"value\":\"x\"}", ROOT);
         send(leader, "GET", "/secret/watched?dryRun=true", "", ROOT);
         send(leader, "POST", "/v1/query", "{\"sql\":\"CREATE USER x IDENTIFID BY 'hunter2'\",\"write\":true}", ROOT);
-        json(leader, "POST", "/v1/query", "{\"sql\":\"DO 1" + " ".repeat(20_000) + "\",\"write\":true}", ROOT);
-        json(leader, "PATCH", "/v1/settings", "{\"LOG_LEVEL\":\"INFO\"}", ROOT);
+        sendForJson(leader, "POST", "/v1/query", "{\"sql\":\"DO 1" + " ".repeat(20_000) + "\",\"write\":true}", ROOT);
+        sendForJson(leader, "PATCH", "/v1/settings", "{\"LOG_LEVEL\":\"INFO\"}", ROOT);
 
-        assertThat(audit("LOG_LEVEL=INFO"))
+        assertThat(awaitAuditEntry("LOG_LEVEL=INFO"))
                 .contains("GET /secret/watched", "Query: DO", "ERROR 1064")
                 .doesNotContain("hunter2");
     }
 
     @Test
     @Order(Integer.MAX_VALUE) // // Runs last, because the audit log stays corrupted.
-    void nextEntryDoesNotVouchForAShortenedAuditLog() throws Exception {
-        json(leader, "PUT", "/v1/secrets/before", "{\"value\":\"x\"}", ROOT);
-        json(leader, "DELETE", "/v1/secrets/before", "", ROOT);
-        audit("DELETE /v1/secrets/before");
-        sql(
+    void newEntryDoesNotHideATruncatedAuditLog() throws Exception {
+        sendForJson(leader, "PUT", "/v1/secrets/before", "{\"value\":\"x\"}", ROOT);
+        sendForJson(leader, "DELETE", "/v1/secrets/before", "", ROOT);
+        awaitAuditEntry("DELETE /v1/secrets/before");
+        execute(
                 "BEGIN",
                 "UPDATE shareddb.audit_head SET number = 1, hash = (SELECT hash FROM shareddb.audit WHERE number = 1)",
                 "DELETE FROM shareddb.audit WHERE number > 1",
                 "COMMIT");
-        json(leader, "PUT", "/v1/secrets/after", "{\"value\":\"x\"}", ROOT);
-        audit("PUT /v1/secrets/after");
+        sendForJson(leader, "PUT", "/v1/secrets/after", "{\"value\":\"x\"}", ROOT);
+        awaitAuditEntry("PUT /v1/secrets/after");
 
         assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered");
     }
 
     @Test
     void garbageNeverCausesAServerError() throws Exception {
-        sql("CREATE DATABASE garbage", "CREATE TABLE garbage.t (id INT PRIMARY KEY, v TEXT)");
+        execute("CREATE DATABASE garbage", "CREATE TABLE garbage.t (id INT PRIMARY KEY, v TEXT)");
         cluster.awaitHealthy();
         List<String> failures = new ArrayList<>();
         for (GarbageRequests.Sample sample :
-                new GarbageRequests(json(leader, "GET", "/v1/openapi.json", "", "")).all()) {
+                new GarbageRequests(sendForJson(leader, "GET", "/v1/openapi.json", "", "")).all()) {
             try {
-                HttpResponse<String> answer = send(leader, sample.method(), sample.target(), sample.body(), ROOT);
-                assertThat(answer.statusCode())
-                        .as("%s: %s", sample, answer.body())
+                HttpResponse<String> response = send(leader, sample.method(), sample.target(), sample.body(), ROOT);
+                assertThat(response.statusCode())
+                        .as("%s: %s", sample, response.body())
                         .isLessThan(500);
             } catch (AssertionError e) {
                 failures.add(String.valueOf(e.getMessage()));
@@ -351,30 +357,31 @@ class ApiAccessIT {
 
     @Test
     @Tag(Tags.COMPAT)
-    void clientThatIsGeneratedFromTheDocumentWorks() throws Exception {
+    void clientGeneratedFromTheOpenApiDocumentWorks() throws Exception {
         assertThat(GeneratedClient.run(
                         directory.resolve("generated"), cluster.node(follower).uiPort(), ROOT))
                 .contains("nodes=3", "answer=42", "secret=generated", "refusal=404");
     }
 
     @Test
-    void nameOfATableMakesNobodyAnAdministrator() throws Exception {
+    void craftedTableNameDoesNotGrantTheAdminScope() throws Exception {
         String table = "owned.`x,SUPER ON *.* TO y`";
-        sql(
+        execute(
                 "CREATE DATABASE owned",
                 "CREATE TABLE " + table + " (id INT PRIMARY KEY)",
                 "CREATE USER owner IDENTIFIED BY 'x'",
                 "GRANT SELECT ON " + table + " TO owner");
 
-        assertThat(send(leader, "GET", "/v1/tokens", "", basic("owner", "x")).statusCode())
+        assertThat(send(leader, "GET", "/v1/tokens", "", basicAuth("owner", "x"))
+                        .statusCode())
                 .isEqualTo(403);
     }
 
     @Test
-    void historyGivesOperatorsNeitherPasswordsNorTheClustersTables() throws Exception {
-        sql("CREATE USER typed IDENTIFIED BY 'InTheClear'");
+    void historyHidesPasswordsAndInternalTablesFromTheOperateScope() throws Exception {
+        execute("CREATE USER typed IDENTIFIED BY 'InTheClear'");
         String operator = "Bearer "
-                + json(leader, "POST", "/v1/tokens", "{\"name\":\"pager\",\"scope\":\"operate\"}", ROOT)
+                + sendForJson(leader, "POST", "/v1/tokens", "{\"name\":\"pager\",\"scope\":\"operate\"}", ROOT)
                         .path("token")
                         .asText();
 
@@ -382,33 +389,34 @@ class ApiAccessIT {
                         .body())
                 .contains("typed")
                 .doesNotContain("InTheClear");
-        assertThat(json(leader, "GET", "/v1/transactions?text=InTheClear", "", operator)
+        assertThat(sendForJson(leader, "GET", "/v1/transactions?text=InTheClear", "", operator)
                         .path("items"))
                 .isEmpty();
         String creation = "/v1/transactions/"
-                + json(leader, "GET", "/v1/transactions?table=shareddb.tokens&kind=insert", "", operator)
+                + sendForJson(leader, "GET", "/v1/transactions?table=shareddb.tokens&kind=insert", "", operator)
                         .at("/items/0/seq")
                         .asText();
-        assertThat(json(leader, "GET", creation, "", operator).path("changes")).isEmpty();
+        assertThat(sendForJson(leader, "GET", creation, "", operator).path("changes"))
+                .isEmpty();
         assertThat(send(leader, "POST", creation + "/undo", "", operator).body())
                 .contains("cannot-undo");
     }
 
     @Test
-    void strangersForgeNoLinesOfTheLogAndRefusalsDoNotFloodIt() throws Exception {
-        sql("CREATE USER noisy IDENTIFIED BY 'x'");
+    void refusedRequestsNeitherForgeLinesNorFloodTheAuditLog() throws Exception {
+        execute("CREATE USER noisy IDENTIFIED BY 'x'");
         for (int i = 0; i < 5; i++) {
-            send(leader, "POST", "/v1/tokens", "{\"name\":\"line\\nbreak\"}", basic("noisy", "x"));
+            send(leader, "POST", "/v1/tokens", "{\"name\":\"line\\nbreak\"}", basicAuth("noisy", "x"));
         }
-        json(leader, "PUT", "/v1/secrets/marker", "{\"value\":\"x\"}", ROOT);
+        sendForJson(leader, "PUT", "/v1/secrets/marker", "{\"value\":\"x\"}", ROOT);
 
-        assertThat(audit("/v1/secrets/marker")).containsOnlyOnce("name=line?break");
+        assertThat(awaitAuditEntry("/v1/secrets/marker")).containsOnlyOnce("name=line?break");
     }
 
     @Test
     void dumpReplacesNeitherTokensNorGlobalVariables() throws Exception {
-        json(leader, "POST", "/v1/tokens", "{\"name\":\"present\"}", ROOT);
-        sql(
+        sendForJson(leader, "POST", "/v1/tokens", "{\"name\":\"present\"}", ROOT);
+        execute(
                 "/*!40000 DROP DATABASE IF EXISTS `shareddb`*/",
                 "USE `shareddb`",
                 "DROP TABLE IF EXISTS `tokens`",
@@ -426,14 +434,14 @@ class ApiAccessIT {
     }
 
     @Test
-    void rootCannotReadTheClustersSecretThroughSql() throws Exception {
-        sql("CREATE DATABASE stolen", "CREATE TABLE stolen.t (line VARCHAR(100) PRIMARY KEY)");
-        assertThatThrownBy(() -> sql("LOAD DATA INFILE '" + ClusterSecretFile.findOrMake(cluster.directory())
+    void rootCannotReadTheClusterSecretThroughSql() throws Exception {
+        execute("CREATE DATABASE stolen", "CREATE TABLE stolen.t (line VARCHAR(100) PRIMARY KEY)");
+        assertThatThrownBy(() -> execute("LOAD DATA INFILE '" + ClusterSecretFile.findOrCreate(cluster.directory())
                         + "' INTO TABLE stolen.t"))
                 .hasMessageContaining("secure-file-priv");
 
         Path allowed = Files.writeString(cluster.node(leader).layout().files().resolve("rows.txt"), "a row\n");
-        sql("LOAD DATA INFILE '" + allowed + "' INTO TABLE stolen.t");
-        assertThat(count("stolen.t")).isEqualTo("1");
+        execute("LOAD DATA INFILE '" + allowed + "' INTO TABLE stolen.t");
+        assertThat(countRows("stolen.t")).isEqualTo("1");
     }
 }

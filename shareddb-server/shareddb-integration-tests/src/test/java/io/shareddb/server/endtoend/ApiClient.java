@@ -27,7 +27,7 @@ record ApiClient(int port) {
             .build();
 
     /** The status and body of an HTTP response. */
-    record Answer(int status, String text) {
+    record Response(int status, String text) {
         JsonNode json() {
             try {
                 return JSON.readTree(text);
@@ -37,12 +37,12 @@ record ApiClient(int port) {
         }
     }
 
-    Answer get(String path) throws IOException, InterruptedException {
+    Response get(String path) throws IOException, InterruptedException {
         return send("GET", path, "", "application/json", AUTHORIZATION);
     }
 
     /** Sends a {@code GET} with the given {@code Authorization} header instead of root's. */
-    Answer getAs(String authorization, String path) throws IOException, InterruptedException {
+    Response getAs(String authorization, String path) throws IOException, InterruptedException {
         return send("GET", path, "", "application/json", authorization);
     }
 
@@ -50,16 +50,16 @@ record ApiClient(int port) {
      * Sends a request as root. Single and double quotes in {@code body} are swapped, so that tests can write JSON
      * without escapes.
      */
-    Answer send(String method, String path, String body) throws IOException, InterruptedException {
+    Response send(String method, String path, String body) throws IOException, InterruptedException {
         return send(method, path, swapQuotes(body), "application/json", AUTHORIZATION);
     }
 
     /** Sends a query request. Its quotes are swapped as in {@link #send}. */
-    Answer query(String request) throws IOException, InterruptedException {
+    Response query(String request) throws IOException, InterruptedException {
         return send("POST", "/v1/query", request);
     }
 
-    Answer query(String request, String accept) throws IOException, InterruptedException {
+    Response query(String request, String accept) throws IOException, InterruptedException {
         return send("POST", "/v1/query", swapQuotes(request), accept, AUTHORIZATION);
     }
 
@@ -67,7 +67,7 @@ record ApiClient(int port) {
         return body.replace('\'', '\0').replace('"', '\'').replace('\0', '"');
     }
 
-    private Answer send(String method, String path, String body, String accept, String authorization)
+    private Response send(String method, String path, String body, String accept, String authorization)
             throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(Duration.ofSeconds(30))
@@ -81,6 +81,6 @@ record ApiClient(int port) {
                                 : HttpRequest.BodyPublishers.ofString(body))
                 .build();
         HttpResponse<String> response = ApiContract.sendLocally(HTTP, request);
-        return new Answer(response.statusCode(), response.body());
+        return new Response(response.statusCode(), response.body());
     }
 }

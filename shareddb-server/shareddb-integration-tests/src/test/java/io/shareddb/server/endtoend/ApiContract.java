@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 final class ApiContract {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
-    private static @Nullable ApiContract loaded;
+    private static @Nullable ApiContract instance;
 
     private final JsonNode document;
     private final PathTemplateMatcher<JsonNode> paths = new PathTemplateMatcher<>();
-    private final Map<JsonNode, Schema> compiled = new ConcurrentHashMap<>();
+    private final Map<JsonNode, Schema> compiledSchemas = new ConcurrentHashMap<>();
 
     private ApiContract(JsonNode document) {
         this.document = document;
@@ -38,7 +38,7 @@ final class ApiContract {
 
     /** Sends {@code request} unchanged and validates the response. */
     static HttpResponse<String> send(HttpClient http, HttpRequest request) throws IOException, InterruptedException {
-        return of(http, request.uri()).check(http.send(request, HttpResponse.BodyHandlers.ofString()));
+        return getOrLoad(http, request.uri()).validate(http.send(request, HttpResponse.BodyHandlers.ofString()));
     }
 
     /**
@@ -46,21 +46,23 @@ final class ApiContract {
      */
     static HttpResponse<String> sendLocally(HttpClient http, HttpRequest request)
             throws IOException, InterruptedException {
-        return of(http, request.uri()).check(LocalClient.send(http, request, HttpResponse.BodyHandlers.ofString()));
+        return getOrLoad(http, request.uri())
+                .validate(LocalClient.send(http, request, HttpResponse.BodyHandlers.ofString()));
     }
 
-    private static synchronized ApiContract of(HttpClient http, URI node) throws IOException, InterruptedException {
-        if (loaded == null) {
+    private static synchronized ApiContract getOrLoad(HttpClient http, URI node)
+            throws IOException, InterruptedException {
+        if (instance == null) {
             HttpRequest request = HttpRequest.newBuilder(node.resolve("/v1/openapi.json"))
                     .timeout(Duration.ofSeconds(30))
                     .build();
-            loaded = new ApiContract(JSON.readTree(
+            instance = new ApiContract(JSON.readTree(
                     http.send(request, HttpResponse.BodyHandlers.ofString()).body()));
         }
-        return loaded;
+        return instance;
     }
 
-    private HttpResponse<String> check(HttpResponse<String> response) throws IOException {
+    private HttpResponse<String> validate(HttpResponse<String> response) throws IOException {
         String method = response.request().method();
         String status = String.valueOf(response.statusCode());
         String exchange = method + " " + response.uri() + ": " + status + " " + response.body();
@@ -71,21 +73,21 @@ final class ApiContract {
         }
         JsonNode responses =
                 path.getValue().path(method.toLowerCase(Locale.ROOT)).path("responses");
-        JsonNode described = responses.path(responses.has(status) ? status : "default");
-        if (described.has("$ref")) {
-            described = document.at(described.path("$ref").asText().substring(1));
+        JsonNode responseSpec = responses.path(responses.has(status) ? status : "default");
+        if (responseSpec.has("$ref")) {
+            responseSpec = document.at(responseSpec.path("$ref").asText().substring(1));
         }
-        if (!described.has("content")) {
+        if (!responseSpec.has("content")) {
             assertThat(response.body()).as("undocumented body: %s", exchange).isEmpty();
             return response;
         }
         String type = response.headers().firstValue("Content-Type").orElse("").replaceFirst(";.*", "");
-        JsonNode schema = described.path("content").path(type).path("schema");
+        JsonNode schema = responseSpec.path("content").path(type).path("schema");
         assertThat(schema.isObject())
                 .as("undocumented status or type %s: %s", type, exchange)
                 .isTrue();
         if (type.endsWith("/json") || type.endsWith("+json")) {
-            assertThat(compiled.computeIfAbsent(schema, this::compile).validate(JSON.readTree(response.body())))
+            assertThat(compiledSchemas.computeIfAbsent(schema, this::compile).validate(JSON.readTree(response.body())))
                     .as("%s", exchange)
                     .isEmpty();
         }
@@ -93,8 +95,8 @@ final class ApiContract {
     }
 
     private Schema compile(JsonNode schema) {
-        ObjectNode whole = schema.deepCopy();
-        whole.set("components", document.path("components"));
-        return SCHEMAS.getSchema(whole);
+        ObjectNode selfContained = schema.deepCopy();
+        selfContained.set("components", document.path("components"));
+        return SCHEMAS.getSchema(selfContained);
     }
 }

@@ -29,7 +29,7 @@ enum Attack {
         void run(TestNode node, Random random) throws IOException {
             int[] ports = {node.mysqlPort(), node.uiPort(), node.apiPort(), node.apiPort() + 1};
             try (RawClient client = new RawClient(ports[random.nextInt(ports.length)])) {
-                client.write(noise(random, 5000));
+                client.write(randomBytes(random, 5000));
             }
         }
     },
@@ -49,7 +49,7 @@ enum Attack {
             try (RawClient client = login(node)) {
                 client.send(0, command(CommandCode.STMT_PREPARE, "SELECT ?, ?"));
                 for (int i = 0; i < 50; i++) {
-                    byte[] body = noise(random, 40);
+                    byte[] body = randomBytes(random, 40);
                     body[0] = (byte) random.nextInt(2, 34);
                     if (body.length > 5 && random.nextBoolean()) {
                         ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN).putInt(1, 1); // // The statement id.
@@ -77,7 +77,7 @@ enum Attack {
     UNFINISHED_LONG_COMMANDS {
         @Override
         void run(TestNode node, Random random) throws IOException {
-            withMany(
+            withClients(
                     node,
                     20,
                     client -> client.write(ByteBufUtil.getBytes(Unpooled.buffer()
@@ -90,16 +90,16 @@ enum Attack {
     UNREAD_RESULTS {
         @Override
         void run(TestNode node, Random random) throws IOException {
-            withMany(node, 20, client -> {
+            withClients(node, 20, client -> {
                 client.send(0, command(CommandCode.QUERY, "SELECT REPEAT('x', 100000) FROM hostile.seq_1_to_1000"));
-                client.packet();
+                client.readPacket();
             });
         }
     },
     COMPRESSION_BOMBS {
         @Override
         void run(TestNode node, Random random) throws IOException {
-            withMany(node, 12, client -> client.write(BOMB), Capability.COMPRESS);
+            withClients(node, 12, client -> client.write(BOMB), Capability.COMPRESS);
         }
     },
     SESSION_STATE {
@@ -119,10 +119,10 @@ enum Attack {
     READS_OF_THE_FUTURE {
         @Override
         void run(TestNode node, Random random) throws IOException {
-            withMany(node, 10, client -> {
+            withClients(node, 10, client -> {
                 client.send(0, command(CommandCode.QUERY, "SET shareddb_min_seq = " + Long.MAX_VALUE / 2));
                 client.send(0, command(CommandCode.QUERY, "SELECT * FROM hostile.seq_1_to_1"));
-                client.packet();
+                client.readPacket();
             });
         }
     },
@@ -148,21 +148,22 @@ enum Attack {
                             + " @a @@shareddb_seq @@ = , ; ( ) ' \" ` \\ /* /*! */ --"
                             + " 1 x CONNECTION_ID() IS_USED_LOCK( information_schema.processlist SHAREDDB")
                     .split(" "));
-    private static final byte[] BOMB = bomb();
+    private static final byte[] BOMB = createBomb();
 
     /** Runs the attack once. An {@link IOException} means that the node closed the connection, which is allowed. */
     abstract void run(TestNode node, Random random) throws IOException;
 
     private interface Step {
-        void on(RawClient client) throws IOException;
+        void run(RawClient client) throws IOException;
     }
 
-    private static void withMany(TestNode node, int count, Step step, Capability... extra) throws IOException {
+    private static void withClients(TestNode node, int count, Step step, Capability... extraCapabilities)
+            throws IOException {
         List<RawClient> clients = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
-                clients.add(login(node, extra));
-                step.on(clients.get(i));
+                clients.add(login(node, extraCapabilities));
+                step.run(clients.get(i));
             }
         } finally {
             for (RawClient client : clients) {
@@ -171,33 +172,33 @@ enum Attack {
         }
     }
 
-    private static RawClient login(TestNode node, Capability... extra) throws IOException {
+    private static RawClient login(TestNode node, Capability... extraCapabilities) throws IOException {
         RawClient client = new RawClient(node.mysqlPort());
-        client.sendLogin(ACCOUNT, extra);
-        assertThat(client.packet()).as("the answer to a login").startsWith(0);
+        client.sendLogin(ACCOUNT, extraCapabilities);
+        assertThat(client.readPacket()).as("the answer to a login").startsWith(0);
         return client;
     }
 
     private static void drain(RawClient client) throws IOException {
         client.send(0, new byte[] {CommandCode.QUIT});
-        byte[] answer;
+        byte[] response;
         do {
-            answer = client.packet();
-        } while (answer != null);
+            response = client.readPacket();
+        } while (response != null);
     }
 
     private static byte[] command(int code, String text) {
         return ((char) code + text).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static byte[] noise(Random random, int maxBytes) {
+    private static byte[] randomBytes(Random random, int maxBytes) {
         byte[] bytes = new byte[random.nextInt(1, maxBytes)];
         random.nextBytes(bytes);
         return bytes;
     }
 
     /** Returns a compressed packet of a few KB that holds a statement of 16 MB, except for its last byte. */
-    private static byte[] bomb() {
+    private static byte[] createBomb() {
         int length = CompressedPackets.MAX_BODY_BYTES - Packets.HEADER_BYTES;
         ByteBuf plain = Unpooled.buffer()
                 .writeMediumLE(length + 1)

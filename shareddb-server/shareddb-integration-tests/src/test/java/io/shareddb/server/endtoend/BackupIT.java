@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Restores replay the whole history.
 class BackupIT {
     /** The number of random states to restore. */
-    private static final int STATES = Depth.rounds("shareddb.restore.states", 4, 100);
+    private static final int STATE_COUNT = Depth.rounds("shareddb.restore.states", 4, 100);
 
     @TempDir
     static Path directory;
@@ -84,42 +84,42 @@ class BackupIT {
             assertThat(backup.path("node").asText())
                     .isNotEqualTo(cluster.leader().name());
             execute("UPDATE t SET n = -n WHERE id = 2");
-            String seq = seq();
-            List<String> whole = state("shop");
+            String seq = currentSeq();
+            List<String> intact = state("shop");
             execute("UPDATE t SET n = 7 WHERE id = 2", "DELETE FROM t WHERE id % 2", "INSERT INTO t VALUES (9999, 0)");
             List<String> broken = state("shop");
 
-            JsonNode table = backups.preview("/v1/restore", BackupClient.rollback(seq, "shop.t"))
+            JsonNode table = backups.preview("/v1/restore", BackupClient.rollbackRequest(seq, "shop.t"))
                     .at("/tables/0");
             assertThat(table.toString())
                     .contains(
                             "\"inserted\":500,\"updated\":1,\"deleted\":1",
                             "{\"before\":[\"2\",\"7\"],\"after\":[\"2\",\"-2\"]}");
-            assertEverywhere("shop", broken);
+            assertStateOnAllNodes("shop", broken);
             JsonNode restored = backups.rollBack(seq, "shop.t");
-            assertEverywhere("shop", whole);
+            assertStateOnAllNodes("shop", intact);
             backups.rollBack(restored.path("undoSeq").asText(), "shop");
-            assertEverywhere("shop", broken);
+            assertStateOnAllNodes("shop", broken);
             writers.stop();
-            assertThat(writers.refusals()).isZero();
-            writers.assertHonest(connection);
+            assertThat(writers.failureCount()).isZero();
+            writers.assertOutcomesMatch(connection);
         }
     }
 
     @Test
     @Tag(Tags.RANDOM)
-    void randomStatesOfAllKindsOfTablesAreRebuiltExactly() throws Exception {
+    void randomStatesOfAllKindsOfTablesAreRestoredExactly() throws Exception {
         long seed = Seed.of(1);
         VariedTables tables = new VariedTables(new Random(seed), EngineUnderTest.isMySql());
         execute("CREATE DATABASE varied", "USE varied", "CREATE USER varied");
-        execute(tables.definitions().toArray(String[]::new));
+        execute(tables.schemaStatements().toArray(String[]::new));
         List<Map.Entry<String, List<String>>> states = new ArrayList<>();
-        for (int i = 0; i < STATES; i++) {
-            execute(tables.changeOfDefinitions(), "BEGIN");
-            execute(Stream.generate(tables::changeOfRows).limit(30).toArray(String[]::new));
+        for (int i = 0; i < STATE_COUNT; i++) {
+            execute(tables.randomDdl(), "BEGIN");
+            execute(Stream.generate(tables::randomDml).limit(30).toArray(String[]::new));
             execute("COMMIT");
-            states.add(Map.entry(seq(), state("varied")));
-            if (i == STATES / 3) {
+            states.add(Map.entry(currentSeq(), state("varied")));
+            if (i == STATE_COUNT / 3) {
                 backups.run("/v1/backups", "");
             }
         }
@@ -127,7 +127,7 @@ class BackupIT {
         Collections.shuffle(states, tables.random());
         for (Map.Entry<String, List<String>> state : states) {
             backups.run("/v1/restore", "{'toSeq':'" + state.getKey() + "'}");
-            assertEverywhere("varied", state.getValue());
+            assertStateOnAllNodes("varied", state.getValue());
         }
         assertThatThrownBy(() -> execute("INSERT INTO varied.children VALUES (-1, -1)"))
                 .hasMessageContaining("foreign");
@@ -142,14 +142,14 @@ class BackupIT {
 
     @Test
     @Tag(Tags.RANDOM)
-    void whereOnlyRowsChangedTheLogAloneRollsThemBack() throws Exception {
+    void rowChangesAreRolledBackWithoutABackup() throws Exception {
         VariedTables tables = new VariedTables(new Random(Seed.of(2)), EngineUnderTest.isMySql());
         execute("CREATE DATABASE inverted", "USE inverted");
-        execute(tables.definitions().toArray(String[]::new));
+        execute(tables.schemaStatements().toArray(String[]::new));
         List<Map.Entry<String, List<String>>> states = new ArrayList<>();
-        for (int i = 0; i < 2 * STATES; i++) {
-            states.add(Map.entry(seq(), state("inverted")));
-            execute(Stream.generate(tables::changeOfRows)
+        for (int i = 0; i < 2 * STATE_COUNT; i++) {
+            states.add(Map.entry(currentSeq(), state("inverted")));
+            execute(Stream.generate(tables::randomDml)
                     .filter(sql -> sql.matches(".* (types|`odd|parts) .*"))
                     .limit(20)
                     .toArray(String[]::new));
@@ -164,10 +164,10 @@ class BackupIT {
                 "INSERT INTO parents VALUES (1, 1)",
                 "INSERT INTO children VALUES (1, 1)");
         for (String change : List.of("UPDATE parents SET code = 9", "REPLACE INTO parents VALUES (1, 5)")) {
-            String seq = seq();
+            String seq = currentSeq();
             List<String> before = state("inverted");
             execute(change);
-            assertEverywhere("inverted", state("inverted"));
+            assertStateOnAllNodes("inverted", state("inverted"));
             // // REPLACE cascades, so its rollback needs a backup.
             assertRollsBack(seq, before, change.startsWith("UPDATE"));
         }
@@ -175,22 +175,22 @@ class BackupIT {
 
     @Test
     @Tag(Tags.SOAK)
-    void aHugeDefinitionFailsTheBackupAndEndsNoOperator() throws Exception {
+    void hugeRoutineFailsTheBackupWithoutCrashingAnOperator() throws Exception {
         execute("CREATE DATABASE huge", "CREATE PROCEDURE huge.p() DO '" + "x".repeat(25_000_000) + "'");
         try {
-            assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
+            assertThat(backups.awaitFailure(backups.api().send("POST", "/v1/backups", "")))
                     .contains("heap", "`huge`.`p`");
         } finally {
             execute("DROP DATABASE huge");
         }
     }
 
-    private void assertRollsBack(String seq, List<String> expected, boolean byLog) throws Exception {
-        String preview = backups.preview("/v1/restore", BackupClient.rollback(seq, "inverted"))
+    private void assertRollsBack(String seq, List<String> expected, boolean fromLogOnly) throws Exception {
+        String preview = backups.preview("/v1/restore", BackupClient.rollbackRequest(seq, "inverted"))
                 .toString();
-        assertThat(preview.contains("the restore needs no backup")).as(preview).isEqualTo(byLog);
+        assertThat(preview.contains("the restore needs no backup")).as(preview).isEqualTo(fromLogOnly);
         backups.rollBack(seq, "inverted");
-        assertEverywhere("inverted", expected);
+        assertStateOnAllNodes("inverted", expected);
         assertThat(Files.readString(cluster.leader().layout().operatorLog()))
                 .doesNotContain("reported warnings for values");
     }
@@ -206,11 +206,11 @@ class BackupIT {
         ClientProgram.Outcome loaded =
                 ClientProgram.run(cluster, cluster.leader().index(), sql);
         assertThat(loaded.exitCode()).as(loaded.output()).isZero();
-        assertEverywhere(database, expected);
+        assertStateOnAllNodes(database, expected);
     }
 
     @Test
-    void oddTablesSpoilNoBackupAndObstaclesAreFoundBeforehand() throws Exception {
+    void unusualTablesAreBackedUpAndThePreviewReportsObstacles() throws Exception {
         createNumbers("odd");
         execute(
                 "CREATE TABLE plain (id INT, b VARBINARY(4) DEFAULT 0xff00275c) ENGINE=MyISAM",
@@ -223,7 +223,7 @@ class BackupIT {
         execute("DELETE FROM t");
         assertThat(backups.preview(
                                 "/v1/restore",
-                                BackupClient.rollback(backup.path("seq").asText(), "odd"))
+                                BackupClient.rollbackRequest(backup.path("seq").asText(), "odd"))
                         .toString())
                 .contains("\"allowed\":false", "no column `n`");
 
@@ -239,25 +239,26 @@ class BackupIT {
             backups.run(restore, "{'only':['odd']}");
         }
         execute("INSERT INTO plain (id) VALUES (2)");
-        assertThat(value("SELECT GROUP_CONCAT(HEX(b)) FROM merged")).isEqualTo("FF00275C,FF00275C");
+        assertThat(queryValue("SELECT GROUP_CONCAT(HEX(b)) FROM merged")).isEqualTo("FF00275C,FF00275C");
         execute("DROP DATABASE odd");
     }
 
     @Test
-    void aTriggerThatAppearsWhileARestoreWaitsStopsIt() throws Exception {
+    void triggerCreatedWhileARestoreWaitsAbortsTheRestore() throws Exception {
         createNumbers("raced");
-        String seq = seq();
+        String seq = currentSeq();
         execute("TRUNCATE t", "LOCK TABLES t WRITE");
-        ApiClient.Answer started = backups.api().send("POST", "/v1/restore", BackupClient.rollback(seq, "raced"));
+        ApiClient.Response started =
+                backups.api().send("POST", "/v1/restore", BackupClient.rollbackRequest(seq, "raced"));
         awaitStatement("LOCK TABLES");
         execute("CREATE TRIGGER late BEFORE INSERT ON t FOR EACH ROW SET @n = 1", "UNLOCK TABLES");
-        assertThat(backups.failure(started)).contains("the schema changed", "Nothing was changed");
+        assertThat(backups.awaitFailure(started)).contains("the schema changed", "Nothing was changed");
     }
 
     @Test
-    void thePastIsQueriedAndBranchedWithoutTouchingTheCluster() throws Exception {
+    void pastStateIsQueriedAndBranchedWithoutChangingTheCluster() throws Exception {
         createNumbers("past");
-        String seq = seq();
+        String seq = currentSeq();
         execute("DELETE FROM t");
         cluster.awaitHealthy();
         String at = "{'atSeq':'" + seq + "','sql':";
@@ -284,12 +285,12 @@ class BackupIT {
         backups.run("/v1/branches", "{'seconds':1}");
         Poll.until(
                 "the branch expires",
-                BackupClient.LIMIT,
+                BackupClient.TIMEOUT,
                 () -> backups.api().get("/v1/branches").json().path("items").isEmpty());
     }
 
     @Test
-    void anUploadedDumpReplacesItsOwnTablesAndNothingElse() throws Exception {
+    void uploadedDumpReplacesOnlyItsOwnTables() throws Exception {
         createNumbers("uploaded");
         String form = "--x\r\nContent-Disposition: form-data; name=\"sqlFile\"; filename=\"old.sql\"\r\n\r\n" + """
             CREATE USER intruder;
@@ -301,7 +302,7 @@ class BackupIT {
             DROP TABLE db;
             """
                 + " ".repeat(3 << 20) + "\r\n--x--\r\n";
-        JsonNode dump = backups.done(backups.post(
+        JsonNode dump = backups.awaitSuccess(backups.post(
                 "/upload-sql?database=uploaded",
                 "multipart/form-data; boundary=x",
                 form.getBytes(StandardCharsets.UTF_8)));
@@ -310,34 +311,34 @@ class BackupIT {
         assertThat(backups.api().get("/listbackups").text()).contains(file);
 
         backups.run("/executebackup", "{'filename':'" + file + "'}");
-        assertThat(value("SELECT COUNT(*) FROM seen, local, t")).isEqualTo("1000");
-        assertThat(value("SELECT COUNT(*) FROM mysql.user WHERE user = 'intruder'"))
+        assertThat(queryValue("SELECT COUNT(*) FROM seen, local, t")).isEqualTo("1000");
+        assertThat(queryValue("SELECT COUNT(*) FROM mysql.user WHERE user = 'intruder'"))
                 .isEqualTo("0");
         backups.api().send("POST", "/deletebackup", "{'filename':'old.sql'}");
         assertThat(backups.api().get("/getbackupfile/" + file).status()).isEqualTo(404);
     }
 
     @Test
-    void badDumpsAreRefusedWithTheirLineAndLeaveNothing() throws Exception {
+    void invalidDumpsAreRefusedWithALineNumberAndNotStored() throws Exception {
         int before = backups.list().size();
         for (Map.Entry<String, String> bad : Map.of(
                         "DO 1;\nCREATE TABEL t;", "line 2: error 1064",
                         "DELETE FROM mysql.db;", "line 1: error 1142",
                         "SELECT 1 INTO OUTFILE 'x';", "denied")
                 .entrySet()) {
-            assertThat(backups.failure(backups.upload(bad.getKey().getBytes(StandardCharsets.UTF_8))))
+            assertThat(backups.awaitFailure(backups.upload(bad.getKey().getBytes(StandardCharsets.UTF_8))))
                     .contains(bad.getValue());
         }
         String routines = IntStream.range(0, 8)
                 .mapToObj(i -> "CREATE PROCEDURE p" + i + "() DO '" + "x".repeat(1_900_000) + "';")
                 .collect(Collectors.joining());
-        assertThat(backups.failure(backups.upload(routines.getBytes(StandardCharsets.UTF_8))))
+        assertThat(backups.awaitFailure(backups.upload(routines.getBytes(StandardCharsets.UTF_8))))
                 .contains("heap");
         assertThat(backups.list()).hasSize(before);
     }
 
     @Test
-    void aDamagedBackupIsPassedOverAndFailsItsVerification() throws Exception {
+    void damagedBackupIsSkippedAndFailsVerification() throws Exception {
         createNumbers("damaged");
         JsonNode backup = backups.run("/v1/backups", "{'node':'node1'}");
         Path file = cluster.node(0).layout().dumps().resolve(backup.path("file").asText());
@@ -345,34 +346,35 @@ class BackupIT {
         execute("DROP TABLE t");
         backups.rollBack(backup.path("seq").asText(), "damaged");
 
-        assertThat(backups.failure(backups.api().send("POST", BackupClient.path(backup) + "/verify", "")))
+        assertThat(backups.awaitFailure(backups.api().send("POST", BackupClient.path(backup) + "/verify", "")))
                 .contains("truncated");
-        assertThat(value("SELECT COUNT(*) FROM t")).isEqualTo("1000");
+        assertThat(queryValue("SELECT COUNT(*) FROM t")).isEqualTo("1000");
     }
 
     @Test
     @Order(Order.DEFAULT + 1)
-    void aRestoreWhoseLeaderDiesBeforeItsCommitIsUndoneAndAfterItIsCompleted() throws Exception {
+    void leaderCrashRollsBackAnUncommittedRestoreAndCompletesACommittedOne() throws Exception {
         createNumbers("crash");
         execute(
                 "CREATE VIEW v AS SELECT 1 AS n",
                 "CREATE TABLE gone (id INT)",
                 "CREATE TRIGGER mark BEFORE INSERT ON t FOR EACH ROW SET NEW.n = 0");
-        String seq = seq();
+        String seq = currentSeq();
         List<String> earlier = state("crash");
         execute("DELETE FROM t LIMIT 10", "DROP TABLE gone", "ALTER VIEW v AS SELECT 2 AS n");
         List<String> later = state("crash");
 
         killLeaderWhileRestoreWaitsFor("crash.t", "LOCK TABLES", seq);
-        assertEverywhere("crash", later);
+        assertStateOnAllNodes("crash", later);
         killLeaderWhileRestoreWaitsFor("crash.v", "DROP VIEW", seq);
-        assertEverywhere("crash", earlier);
+        assertStateOnAllNodes("crash", earlier);
     }
 
     private void killLeaderWhileRestoreWaitsFor(String object, String statement, String seq) throws Exception {
         TestNode leader = cluster.leader();
         execute("BEGIN", "SELECT * FROM " + object + " FOR UPDATE");
-        ApiClient.Answer started = backups.api().send("POST", "/v1/restore", BackupClient.rollback(seq, "crash"));
+        ApiClient.Response started =
+                backups.api().send("POST", "/v1/restore", BackupClient.rollbackRequest(seq, "crash"));
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         awaitStatement(statement);
         try (Connection other = cluster.follower().connect("crash");
@@ -380,7 +382,7 @@ class BackupIT {
             assertThatThrownBy(() -> write.execute("INSERT INTO t VALUES (0, 1)"))
                     .hasMessageContaining("A restore is");
         }
-        Poll.until("the health tells of it", BackupClient.LIMIT, () -> backups.api()
+        Poll.until("the health tells of it", BackupClient.TIMEOUT, () -> backups.api()
                 .get("/v1/cluster")
                 .json()
                 .at("/health/sentence")
@@ -390,11 +392,11 @@ class BackupIT {
         cluster.awaitHealthy();
         connection.abort(Runnable::run);
         connect();
-        Poll.until("clients write again", BackupClient.LIMIT, () -> {
+        Poll.until("clients write again", BackupClient.TIMEOUT, () -> {
             execute("DELETE FROM crash.t WHERE id = 0");
             return true;
         });
-        assertThat(value("SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name LIKE 'shareddb_%'"))
+        assertThat(queryValue("SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name LIKE 'shareddb_%'"))
                 .isEqualTo("0");
         assertThat(leader.layout().scratch()).isEmptyDirectory();
     }
@@ -402,35 +404,35 @@ class BackupIT {
     @Test
     @Order(Order.DEFAULT + 2)
     @Tag(Tags.SOAK)
-    void theCommandLineCarriesARowThatIsLargerThanAPacket() throws Exception {
+    void cliBacksUpAndRestoresARowLargerThanAPacket() throws Exception {
         execute(
                 "CREATE DATABASE large",
                 "CREATE TABLE large.t (id INT PRIMARY KEY, content LONGBLOB)",
                 "INSERT INTO large.t VALUES (1, REPEAT(0x2778, 10000000))");
-        String hash = value("SELECT SHA2(content, 256) FROM large.t");
+        String hash = queryValue("SELECT SHA2(content, 256) FROM large.t");
         String file = directory.resolve("large.sql.gz").toString();
-        shareddb("backup", "create", "--name", "large", "--wait");
-        shareddb("backup", "download", "large", "--to", file);
-        shareddb("backup", "upload", file);
+        runCli("backup", "create", "--name", "large", "--wait");
+        runCli("backup", "download", "large", "--to", file);
+        runCli("backup", "upload", file);
         execute("UPDATE large.t SET content = ''");
 
-        assertThat(shareddb("cluster", "restore", "--at", "large.sql.gz", "--table", "large", "--dry-run"))
+        assertThat(runCli("cluster", "restore", "--at", "large.sql.gz", "--table", "large", "--dry-run"))
                 .contains("large.t", "patch");
-        assertThat(shareddb("cluster", "restore", "--at", "large.sql.gz", "--table", "large", "--yes", "--wait"))
+        assertThat(runCli("cluster", "restore", "--at", "large.sql.gz", "--table", "large", "--yes", "--wait"))
                 .contains("To reverse it");
-        assertThat(value("SELECT SHA2(content, 256) FROM large.t")).isEqualTo(hash);
+        assertThat(queryValue("SELECT SHA2(content, 256) FROM large.t")).isEqualTo(hash);
     }
 
-    private static void awaitStatement(String beginning) throws Exception {
+    private static void awaitStatement(String prefix) throws Exception {
         try (Connection direct = cluster.leader().connectEngine();
-                Statement question = direct.createStatement()) {
-            String waiting = "SELECT id FROM information_schema.processlist WHERE info LIKE '" + beginning + "%'";
-            Poll.until("the restore waits", BackupClient.LIMIT, () -> !Engines.column(question, waiting)
+                Statement query = direct.createStatement()) {
+            String waiting = "SELECT id FROM information_schema.processlist WHERE info LIKE '" + prefix + "%'";
+            Poll.until("the restore waits", BackupClient.TIMEOUT, () -> !Engines.column(query, waiting)
                     .isEmpty());
         }
     }
 
-    private static String shareddb(String... arguments) throws Exception {
+    private static String runCli(String... arguments) throws Exception {
         Launcher.Outcome outcome = Launcher.run(cluster.node(0), arguments);
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
         return outcome.output();
@@ -446,12 +448,12 @@ class BackupIT {
                         .collect(Collectors.joining(",", "INSERT INTO t VALUES ", "")));
     }
 
-    private static void assertEverywhere(String database, List<String> expected) throws Exception {
+    private static void assertStateOnAllNodes(String database, List<String> expected) throws Exception {
         long seq = cluster.leader().status().path("committedSeq").asLong();
         for (TestNode node : cluster.nodes()) {
             Poll.until(
                     "the engine catches up",
-                    BackupClient.LIMIT,
+                    BackupClient.TIMEOUT,
                     () -> node.status().path("appliedSeq").asLong() >= seq);
             try (Connection direct = node.connectEngine()) {
                 assertThat(DatabaseState.of(direct, database))
@@ -465,11 +467,11 @@ class BackupIT {
         return DatabaseState.of(connection, database);
     }
 
-    private String seq() throws SQLException {
-        return value("SELECT @@shareddb_seq");
+    private String currentSeq() throws SQLException {
+        return queryValue("SELECT @@shareddb_seq");
     }
 
-    private String value(String sql) throws SQLException {
+    private String queryValue(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             return Engines.column(statement, sql).get(0);
         }
@@ -487,8 +489,8 @@ class BackupIT {
     void repeatedUploadLeavesOneFile() throws Exception {
         byte[] dump = "CREATE TABLE once (id INT);".getBytes(StandardCharsets.US_ASCII);
         String path = "/v1/backups/upload?database=uploaded&name=once&Idempotency-Key=once";
-        backups.done(backups.post(path, "application/octet-stream", dump));
-        backups.done(backups.post(path, "application/octet-stream", dump));
+        backups.awaitSuccess(backups.post(path, "application/octet-stream", dump));
+        backups.awaitSuccess(backups.post(path, "application/octet-stream", dump));
         List<JsonNode> stored = backups.list().stream()
                 .filter(backup -> backup.path("name").asText().equals("once"))
                 .toList();

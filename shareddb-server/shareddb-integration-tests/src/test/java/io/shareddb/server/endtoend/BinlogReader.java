@@ -22,12 +22,12 @@ final class BinlogReader {
         client.setSSLMode(SSLMode.PREFERRED);
     }
 
-    BinlogReader after(String gtids) {
+    BinlogReader afterGtids(String gtids) {
         client.setGtidSet(gtids);
         return this;
     }
 
-    BinlogReader at(String file, long position) {
+    BinlogReader atPosition(String file, long position) {
         client.setBinlogFilename(file);
         client.setBinlogPosition(position);
         return this;
@@ -39,9 +39,9 @@ final class BinlogReader {
 
     /** Reads all events, and returns the statements, the table names, and {@code row ID} for each inserted row. */
     List<String> read() throws Exception {
-        List<String> seen = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
         List<Exception> failures = new ArrayList<>();
-        client.registerEventListener(event -> describe(event, seen));
+        client.registerEventListener(event -> describe(event, lines));
         client.registerLifecycleListener(new BinaryLogClient.AbstractLifecycleListener() {
             @Override
             public void onCommunicationFailure(BinaryLogClient failed, Exception e) {
@@ -57,21 +57,21 @@ final class BinlogReader {
         if (!failures.isEmpty()) {
             throw failures.get(0);
         }
-        return seen;
+        return lines;
     }
 
-    List<String> rows() throws Exception {
+    List<String> readRows() throws Exception {
         return read().stream().filter(line -> line.startsWith("row ")).toList();
     }
 
-    private static void describe(Event event, List<String> seen) {
+    private static void describe(Event event, List<String> lines) {
         Object data = event.getData();
         if (data instanceof QueryEventData query) {
-            seen.add(query.getSql());
+            lines.add(query.getSql());
         } else if (data instanceof TableMapEventData table) {
-            seen.add(table.getDatabase() + "." + table.getTable());
+            lines.add(table.getDatabase() + "." + table.getTable());
         } else if (data instanceof WriteRowsEventData rows) {
-            rows.getRows().forEach(row -> seen.add("row " + row[0]));
+            rows.getRows().forEach(row -> lines.add("row " + row[0]));
         }
     }
 }

@@ -50,57 +50,57 @@ final class Browser implements AutoCloseable {
             "settings?view=secrets",
             "settings?view=preferences");
 
-    static final int WIDE = 1280;
-    static final int PHONE = 360;
+    static final int DESKTOP_WIDTH = 1280;
+    static final int PHONE_WIDTH = 360;
 
     private static final int HEIGHT = 800;
-    private static final double LIMIT_MILLIS = 60_000;
-    private static final List<String> PROGRAMS = List.of("chromium", "chromium-browser", "google-chrome");
+    private static final double TIMEOUT_MILLIS = 60_000;
+    private static final List<String> EXECUTABLE_NAMES = List.of("chromium", "chromium-browser", "google-chrome");
 
     private final Playwright playwright;
     private final com.microsoft.playwright.Browser chromium;
     private final Page page;
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
 
     private Browser(Playwright playwright, com.microsoft.playwright.Browser chromium) {
         this.playwright = playwright;
         this.chromium = chromium;
         BrowserContext context = chromium.newContext(new com.microsoft.playwright.Browser.NewContextOptions()
-                .setViewportSize(WIDE, HEIGHT)
+                .setViewportSize(DESKTOP_WIDTH, HEIGHT)
                 .setReducedMotion(ReducedMotion.REDUCE));
-        context.setDefaultTimeout(LIMIT_MILLIS);
-        context.onRequest(request -> note(request.url()));
-        context.onWebError(error -> complaints.add("error: " + error.error()));
+        context.setDefaultTimeout(TIMEOUT_MILLIS);
+        context.onRequest(request -> checkRequestHost(request.url()));
+        context.onWebError(error -> problems.add("error: " + error.error()));
         context.onConsoleMessage(message -> {
             if (message.type().equals("error") || message.type().equals("warning")) {
-                complaints.add(message.type() + ": " + message.text() + " " + message.location());
+                problems.add(message.type() + ": " + message.text() + " " + message.location());
             }
         });
         context.onDialog(
                 dialog -> { // // The web UI never opens a native dialog.
-                    complaints.add("dialog: " + dialog.message());
+                    problems.add("dialog: " + dialog.message());
                     dialog.dismiss();
                 });
         this.page = context.newPage();
     }
 
-    private void note(String url) {
+    private void checkRequestHost(String url) {
         String host = URI.create(url.replaceAll("[?#].*", "")).getHost();
         if (host != null && !host.equals("127.0.0.1")) {
-            complaints.add("request to another host: " + url);
+            problems.add("request to another host: " + url);
         }
     }
 
     /** Returns the address of the node's web UI, to which the caller appends the name of a view. */
-    static String pages(TestNode node) {
+    static String baseUrl(TestNode node) {
         return node.url() + "/#/";
     }
 
-    private static Path program() {
+    private static Path findExecutable() {
         return Stream.concat(
                         Stream.of(System.getProperty("shareddb.chromium", "")).filter(path -> !path.isEmpty()),
                         Arrays.stream(String.valueOf(System.getenv("PATH")).split(":"))
-                                .flatMap(folder -> PROGRAMS.stream().map(program -> folder + "/" + program)))
+                                .flatMap(folder -> EXECUTABLE_NAMES.stream().map(program -> folder + "/" + program)))
                 .map(Path::of)
                 .filter(Files::isExecutable)
                 .findFirst()
@@ -110,7 +110,7 @@ final class Browser implements AutoCloseable {
 
     /** Starts the program that {@code -Dshareddb.chromium} names, or the one on the PATH. */
     static Browser start() {
-        Path program = program();
+        Path program = findExecutable();
         Playwright playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
         return new Browser(
@@ -135,12 +135,12 @@ final class Browser implements AutoCloseable {
     }
 
     /** Logs in as root with the default password. */
-    void logIn(String pages) {
-        logIn(pages, TestCluster.DEFAULT_PASSWORD);
+    void logIn(String baseUrl) {
+        logIn(baseUrl, TestCluster.DEFAULT_PASSWORD);
     }
 
-    void logIn(String pages, String password) {
-        open(pages + "login");
+    void logIn(String baseUrl, String password) {
+        open(baseUrl + "login");
         page.getByLabel("User").fill("root");
         page.getByLabel("Password").fill(password);
         page.getByText("Log in", new Page.GetByTextOptions().setExact(true)).click();
@@ -161,7 +161,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Emulates the color scheme preference of the user's system, and waits until the page applies it. */
-    void theme(ColorScheme scheme) {
+    void setColorScheme(ColorScheme scheme) {
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
         page.locator("html[data-theme=" + scheme.name().toLowerCase(Locale.ROOT) + "]")
                 .waitFor();
@@ -178,7 +178,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Runs a statement in the query editor, which must be open. */
-    void run(String sql) {
+    void runQuery(String sql) {
         field("SQL").fill(sql);
         field("SQL").press("Control+Enter");
     }
@@ -189,28 +189,28 @@ final class Browser implements AutoCloseable {
     }
 
     /** Returns and clears the problems that were recorded since the last call. */
-    List<String> complaints() {
-        List<String> noted = List.copyOf(complaints);
-        complaints.clear();
-        return noted;
+    List<String> problems() {
+        List<String> recorded = List.copyOf(problems);
+        problems.clear();
+        return recorded;
     }
 
     /** Returns the accessibility rules that the page violates, with their locations. */
-    List<String> barriers() throws IOException {
+    List<String> accessibilityViolations() throws IOException {
         if (!Boolean.TRUE.equals(page.evaluate("'axe' in window"))) {
             page.evaluate(resource("/axe.min.js"));
         }
-        return lines(resource("barriers.js"));
+        return evaluateLines(resource("barriers.js"));
     }
 
     /**
      * Returns the text that is clipped, except for cells and statements that end in an ellipsis and can be expanded.
      */
-    List<String> cutText() throws IOException {
-        return lines(resource("cut-text.js"));
+    List<String> clippedText() throws IOException {
+        return evaluateLines(resource("cut-text.js"));
     }
 
-    private List<String> lines(String script) {
+    private List<String> evaluateLines(String script) {
         List<?> lines = Objects.requireNonNull((List<?>) page.evaluate(script));
         return lines.stream().map(String::valueOf).toList();
     }

@@ -29,16 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.MARIADB)
 class BucketIT {
-    private static final String CONTENT = "SELECT SHA2(content, 256) FROM shop.t ORDER BY id";
+    private static final String CHECKSUM_QUERY = "SELECT SHA2(content, 256) FROM shop.t ORDER BY id";
 
     @TempDir
     Path directory;
 
-    private final int port = FreePorts.block(1);
+    private final int port = FreePorts.allocate(1);
 
     @Test
-    void aNewClusterRestoresWhatALostOneHasLeftInTheBucket() throws Exception {
-        assertThat(Processes.succeed("rclone", "serve", "s3", "--auth-key=a,b", "--help"))
+    void newClusterRestoresTheBackupOfALostClusterFromTheBucket() throws Exception {
+        assertThat(Processes.tryRun("rclone", "serve", "s3", "--auth-key=a,b", "--help"))
                 .as("rclone 1.65 or newer is on the PATH")
                 .isTrue();
         Path bucket = Files.createDirectories(directory.resolve("s3/bucket"));
@@ -54,7 +54,7 @@ class BucketIT {
                 .start();
         try {
             List<String> rows = fillAndBackUp();
-            try (TestCluster cluster = start()) {
+            try (TestCluster cluster = startCluster()) {
                 BackupClient backups = new BackupClient(cluster.leader().uiPort());
                 JsonNode backup = backups.list().get(0);
                 assertThat(backup.path("file").asText()).endsWith(".sql.gz.gpg");
@@ -62,7 +62,7 @@ class BucketIT {
                 backups.run(BackupClient.path(backup) + "/restore", "");
                 try (Connection connection = cluster.leader().connect("");
                         Statement statement = connection.createStatement()) {
-                    assertThat(Engines.column(statement, CONTENT)).isEqualTo(rows);
+                    assertThat(Engines.column(statement, CHECKSUM_QUERY)).isEqualTo(rows);
                 }
                 assertThat(bucket.resolve("prefix/" + backup.path("file").asText()))
                         .exists();
@@ -76,9 +76,9 @@ class BucketIT {
     }
 
     private List<String> fillAndBackUp() throws Exception {
-        try (TestCluster cluster = start()) {
+        try (TestCluster cluster = startCluster()) {
             BackupClient backups = new BackupClient(cluster.leader().uiPort());
-            Poll.until("the bucket answers", BackupClient.LIMIT, () -> backups.api()
+            Poll.until("the bucket answers", BackupClient.TIMEOUT, () -> backups.api()
                     .get("/v1/backups")
                     .json()
                     .path("warnings")
@@ -88,7 +88,7 @@ class BucketIT {
                     .truncatedTo(ChronoUnit.MINUTES)
                     .toString();
             backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + later + "','verify':false}");
-            Poll.until("the first backup is made at once", BackupClient.LIMIT, () -> backups.list()
+            Poll.until("the first backup is made at once", BackupClient.TIMEOUT, () -> backups.list()
                     .toString()
                     .contains("s3://bucket/prefix/"));
             try (Connection connection = cluster.leader().connect("");
@@ -102,14 +102,14 @@ class BucketIT {
                 backups.api().send("PUT", "/v1/backups/schedule", "{'keep':1}");
                 Poll.until(
                         "the older backup is deleted",
-                        BackupClient.LIMIT,
+                        BackupClient.TIMEOUT,
                         () -> backups.list().size() == 1);
-                return Engines.column(statement, CONTENT);
+                return Engines.column(statement, CHECKSUM_QUERY);
             }
         }
     }
 
-    private TestCluster start() throws IOException {
+    private TestCluster startCluster() throws IOException {
         return TestCluster.builder()
                 .nodes(1)
                 .set(Setting.BACKUP_KEY, "a long passphrase")

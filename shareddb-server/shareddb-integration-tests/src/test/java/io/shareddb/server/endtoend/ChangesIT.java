@@ -29,31 +29,31 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the change stream and binlog readers. Each step builds on the history of the previous steps. */
 @SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Readers start at the first transaction.
 class ChangesIT {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path directory;
 
     @Test
     void readersGetEachChangeOnceFromAnyNode(TestCluster cluster) throws Exception {
-        Path template = ExternalServer.template(EngineUnderTest.binaries(), directory.resolve("template"));
+        Path template = ExternalServer.createTemplate(EngineUnderTest.binaries(), directory.resolve("template"));
         List<String> options = EngineUnderTest.isMySql()
                 ? List.of("--server-id=7", "--gtid-mode=ON", "--enforce-gtid-consistency=ON")
                 : List.of("--server-id=7");
         try (ExternalServer replica = new ExternalServer(
-                EngineUnderTest.binaries(), template, directory.resolve("replica"), FreePorts.block(1), options)) {
+                EngineUnderTest.binaries(), template, directory.resolve("replica"), FreePorts.allocate(1), options)) {
             replica.start();
 
             Steps steps = new Steps(cluster, replica, EngineUnderTest.isMySql());
             steps.prepare();
-            steps.rowsComeWithNamesTypesAndNewSchemas();
-            steps.signsAndCharacterSetsBelongToTheirColumns();
-            steps.onlyTheFirstOfTwoPhasesIsPrepared();
-            steps.rowsThatWereRolledBackAreLeftOut();
+            steps.rowsIncludeColumnNamesTypesAndSchemaChanges();
+            steps.signednessAndCharacterSetsMatchTheirColumns();
+            steps.onlyXaPrepareIsMarkedAsPrepared();
+            steps.rolledBackRowsAreOmitted();
             steps.secretsStayInTheCluster();
             steps.positionsSurviveAChangeOfLeaderAndNode();
-            steps.readersAreToldThatTheBinlogHasTheChangesOfAllNodes();
-            steps.wrongRequestsAreRefused();
+            steps.logSlaveUpdatesIsReportedAsOn();
+            steps.invalidRequestsAreRefused();
             steps.hugeRowsReachReplicasAndAreReportedOverHttp();
             steps.readerThatLosesItsPrivilegeIsDisconnected();
         }
@@ -72,7 +72,7 @@ class ChangesIT {
             replicateFrom(cluster.follower().index());
         }
 
-        void rowsComeWithNamesTypesAndNewSchemas() throws Exception {
+        void rowsIncludeColumnNamesTypesAndSchemaChanges() throws Exception {
             long from = nextSeq();
             execute(
                     "BEGIN",
@@ -95,7 +95,7 @@ class ChangesIT {
                     .hasToString("{\"id\":1,\"price\":null,\"raw\":{\"base64\":\"YQ==\"}}");
         }
 
-        void signsAndCharacterSetsBelongToTheirColumns() throws Exception {
+        void signednessAndCharacterSetsMatchTheirColumns() throws Exception {
             execute("CREATE TABLE shop.kinds (y YEAR, u INT UNSIGNED, i INT, g POINT, /*!90000 v VECTOR(1), */"
                     + " l TEXT CHARSET latin1, w VARCHAR(1) CHARSET utf16, e ENUM('é') CHARSET latin1)");
             long from = nextSeq();
@@ -106,7 +106,7 @@ class ChangesIT {
                     .containsExactly("2026", "4000000000", "-1", "ä", "ö", "é");
         }
 
-        void onlyTheFirstOfTwoPhasesIsPrepared() throws Exception {
+        void onlyXaPrepareIsMarkedAsPrepared() throws Exception {
             long from = nextSeq();
             String insert = "INSERT INTO shop.kinds (i) VALUES (1)";
             execute("XA START 'a'", insert, "XA END 'a'", "XA COMMIT 'a' ONE PHASE");
@@ -117,7 +117,7 @@ class ChangesIT {
                     .containsExactly(false, true, false);
         }
 
-        void rowsThatWereRolledBackAreLeftOut() throws Exception {
+        void rolledBackRowsAreOmitted() throws Exception {
             execute("CREATE TABLE shop.plain (i INT) ENGINE=MyISAM");
             long from = nextSeq();
             String insert = "INSERT INTO shop.kinds (i) VALUES ";
@@ -173,11 +173,11 @@ class ChangesIT {
                     "CREATE TRIGGER shop.copy AFTER INSERT ON shop.other FOR EACH ROW INSERT INTO mysql.hidden VALUES (NEW.id * 1111)",
                     "INSERT INTO shop.other VALUES (2), (3)",
                     "INSERT INTO shop.t (id) VALUES (1)");
-            assertThat(reader("cdc").at("", 4).read())
+            assertThat(reader("cdc").atPosition("", 4).read())
                     .contains("row 2", "row 3")
                     .doesNotContain("mysql.hidden", "row 2222")
                     .noneMatch(line -> line.contains("IDENTIFIED") || line.contains("shareddb"));
-            assertThat(reader("root").at("", 4).read())
+            assertThat(reader("root").atPosition("", 4).read())
                     .anyMatch(line -> line.contains("IDENTIFIED"))
                     .noneMatch(line -> line.contains("shareddb"));
             assertThat(changes("from=1").toString()).doesNotContain("IDENTIFIED", "shareddb", "\"hidden\"");
@@ -185,43 +185,45 @@ class ChangesIT {
         }
 
         void positionsSurviveAChangeOfLeaderAndNode() throws Exception {
-            int former = cluster.leader().index();
+            int formerLeader = cluster.leader().index();
             BinlogReader byFile = new BinlogReader(cluster.follower().mysqlPort(), "cdc");
             // // The reader starts at the position that SHOW MASTER STATUS reports.
-            assertThat(byFile.rows()).isEmpty();
+            assertThat(byFile.readRows()).isEmpty();
             execute("INSERT INTO shop.t (id) VALUES (10)");
             byFile = reader("cdc")
-                    .at(byFile.client().getBinlogFilename(), byFile.client().getBinlogPosition());
-            assertThat(byFile.rows()).containsExactly("row 10");
-            BinlogReader byGtid = reader("cdc").after("");
-            assertThat(byGtid.rows()).endsWith("row 10");
-            long last = nextSeq() - 1;
+                    .atPosition(
+                            byFile.client().getBinlogFilename(), byFile.client().getBinlogPosition());
+            assertThat(byFile.readRows()).containsExactly("row 10");
+            BinlogReader byGtid = reader("cdc").afterGtids("");
+            assertThat(byGtid.readRows()).endsWith("row 10");
+            long lastSeq = nextSeq() - 1;
 
-            try (Stream<String> live = insertEvents(former, last)) {
+            try (Stream<String> live = insertEvents(formerLeader, lastSeq)) {
                 execute("INSERT INTO shop.t (id) VALUES (11)");
                 assertThat(api().send("POST", "/v1/cluster/switchover", "{}").status())
                         .isBetween(200, 202);
-                Poll.until("another node leads", LIMIT, () -> cluster.leader().index() != former);
+                Poll.until("another node leads", TIMEOUT, () -> cluster.leader().index() != formerLeader);
                 execute("INSERT INTO shop.t (id) VALUES (12)");
                 assertThat(live.limit(2).toList()).containsExactly("11", "12");
             }
-            try (Stream<String> resumed = insertEvents(cluster.leader().index(), last)) {
+            try (Stream<String> resumed = insertEvents(cluster.leader().index(), lastSeq)) {
                 assertThat(resumed.limit(2).toList()).containsExactly("11", "12");
             }
-            assertThat(reader("cdc").after(byGtid.client().getGtidSet()).rows()).containsExactly("row 11", "row 12");
+            assertThat(reader("cdc").afterGtids(byGtid.client().getGtidSet()).readRows())
+                    .containsExactly("row 11", "row 12");
             assertThat(reader("cdc")
-                            .at(
+                            .atPosition(
                                     byFile.client().getBinlogFilename(),
                                     byFile.client().getBinlogPosition())
-                            .rows())
+                            .readRows())
                     .containsExactly("row 11", "row 12");
             awaitReplica("SELECT MAX(id) FROM shop.t", "12");
-            replicateFrom(former);
+            replicateFrom(formerLeader);
             execute("INSERT INTO shop.t (id) VALUES (13)");
             awaitReplica("SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.t", "1,10,11,12,13");
         }
 
-        void readersAreToldThatTheBinlogHasTheChangesOfAllNodes() throws SQLException {
+        void logSlaveUpdatesIsReportedAsOn() throws SQLException {
             try (Connection connection = cluster.follower().connect("");
                     Statement statement = connection.createStatement();
                     ResultSet row = statement.executeQuery("SHOW VARIABLES LIKE 'log_slave_updates'")) {
@@ -230,12 +232,12 @@ class ChangesIT {
             }
         }
 
-        void wrongRequestsAreRefused() throws Exception {
-            assertThatThrownBy(reader("app").at("", 4)::read).hasMessageContaining("REPLICATION SLAVE");
-            assertThatThrownBy(reader("cdc").at("../binlog.000001", 4)::read)
+        void invalidRequestsAreRefused() throws Exception {
+            assertThatThrownBy(reader("app").atPosition("", 4)::read).hasMessageContaining("REPLICATION SLAVE");
+            assertThatThrownBy(reader("cdc").atPosition("../binlog.000001", 4)::read)
                     .hasMessageContaining("unknown binlog file");
-            assertThatThrownBy(reader("cdc").at("shareddb.0", 4)::read).hasMessageContaining("needs earlier");
-            assertThatThrownBy(reader("cdc").at("shareddb.1", 5)::read).hasMessageContaining("no event begins");
+            assertThatThrownBy(reader("cdc").atPosition("shareddb.0", 4)::read).hasMessageContaining("needs earlier");
+            assertThatThrownBy(reader("cdc").atPosition("shareddb.1", 5)::read).hasMessageContaining("no event begins");
             assertThat(api().get("/v1/changes?tables=shareddb.tokens").status()).isEqualTo(400);
         }
 
@@ -255,9 +257,10 @@ class ChangesIT {
         void readerThatLosesItsPrivilegeIsDisconnected() throws Exception {
             String dumps =
                     "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'cdc' AND COMMAND = 'Binlog Dump'";
-            Poll.until("the replica reads", LIMIT, () -> value(dumps).equals("1"));
+            Poll.until("the replica reads", TIMEOUT, () -> queryValue(dumps).equals("1"));
             execute("REVOKE REPLICATION SLAVE ON *.* FROM cdc");
-            Poll.until("the replica is disconnected", LIMIT, () -> value(dumps).equals("0"));
+            Poll.until("the replica is disconnected", TIMEOUT, () -> queryValue(dumps)
+                    .equals("0"));
         }
 
         private void replicateFrom(int node) throws SQLException {
@@ -282,13 +285,13 @@ class ChangesIT {
             try (Connection connection = replica.connect();
                     Statement statement = connection.createStatement()) {
                 Poll.until(
-                        () -> query + " is " + expected + " on the replica: " + errors(statement),
-                        LIMIT,
+                        () -> query + " is " + expected + " on the replica: " + replicationErrors(statement),
+                        TIMEOUT,
                         () -> Engines.column(statement, query).equals(List.of(expected)));
             }
         }
 
-        private static String errors(Statement replica) {
+        private static String replicationErrors(Statement replica) {
             try (ResultSet status = replica.executeQuery("SHOW REPLICA STATUS")) {
                 return status.next() ? status.getString("Last_IO_Error") + status.getString("Last_SQL_Error") : "";
             } catch (SQLException e) {
@@ -297,14 +300,14 @@ class ChangesIT {
         }
 
         /**
-         * Returns the ids of the rows that are inserted after transaction {@code last}, read from server-sent events.
+         * Returns the ids of the rows that are inserted after transaction {@code lastSeq}, read from server-sent events.
          */
-        private Stream<String> insertEvents(int node, long last) throws Exception {
+        private Stream<String> insertEvents(int node, long lastSeq) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(
                             URI.create(cluster.node(node).url() + "/v1/changes?from=1"))
                     .header("Authorization", ApiClient.AUTHORIZATION)
                     .header("Accept", "text/event-stream")
-                    .header("Last-Event-ID", String.valueOf(last))
+                    .header("Last-Event-ID", String.valueOf(lastSeq))
                     .build();
             return HttpClient.newHttpClient()
                     .send(request, HttpResponse.BodyHandlers.ofLines())
@@ -316,9 +319,9 @@ class ChangesIT {
         }
 
         private List<JsonNode> changes(String query) throws Exception {
-            ApiClient.Answer answer = api().get("/v1/changes?" + query);
-            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-            return answer.text()
+            ApiClient.Response response = api().get("/v1/changes?" + query);
+            assertThat(response.status()).as(response.text()).isEqualTo(200);
+            return response.text()
                     .lines()
                     .map(Steps::json)
                     .filter(record -> !record.path("type").asText().equals("position"))
@@ -326,7 +329,7 @@ class ChangesIT {
         }
 
         private static JsonNode json(String line) {
-            return new ApiClient.Answer(200, line).json();
+            return new ApiClient.Response(200, line).json();
         }
 
         private ApiClient api() {
@@ -338,10 +341,10 @@ class ChangesIT {
         }
 
         private long nextSeq() throws SQLException {
-            return Long.parseLong(value("SELECT @@shareddb_seq")) + 1;
+            return Long.parseLong(queryValue("SELECT @@shareddb_seq")) + 1;
         }
 
-        private String value(String query) throws SQLException {
+        private String queryValue(String query) throws SQLException {
             try (Connection connection = cluster.leader().connect("");
                     Statement statement = connection.createStatement()) {
                 return Engines.column(statement, query).get(0);

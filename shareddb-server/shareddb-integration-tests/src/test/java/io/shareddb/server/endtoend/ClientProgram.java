@@ -18,7 +18,7 @@ final class ClientProgram {
     static Outcome run(TestCluster cluster, int node, Path sql) throws IOException, InterruptedException {
         Path output = Files.createTempFile("mariadb", ".out");
         Process process = new ProcessBuilder(
-                        program().toString(),
+                        executable().toString(),
                         "--no-defaults",
                         "--host=127.0.0.1",
                         "--port=" + cluster.node(node).mysqlPort(),
@@ -39,7 +39,7 @@ final class ClientProgram {
     }
 
     /** Returns the path of the client that ships with the packaged engine. */
-    private static Path program() {
+    private static Path executable() {
         return EngineUnderTest.packaged().server().resolveSibling("mariadb");
     }
 }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ClusterApiIT {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -48,9 +48,9 @@ class ClusterApiIT {
         cluster = shared;
     }
 
-    private record Answer(int status, JsonNode body) {}
+    private record Response(int status, JsonNode body) {}
 
-    private static Answer ask(int node, String method, String path, String body) throws Exception {
+    private static Response send(int node, String method, String path, String body) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(uri(node, path))
                 .timeout(Duration.ofSeconds(10))
                 .header("Content-Type", "application/json")
@@ -60,8 +60,8 @@ class ClusterApiIT {
                                 ? HttpRequest.BodyPublishers.noBody()
                                 : HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> answer = ApiContract.sendLocally(HTTP, request);
-        return new Answer(answer.statusCode(), JSON.readTree(answer.body()));
+        HttpResponse<String> response = ApiContract.sendLocally(HTTP, request);
+        return new Response(response.statusCode(), JSON.readTree(response.body()));
     }
 
     private static URI uri(int node, String path) {
@@ -69,17 +69,18 @@ class ClusterApiIT {
     }
 
     private static JsonNode get(int node, String path) throws Exception {
-        Answer answer = ask(node, "GET", path, "");
-        assertThat(answer.status()).as(path + ": " + answer.body()).isEqualTo(200);
-        return answer.body();
+        Response response = send(node, "GET", path, "");
+        assertThat(response.status()).as(path + ": " + response.body()).isEqualTo(200);
+        return response.body();
     }
 
     /** Waits until the operation finishes, and returns it as {@code node} reports it. */
-    private static JsonNode ended(int node, Answer started) {
+    private static JsonNode awaitCompletion(int node, Response started) {
         assertThat(started.status()).as(started.body().toString()).isEqualTo(202);
         String id = started.body().path("operation").path("id").asText();
-        return Poll.value(() -> "operation " + id + " ends", LIMIT, () -> Optional.of(get(node, "/v1/operations/" + id))
-                .filter(operation -> !operation.path("state").asText().equals("running")));
+        return Poll.value(
+                () -> "operation " + id + " ends", TIMEOUT, () -> Optional.of(get(node, "/v1/operations/" + id))
+                        .filter(operation -> !operation.path("state").asText().equals("running")));
     }
 
     private static List<String> texts(JsonNode items) {
@@ -89,11 +90,11 @@ class ClusterApiIT {
     }
 
     /** Collects the server-sent events of a node until it is closed. */
-    private static final class Listener implements AutoCloseable {
+    private static final class EventCollector implements AutoCloseable {
         final List<String> lines = Collections.synchronizedList(new ArrayList<>());
         private final Stream<String> body;
 
-        Listener(int node, String lastEventId) throws Exception {
+        EventCollector(int node, String lastEventId) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(uri(node, "/v1/events"))
                     .header("Accept", "text/event-stream")
                     .header("Last-Event-ID", lastEventId)
@@ -104,7 +105,7 @@ class ClusterApiIT {
         }
 
         void await(String text) {
-            Poll.until(() -> text + " is told; " + lines, LIMIT, () -> List.copyOf(lines).stream()
+            Poll.until(() -> text + " is told; " + lines, TIMEOUT, () -> List.copyOf(lines).stream()
                     .anyMatch(line -> line.contains(text)));
         }
 
@@ -114,44 +115,49 @@ class ClusterApiIT {
         }
     }
 
-    private static String name(int node) {
+    private static String nodeName(int node) {
         return "node" + (node + 1);
     }
 
     @Test
-    void switchoverIsSeenAtEveryNodeWithItsReason() throws Exception {
+    void everyNodeReportsASwitchoverWithItsReason() throws Exception {
         cluster.awaitHealthy();
         int leader = cluster.leader().index();
-        int to = (leader + 1) % cluster.nodes().size();
+        int successor = (leader + 1) % cluster.nodes().size();
         int third = (leader + 2) % cluster.nodes().size();
-        String body = "{\"to\":\"" + name(to) + "\"}";
-        Poll.until("the preview allows it", LIMIT, () -> ask(third, "POST", "/v1/cluster/switchover?dryRun=true", body)
-                .body()
-                .path("allowed")
-                .asBoolean()); // // A node learns of its peers' recovery with a short delay.
-        assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(name(leader));
+        String body = "{\"to\":\"" + nodeName(successor) + "\"}";
+        Poll.until(
+                "the preview allows it", TIMEOUT, () -> send(third, "POST", "/v1/cluster/switchover?dryRun=true", body)
+                        .body()
+                        .path("allowed")
+                        .asBoolean()); // // A node learns of its peers' recovery with a short delay.
+        assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(nodeName(leader));
 
-        try (Listener listener = new Listener(leader, "")) {
+        try (EventCollector listener = new EventCollector(leader, "")) {
             listener.await("event:status");
-            String once = "/v1/cluster/switchover?Idempotency-Key=once";
-            Answer started = ask(third, "POST", once, body);
-            assertThat(ended(leader, started).path("result").path("leader").asText())
-                    .isEqualTo(name(to));
-            assertThat(ask(third, "POST", once, body).body().at("/operation/id"))
+            String idempotentPath = "/v1/cluster/switchover?Idempotency-Key=once";
+            Response started = send(third, "POST", idempotentPath, body);
+            assertThat(awaitCompletion(leader, started)
+                            .path("result")
+                            .path("leader")
+                            .asText())
+                    .isEqualTo(nodeName(successor));
+            assertThat(send(third, "POST", idempotentPath, body).body().at("/operation/id"))
                     .isEqualTo(started.body().at("/operation/id"));
-            assertThat(ask(third, "POST", once, body.replace("}", ",\"force\":true}"))
+            assertThat(send(third, "POST", idempotentPath, body.replace("}", ",\"force\":true}"))
                             .status())
                     .as("another request with the same key")
                     .isEqualTo(422);
             listener.await("\"kind\":\"switchover\"");
-            listener.await(name(to) + " became the leader (switchover from " + name(leader) + ")");
+            listener.await(nodeName(successor) + " became the leader (switchover from " + nodeName(leader) + ")");
         }
         for (TestNode node : cluster.nodes()) {
-            JsonNode event = Poll.value(() -> "the event is at each node", LIMIT, () -> Optional.of(
+            JsonNode event = Poll.value(() -> "the event is at each node", TIMEOUT, () -> Optional.of(
                             get(node.index(), "/v1/events?kind=leader")
                                     .path("items")
                                     .path(0))
-                    .filter(newest -> newest.path("text").asText().startsWith(name(to) + " became the leader")));
+                    .filter(newest ->
+                            newest.path("text").asText().startsWith(nodeName(successor) + " became the leader")));
             assertThat(event.path("votes")).as(event.toString()).hasSize(3).allSatisfy(vote -> assertThat(
                             vote.path("seq").asText())
                     .matches("[0-9]+"));
@@ -161,17 +167,17 @@ class ClusterApiIT {
     }
 
     @Test
-    void drainedNodeComesBack() throws Exception {
+    void drainedNodeCanBeResumed() throws Exception {
         cluster.awaitHealthy();
         int leader = cluster.leader().index();
-        int asked = cluster.follower().index();
-        assertThat(ended(asked, ask(asked, "POST", "/v1/nodes/" + name(leader) + "/drain", ""))
+        int apiNode = cluster.follower().index();
+        assertThat(awaitCompletion(apiNode, send(apiNode, "POST", "/v1/nodes/" + nodeName(leader) + "/drain", ""))
                         .path("state")
                         .asText())
                 .isEqualTo("done");
-        assertThat(get(asked, "/v1/cluster").path("health").path("sentence").asText())
-                .contains(name(leader) + " is drained");
-        assertThat(ask(asked, "POST", "/v1/nodes/" + name(leader) + "/resume", "")
+        assertThat(get(apiNode, "/v1/cluster").path("health").path("sentence").asText())
+                .contains(nodeName(leader) + " is drained");
+        assertThat(send(apiNode, "POST", "/v1/nodes/" + nodeName(leader) + "/resume", "")
                         .body()
                         .path("state")
                         .asText())
@@ -179,24 +185,25 @@ class ClusterApiIT {
     }
 
     @Test
-    void settingCountsOnAllNodesAtOnce() throws Exception {
-        int asked = cluster.follower().index();
-        Answer changed = ask(asked, "PATCH", "/v1/settings", "{\"MAX_CONNECTIONS_PER_ADDRESS\": 1}");
+    void settingTakesEffectOnAllNodesImmediately() throws Exception {
+        int apiNode = cluster.follower().index();
+        Response changed = send(apiNode, "PATCH", "/v1/settings", "{\"MAX_CONNECTIONS_PER_ADDRESS\": 1}");
         assertThat(changed.status()).as(changed.body().toString()).isEqualTo(200);
         assertThat(changed.body().path("missing")).isEmpty();
         for (TestNode node : cluster.nodes()) {
-            try (Connection first = firstConnection(node.index())) {
+            try (Connection first = connectWithRetry(node.index())) {
                 assertThat(first.isValid(1)).isTrue();
                 assertThatThrownBy(() -> node.connect("").close()).isInstanceOf(SQLException.class);
             }
         }
-        ask(asked, "PATCH", "/v1/settings", "{\"MAX_CONNECTIONS_PER_ADDRESS\": null}");
-        assertThat(ask(asked, "PATCH", "/v1/settings", "{\"CLIENT_PORT\": 1}").status())
+        send(apiNode, "PATCH", "/v1/settings", "{\"MAX_CONNECTIONS_PER_ADDRESS\": null}");
+        assertThat(send(apiNode, "PATCH", "/v1/settings", "{\"CLIENT_PORT\": 1}")
+                        .status())
                 .isEqualTo(409);
-        for (JsonNode group : get(asked, "/v1/settings").path("groups")) {
+        for (JsonNode group : get(apiNode, "/v1/settings").path("groups")) {
             for (JsonNode setting : group.path("settings")) {
-                boolean own = setting.path("name").asText().equals("NODE_NAME");
-                assertThat(!own || setting.path("nodes").size() == 2)
+                boolean perNode = setting.path("name").asText().equals("NODE_NAME");
+                assertThat(!perNode || setting.path("nodes").size() == 2)
                         .as(setting.toString())
                         .isTrue();
             }
@@ -204,8 +211,8 @@ class ClusterApiIT {
     }
 
     /** Connects with retries, because sessions of earlier tests may still be closing. */
-    private static Connection firstConnection(int node) {
-        return Poll.value(() -> "there is room for one connection", LIMIT, () -> {
+    private static Connection connectWithRetry(int node) {
+        return Poll.value(() -> "there is room for one connection", TIMEOUT, () -> {
             try {
                 return Optional.of(cluster.node(node).connect(""));
             } catch (SQLException e) {
@@ -217,9 +224,9 @@ class ClusterApiIT {
     @Test
     @ExpectedLog("was removed from the cluster")
     void addedNodeJoinsAndLeavesAgain() throws Exception {
-        int asked = cluster.follower().index();
-        String unused = "127.0.0.1:" + FreePorts.block(1);
-        assertThat(ask(asked, "POST", "/v1/nodes", "{\"address\":\"" + unused + "\"}")
+        int apiNode = cluster.follower().index();
+        String unused = "127.0.0.1:" + FreePorts.allocate(1);
+        assertThat(send(apiNode, "POST", "/v1/nodes", "{\"address\":\"" + unused + "\"}")
                         .status())
                 .isEqualTo(409);
         TestNode fourth = cluster.addNode()
@@ -228,12 +235,13 @@ class ClusterApiIT {
                 .set(Setting.NODE_KIND, "witness")
                 .start();
         String body = "{\"address\":\"127.0.0.1:" + fourth.apiPort() + "\"}";
-        Answer started =
-                Poll.value(() -> "it can be added", LIMIT, () -> Optional.of(ask(asked, "POST", "/v1/nodes", body))
-                        .filter(answer -> answer.status() == 202));
-        assertThat(ended(asked, started).path("result").path("node").asText()).isEqualTo("node4");
-        Answer removed = ask(asked, "DELETE", "/v1/nodes/node4", "");
-        assertThat(ended(asked, removed).path("state").asText()).isEqualTo("done");
+        Response started =
+                Poll.value(() -> "it can be added", TIMEOUT, () -> Optional.of(send(apiNode, "POST", "/v1/nodes", body))
+                        .filter(response -> response.status() == 202));
+        assertThat(awaitCompletion(apiNode, started).path("result").path("node").asText())
+                .isEqualTo("node4");
+        Response removed = send(apiNode, "DELETE", "/v1/nodes/node4", "");
+        assertThat(awaitCompletion(apiNode, removed).path("state").asText()).isEqualTo("done");
     }
 
     @Test
@@ -241,50 +249,50 @@ class ClusterApiIT {
         cluster.awaitHealthy();
         int node = cluster.follower().index();
         int leader = cluster.leader().index();
-        assertThat(ask(node, "POST", "/v1/nodes/" + name(leader) + "/reseed", "")
+        assertThat(send(node, "POST", "/v1/nodes/" + nodeName(leader) + "/reseed", "")
                         .status())
                 .isEqualTo(409);
-        Answer started = ask(leader, "POST", "/v1/nodes/" + name(node) + "/reseed", "");
-        assertThat(ended(leader, started).path("state").asText()).isEqualTo("done");
-        Poll.until("it is in the history", LIMIT, () -> texts(
+        Response started = send(leader, "POST", "/v1/nodes/" + nodeName(node) + "/reseed", "");
+        assertThat(awaitCompletion(leader, started).path("state").asText()).isEqualTo("done");
+        Poll.until("it is in the history", TIMEOUT, () -> texts(
                         get(leader, "/v1/events").path("items"))
-                .contains(name(node) + " was reseeded"));
+                .contains(nodeName(node) + " was reseeded"));
     }
 
     @Test
     @Order(Integer.MAX_VALUE) // // Runs last, so that other tests need not wait for the node to restart.
-    void answersWhileANodeIsStoppedAndKnowsTheHistoryAfterARestart() throws Exception {
+    void apiRespondsWhileANodeIsSuspendedAndTheNodeListsMissedEventsAfterARestart() throws Exception {
         cluster.awaitHealthy();
         int stopped = cluster.follower().index();
-        int asked = cluster.leader().index();
+        int apiNode = cluster.leader().index();
         long operator = cluster.node(stopped).operatorPid();
-        Processes.stop(operator);
+        Processes.suspend(operator);
         try {
-            Poll.until("it is missed", LIMIT, () -> get(asked, "/v1/cluster")
+            Poll.until("it is missed", TIMEOUT, () -> get(apiNode, "/v1/cluster")
                     .path("health")
                     .path("sentence")
                     .asText()
-                    .contains(name(stopped) + " is unreachable"));
+                    .contains(nodeName(stopped) + " is unreachable"));
             for (String path : List.of(
                     "/v1/cluster",
                     "/v1/nodes",
-                    "/v1/nodes/" + name(stopped),
+                    "/v1/nodes/" + nodeName(stopped),
                     "/v1/events",
                     "/v1/operations",
                     "/v1/metrics?range=24h")) {
-                get(asked, path); // // The request must complete within ten seconds.
+                get(apiNode, path); // // The request must complete within ten seconds.
             }
-            JsonNode preview = ask(asked, "POST", "/v1/nodes/" + name(stopped) + "/drain?dryRun=true", "")
+            JsonNode preview = send(apiNode, "POST", "/v1/nodes/" + nodeName(stopped) + "/drain?dryRun=true", "")
                     .body();
             assertThat(preview.path("allowed").asBoolean(true)).isFalse();
-            Poll.until("it is in the history", LIMIT, () -> texts(
-                            get(asked, "/v1/events").path("items"))
-                    .contains(name(stopped) + " is unreachable"));
+            Poll.until("it is in the history", TIMEOUT, () -> texts(
+                            get(apiNode, "/v1/events").path("items"))
+                    .contains(nodeName(stopped) + " is unreachable"));
         } finally {
             Processes.kill(operator); // // The supervisor restarts the operator.
         }
-        Poll.until("it is back and knows what happened", LIMIT, () -> texts(
+        Poll.until("it is back and knows what happened", TIMEOUT, () -> texts(
                         get(stopped, "/v1/events").path("items"))
-                .contains(name(stopped) + " is unreachable"));
+                .contains(nodeName(stopped) + " is unreachable"));
     }
 }

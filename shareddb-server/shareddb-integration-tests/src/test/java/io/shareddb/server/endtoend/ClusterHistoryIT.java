@@ -9,8 +9,8 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.server.endtoend.ApiClient.Answer;
-import io.shareddb.server.endtoend.CutCommits.Told;
+import io.shareddb.server.endtoend.ApiClient.Response;
+import io.shareddb.server.endtoend.InterruptedCommits.ReportedOutcome;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ClusterHistoryIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final Told ROLLED_BACK = new Told("rolled back", "");
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final ReportedOutcome ROLLED_BACK = new ReportedOutcome("rolled back", "");
 
     private static TestCluster cluster;
     private final Random random = new Random(Seed.of(1));
@@ -51,7 +51,7 @@ class ClusterHistoryIT {
 
         try (Connection connection = cluster.node(0).connect("");
                 Statement statement = connection.createStatement()) {
-            run(
+            executeAll(
                     statement,
                     "CREATE DATABASE shop",
                     "CREATE TABLE shop.payments (id INT PRIMARY KEY)",
@@ -69,9 +69,9 @@ class ClusterHistoryIT {
     @Test
     @Order(Integer.MAX_VALUE) // // Runs last, because it kills nodes.
     @Tag(Tags.RANDOM)
-    void outcomeOfACutCommitIsRightAlsoAcrossChangesOfLeader() throws Exception {
+    void outcomeOfAnInterruptedCommitIsCorrectAcrossLeaderChanges() throws Exception {
         int cuts = Depth.rounds("shareddb.cuts", 200, 10_000);
-        new CutCommits(cluster).run(cuts, Math.max(1, cuts / 1000), number -> {
+        new InterruptedCommits(cluster).run(cuts, Math.max(1, cuts / 1000), number -> {
             cluster.awaitReady();
             TestNode leader = cluster.leader();
             switch (number % 3) {
@@ -85,10 +85,10 @@ class ClusterHistoryIT {
     @Test
     void transactionThatWasReportedAsRolledBackCannotCommit() throws Exception {
         for (int node : List.of(cluster.leader().index(), cluster.follower().index())) {
-            try (Connection connection = asClerk(node, "");
+            try (Connection connection = connectAsClerk(node, "");
                     Statement statement = connection.createStatement()) {
-                run(statement, "BEGIN", "INSERT INTO payments VALUES (-1)");
-                assertThat(outcome(CutCommits.token(statement))).isEqualTo(ROLLED_BACK);
+                executeAll(statement, "BEGIN", "INSERT INTO payments VALUES (-1)");
+                assertThat(outcome(InterruptedCommits.token(statement))).isEqualTo(ROLLED_BACK);
                 assertThatThrownBy(() -> statement.execute("COMMIT")).hasMessageContaining("rolled back");
                 assertThat(Engines.column(statement, "SELECT id FROM payments WHERE id = -1"))
                         .isEmpty();
@@ -97,13 +97,18 @@ class ClusterHistoryIT {
     }
 
     @Test
-    void tokenNamesOneTransactionThatOnlyCommitCanCommit() throws Exception {
-        try (Connection connection = asClerk(cluster.follower().index(), "&allowMultiQueries=true");
+    void tokenIdentifiesOneTransactionThatRequiresAnExplicitCommit() throws Exception {
+        try (Connection connection = connectAsClerk(cluster.follower().index(), "&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
-            assertThatThrownBy(() -> CutCommits.token(statement)).hasMessageContaining("no transaction is open");
-            run(statement, "SET sql_mode = 'ANSI_QUOTES'", "BEGIN", "SAVEPOINT early");
-            String kept = CutCommits.token(statement);
-            run(statement, "INSERT INTO payments VALUES (-2)", "ROLLBACK TO early", "INSERT INTO payments VALUES (-3)");
+            assertThatThrownBy(() -> InterruptedCommits.token(statement))
+                    .hasMessageContaining("no transaction is open");
+            executeAll(statement, "SET sql_mode = 'ANSI_QUOTES'", "BEGIN", "SAVEPOINT early");
+            String committedToken = InterruptedCommits.token(statement);
+            executeAll(
+                    statement,
+                    "INSERT INTO payments VALUES (-2)",
+                    "ROLLBACK TO early",
+                    "INSERT INTO payments VALUES (-3)");
             for (String sql : List.of(
                     "BEGIN",
                     "SET @@session.autocommit = 1",
@@ -114,48 +119,49 @@ class ClusterHistoryIT {
                 assertThatThrownBy(() -> statement.execute(sql), "%s", sql).hasMessageContaining("has a commit token");
             }
             assertThatThrownBy(() -> statement.execute("COMMIT nonsense")).hasMessageContaining("syntax");
-            assertThat(CutCommits.token(statement)).isEqualTo(kept);
-            run(statement, "COMMIT AND CHAIN", "INSERT INTO payments VALUES (-4)");
-            String dropped = CutCommits.token(statement);
-            run(statement, "ROLLBACK", "BEGIN", "INSERT INTO payments VALUES (-5)", "COMMIT");
+            assertThat(InterruptedCommits.token(statement)).isEqualTo(committedToken);
+            executeAll(statement, "COMMIT AND CHAIN", "INSERT INTO payments VALUES (-4)");
+            String rolledBackToken = InterruptedCommits.token(statement);
+            executeAll(statement, "ROLLBACK", "BEGIN", "INSERT INTO payments VALUES (-5)", "COMMIT");
 
-            JsonNode shown = transaction(outcome(kept).seq());
-            assertThat(shown.at("/changes/0/key").asText()).isEqualTo("-3");
-            assertThat(shown.path("statement").isNull()).isTrue();
-            assertThat(outcome(dropped)).isEqualTo(ROLLED_BACK);
-            assertThat(outcome(kept.replaceFirst("[0-9a-f]{32}", "0".repeat(32)))
+            JsonNode details = awaitTransaction(outcome(committedToken).seq());
+            assertThat(details.at("/changes/0/key").asText()).isEqualTo("-3");
+            assertThat(details.path("statement").isNull()).isTrue();
+            assertThat(outcome(rolledBackToken)).isEqualTo(ROLLED_BACK);
+            assertThat(outcome(committedToken.replaceFirst("[0-9a-f]{32}", "0".repeat(32)))
                             .outcome())
                     .isEqualTo("unknown");
-            assertThat(outcome("9" + kept).outcome()).isEqualTo("unknown");
+            assertThat(outcome("9" + committedToken).outcome()).isEqualTo("unknown");
             assertThatThrownBy(() -> statement.execute("SHOW SHAREDDB OUTCOME 'x'"))
                     .hasMessageContaining("Incorrect arguments");
         }
     }
 
     @Test
-    void historyOfARowSaysWhoChangedItAlsoAcrossAlterTable() throws Exception {
+    void rowHistoryShowsTheAccountOfEachChangeAcrossAlterTable() throws Exception {
         try (Connection first = cluster.leader().connect("shop");
                 Statement root = first.createStatement();
-                Connection second = asClerk(cluster.follower().index(), "&connectionAttributes=program_name:till");
+                Connection second =
+                        connectAsClerk(cluster.follower().index(), "&connectionAttributes=program_name:till");
                 Statement clerk = second.createStatement()) {
-            run(
+            executeAll(
                     root,
                     "CREATE TABLE stock (shelf CHAR(2), id INT, amount INT, PRIMARY KEY (shelf, id))",
                     "INSERT INTO stock VALUES ('a', 1, 10), ('a', 2, 20)",
                     "ALTER TABLE stock ADD password TEXT FIRST");
-            run(clerk, "BEGIN", "UPDATE stock SET amount = 0", "ROLLBACK");
+            executeAll(clerk, "BEGIN", "UPDATE stock SET amount = 0", "ROLLBACK");
             String seq = commit(clerk, List.of("UPDATE stock SET amount = 11, password = 'hidden' WHERE id = 1"));
-            transaction(commit(root, List.of("DELETE FROM stock WHERE id = 2")));
+            awaitTransaction(commit(root, List.of("DELETE FROM stock WHERE id = 2")));
 
-            List<JsonNode> row = list("table=shop.stock&key=a,1");
+            List<JsonNode> row = listTransactions("table=shop.stock&key=a,1");
             assertThat(row)
                     .map(item -> item.at("/origin/account").asText() + item.findValues("after"))
                     .containsExactly("clerk[[\"hidden\",\"a\",1,11]]", "root[[\"a\",1,10]]");
-            assertThat(list("table=shop.stock&account=clerk"))
+            assertThat(listTransactions("table=shop.stock&account=clerk"))
                     .map(item -> item.path("seq").asText())
                     .containsExactly(seq);
-            assertThat(list("account=nobody")).isEmpty();
-            JsonNode origin = transaction(seq).path("origin");
+            assertThat(listTransactions("account=nobody")).isEmpty();
+            JsonNode origin = awaitTransaction(seq).path("origin");
             assertThat(origin.path("address").asText()).isEqualTo("127.0.0.1");
             assertThat(origin.path("program").asText()).isEqualTo("till");
             assertThat(origin.path("statements"))
@@ -171,10 +177,10 @@ class ClusterHistoryIT {
                 Statement actual = first.createStatement();
                 Connection second = cluster.leader().connect("");
                 Statement expected = second.createStatement()) {
-            run(actual, "CREATE DATABASE actual", "USE actual");
-            run(expected, "CREATE DATABASE expected", "USE expected");
-            RandomTransactions.create(actual);
-            RandomTransactions.create(expected);
+            executeAll(actual, "CREATE DATABASE actual", "USE actual");
+            executeAll(expected, "CREATE DATABASE expected", "USE expected");
+            RandomTransactions.createTables(actual);
+            RandomTransactions.createTables(expected);
             RandomTransactions transactions = new RandomTransactions(random);
             for (int round = 0; round < Depth.rounds("shareddb.undos", 10, 200); round++) {
                 int undone = random.nextInt(3);
@@ -203,20 +209,20 @@ class ClusterHistoryIT {
     void undoLosesNoLaterChangeUnlessForced(boolean triggers) throws Exception {
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
-            run(
+            executeAll(
                     statement,
                     "CREATE DATABASE later_" + triggers,
                     "USE later_" + triggers,
                     "CREATE TABLE a (id INT PRIMARY KEY, name CHAR(1))",
                     "CREATE TABLE b (id INT, FOREIGN KEY (id) REFERENCES a (id) ON DELETE CASCADE)");
             if (triggers) {
-                run(statement, "CREATE TRIGGER t BEFORE UPDATE ON a FOR EACH ROW SET NEW.id = OLD.id");
+                executeAll(statement, "CREATE TRIGGER t BEFORE UPDATE ON a FOR EACH ROW SET NEW.id = OLD.id");
             }
-            run(statement, "INSERT INTO a VALUES (1, 'x'), (2, 'x'), (3, 'x')");
+            executeAll(statement, "INSERT INTO a VALUES (1, 'x'), (2, 'x'), (3, 'x')");
             String mistake = commit(statement, List.of("DELETE FROM a WHERE id = 3", "UPDATE a SET name = 'y'"));
-            run(statement, "UPDATE a SET name = 'Y' WHERE id = 1", "DELETE FROM a WHERE id = 2");
+            executeAll(statement, "UPDATE a SET name = 'Y' WHERE id = 1", "DELETE FROM a WHERE id = 2");
             String insert = commit(statement, List.of("INSERT INTO a VALUES (3, 'z')"));
-            run(statement, "INSERT INTO b VALUES (3)");
+            executeAll(statement, "INSERT INTO b VALUES (3)");
 
             assertThat(undo(insert, "refuse", 409)).contains(".a 3");
             assertThat(undo(mistake, "refuse", 409)).contains(".a 1", ".a 2", ".a 3");
@@ -226,33 +232,33 @@ class ClusterHistoryIT {
     }
 
     @Test
-    void undoOfAFormerLeadersRowEventsGetsAGtidOfThePresentLeader() throws Exception {
-        TestNode former = cluster.leader();
+    void undoOfAFormerLeadersRowEventsGetsAGtidOfTheCurrentLeader() throws Exception {
+        TestNode formerLeader = cluster.leader();
         String mistake;
-        try (Connection connection = former.connect("shop");
+        try (Connection connection = formerLeader.connect("shop");
                 Statement statement = connection.createStatement()) {
-            run(
+            executeAll(
                     statement,
                     "CREATE TABLE notes (id INT PRIMARY KEY, text LONGTEXT)",
                     "CREATE TRIGGER shift BEFORE INSERT ON notes FOR EACH ROW SET NEW.id = NEW.id + 1");
             mistake = commit(statement, List.of("INSERT INTO notes VALUES (1, REPEAT('x', 1000000))"));
         }
         cluster.awaitHealthy();
-        Answer moved = api.send("POST", "/v1/cluster/switchover", "{}");
-        Poll.until("another leader after " + moved, LIMIT, () -> cluster.leader() != former);
+        Response switchover = api.send("POST", "/v1/cluster/switchover", "{}");
+        Poll.until("another leader after " + switchover, TIMEOUT, () -> cluster.leader() != formerLeader);
         cluster.awaitHealthy();
 
         undo(mistake, "refuse", 200);
         try (Connection connection = cluster.leader().connect("shop");
                 Statement statement = connection.createStatement()) {
-            transaction(commit(statement, List.of("INSERT INTO notes VALUES (1, '')")));
+            awaitTransaction(commit(statement, List.of("INSERT INTO notes VALUES (1, '')")));
         }
-        List<JsonNode> row = list("table=shop.notes&key=2");
+        List<JsonNode> row = listTransactions("table=shop.notes&key=2");
         List<String> sources = row.stream()
                 .map(item -> item.path("gtid").asText().replaceFirst("[0-9]+$", ""))
                 .toList();
         assertThat(sources.get(1)).isEqualTo(sources.get(0)).isNotEqualTo(sources.get(2));
-        assertThat(row.get(2).at("/origin/node").asText()).isEqualTo(former.name());
+        assertThat(row.get(2).at("/origin/node").asText()).isEqualTo(formerLeader.name());
     }
 
     @Test
@@ -266,23 +272,24 @@ class ClusterHistoryIT {
     }
 
     private String undo(String seq, String onConflict, int status) throws Exception {
-        transaction(seq);
-        Answer answer = api.send("POST", "/v1/transactions/" + seq + "/undo", "{'onConflict': '" + onConflict + "'}");
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        return answer.text();
+        awaitTransaction(seq);
+        Response response =
+                api.send("POST", "/v1/transactions/" + seq + "/undo", "{'onConflict': '" + onConflict + "'}");
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        return response.text();
     }
 
     /** Waits until the follower has the transaction, and returns it. */
-    private JsonNode transaction(String seq) {
-        return Poll.value(() -> "transaction " + seq, LIMIT, () -> Optional.of(api.get("/v1/transactions/" + seq))
-                        .filter(answer -> answer.status() != 404))
+    private JsonNode awaitTransaction(String seq) {
+        return Poll.value(() -> "transaction " + seq, TIMEOUT, () -> Optional.of(api.get("/v1/transactions/" + seq))
+                        .filter(response -> response.status() != 404))
                 .json();
     }
 
-    private List<JsonNode> list(String query) throws Exception {
+    private List<JsonNode> listTransactions(String query) throws Exception {
         List<JsonNode> items = new ArrayList<>();
         for (String before = String.valueOf(Long.MAX_VALUE); !before.isEmpty(); ) {
-            Answer page = api.get("/v1/transactions?" + query + "&before=" + before);
+            Response page = api.get("/v1/transactions?" + query + "&before=" + before);
             assertThat(page.status()).as(page.text()).isEqualTo(200);
             page.json().path("items").forEach(items::add);
             before = page.json().path("before").asText("");
@@ -292,20 +299,20 @@ class ClusterHistoryIT {
 
     /** Commits {@code statements} as one transaction, and returns its sequence number. */
     private String commit(Statement statement, List<String> statements) throws SQLException {
-        run(statement, "BEGIN");
-        run(statement, statements.toArray(String[]::new));
-        String token = CutCommits.token(statement);
-        run(statement, "COMMIT");
-        Told told = outcome(token);
-        assertThat(told.outcome()).isEqualTo("committed");
-        return told.seq();
+        executeAll(statement, "BEGIN");
+        executeAll(statement, statements.toArray(String[]::new));
+        String token = InterruptedCommits.token(statement);
+        executeAll(statement, "COMMIT");
+        ReportedOutcome reported = outcome(token);
+        assertThat(reported.outcome()).isEqualTo("committed");
+        return reported.seq();
     }
 
-    private Told outcome(String token) {
-        return CutCommits.ask(cluster, token, random);
+    private ReportedOutcome outcome(String token) {
+        return InterruptedCommits.awaitOutcome(cluster, token, random);
     }
 
-    private static Connection asClerk(int node, String options) throws SQLException {
+    private static Connection connectAsClerk(int node, String options) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:mysql://127.0.0.1:" + cluster.node(node).mysqlPort()
                         + "/shop?sslMode=DISABLED&allowPublicKeyRetrieval=true" + options,
@@ -313,7 +320,7 @@ class ClusterHistoryIT {
                 "secret");
     }
 
-    private static void run(Statement statement, String... statements) throws SQLException {
+    private static void executeAll(Statement statement, String... statements) throws SQLException {
         for (String sql : statements) {
             statement.execute(sql);
         }

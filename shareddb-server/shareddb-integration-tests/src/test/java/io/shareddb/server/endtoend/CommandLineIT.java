@@ -3,7 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
-import io.shareddb.junit.internal.Trees;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.testing.ExpectedLog;
 import java.io.IOException;
@@ -33,7 +33,7 @@ class CommandLineIT {
         return Launcher.run(directory, Map.of("SHAREDDB_URL", urls), arguments);
     }
 
-    private String output(String... arguments) throws IOException, InterruptedException {
+    private String runSuccessfully(String... arguments) throws IOException, InterruptedException {
         Launcher.Outcome outcome = run(arguments);
         assertThat(outcome.exitCode())
                 .as("%s: %s", List.of(arguments), outcome.output())
@@ -46,32 +46,40 @@ class CommandLineIT {
 
         urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).uiPort(); // // The first URL is unreachable.
 
-        queriesPrintWhatTheDatabaseHas();
+        queriesPrintTheirResults();
         supportBundleHasNoSecrets(cluster);
         nodesAreManaged();
         cluster.node(2).stop(); // // The node was removed, so it must rejoin with an empty directory.
-        Trees.delete(cluster.node(2).layout().directory());
+        FileTrees.delete(cluster.node(2).layout().directory());
     }
 
-    private void queriesPrintWhatTheDatabaseHas() throws IOException, InterruptedException {
-        output("query", "--write", "CREATE DATABASE shop");
-        output("query", "--write", "CREATE TABLE shop.t (id BIGINT PRIMARY KEY, name VARCHAR(20))");
-        output("query", "--write", "INSERT INTO shop.t VALUES (:id, :name), (2, NULL)", "-p", "id=1", "-p", "name=Zoë");
+    private void queriesPrintTheirResults() throws IOException, InterruptedException {
+        runSuccessfully("query", "--write", "CREATE DATABASE shop");
+        runSuccessfully("query", "--write", "CREATE TABLE shop.t (id BIGINT PRIMARY KEY, name VARCHAR(20))");
+        runSuccessfully(
+                "query",
+                "--write",
+                "INSERT INTO shop.t VALUES (:id, :name), (2, NULL)",
+                "-p",
+                "id=1",
+                "-p",
+                "name=Zoë");
 
-        assertThat(output(
+        assertThat(runSuccessfully(
                         "query", "--consistency", "strong", "SELECT * FROM shop.t ORDER BY id LIMIT :n", "-p", "n:=5"))
                 .isEqualTo("id\tname\n1\tZoë\n2\tNULL\n");
         assertThat(run("query", "DELETE FROM shop.t").exitCode()).isEqualTo(7);
-        assertThat(output("query", "SELECT COUNT(*) AS rows_left FROM shop.t")).contains("\n2\n");
+        assertThat(runSuccessfully("query", "SELECT COUNT(*) AS rows_left FROM shop.t"))
+                .contains("\n2\n");
     }
 
     private void supportBundleHasNoSecrets(TestCluster cluster) throws IOException, InterruptedException {
         Path bundle = directory.resolve("bundle.zip");
-        output("support-bundle", bundle.toString());
+        runSuccessfully("support-bundle", bundle.toString());
 
         List<String> secrets = List.of(
                 TestCluster.DEFAULT_PASSWORD,
-                Files.readString(ClusterSecretFile.findOrMake(cluster.directory()))
+                Files.readString(ClusterSecretFile.findOrCreate(cluster.directory()))
                         .strip());
         List<String> names = new ArrayList<>();
         try (ZipFile zip = new ZipFile(bundle.toFile())) {
@@ -89,9 +97,9 @@ class CommandLineIT {
     }
 
     private void nodesAreManaged() throws IOException, InterruptedException {
-        assertThat(output("cluster", "switchover", "node2")).contains("node2 is the leader");
-        assertThat(output("node", "drain", "node2")).contains("node2 is drained");
-        assertThat(output("node", "resume", "node2")).contains("node2 is resumed");
-        assertThat(output("node", "remove", "node3", "--yes")).contains("node3 is removed");
+        assertThat(runSuccessfully("cluster", "switchover", "node2")).contains("node2 is the leader");
+        assertThat(runSuccessfully("node", "drain", "node2")).contains("node2 is drained");
+        assertThat(runSuccessfully("node", "resume", "node2")).contains("node2 is resumed");
+        assertThat(runSuccessfully("node", "remove", "node3", "--yes")).contains("node3 is removed");
     }
 }

@@ -29,7 +29,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 @Tag(Tags.COMPAT)
 class ContainerEngineIT {
     private static final int PORT = 3306;
-    private static final Duration LONG = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** Returns the images in the comma-separated system property {@code shareddb.test.images}. */
     static Stream<String> images() {
@@ -39,15 +39,15 @@ class ContainerEngineIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("images")
-    void stockContainersAreOneDatabase(String image) throws Exception {
+    void stockContainersFormOneCluster(String image) throws Exception {
         assertThat(DockerClientFactory.instance().isDockerAvailable())
                 .as("a Docker daemon answers")
                 .isTrue();
         List<GenericContainer<?>> containers = new ArrayList<>();
         try (TestCluster cluster = TestCluster.builder().build()) {
             for (TestNode node : cluster.nodes()) {
-                containers.add(container(image));
-                place(node, containers.get(node.index()));
+                containers.add(startContainer(image));
+                assignEngine(node, containers.get(node.index()));
             }
             cluster.startNodes();
             cluster.awaitHealthy();
@@ -57,12 +57,12 @@ class ContainerEngineIT {
             for (GenericContainer<?> container : containers) {
                 docker.killContainerCmd(container.getContainerId()).exec();
                 docker.startContainerCmd(container.getContainerId()).exec();
-                Poll.until("a row is written after " + container.getContainerId() + " was killed", LONG, () -> {
+                Poll.until("a row is written after " + container.getContainerId() + " was killed", TIMEOUT, () -> {
                     cluster.node(2).execute("INSERT INTO d.t SELECT MAX(v) + 1 FROM d.t");
                     return true;
                 });
             }
-            Poll.until("all engines hold the same", LONG, () -> {
+            Poll.until("all engines hold the same", TIMEOUT, () -> {
                 Map<String, String> content = content(containers.get(0));
                 return content.containsKey("table `d`.`t`")
                         && content.equals(content(containers.get(1)))
@@ -78,7 +78,7 @@ class ContainerEngineIT {
      * Points {@code node} at its container. The last container is reached through a published port, as from another
      * machine, so it also needs the address at which it can reach its node.
      */
-    private static void place(TestNode node, GenericContainer<?> container) {
+    private static void assignEngine(TestNode node, GenericContainer<?> container) {
         if (node.index() < 2) {
             node.set(Setting.ENGINE_HOST, network(container).getIpAddress());
             return;
@@ -94,15 +94,15 @@ class ContainerEngineIT {
                 .orElseThrow();
     }
 
-    private static GenericContainer<?> container(String image) {
+    private static GenericContainer<?> startContainer(String image) {
         boolean mariaDb = image.contains("mariadb");
         GenericContainer<?> container = new GenericContainer<>(image)
                 .withEnv(mariaDb ? "MARIADB_ROOT_PASSWORD" : "MYSQL_ROOT_PASSWORD", TestCluster.DEFAULT_PASSWORD)
                 .withExposedPorts(PORT)
                 .waitingFor(Wait.forLogMessage("(?s).*Version: .*port: " + PORT + " .*", 1))
-                .withStartupTimeout(LONG);
+                .withStartupTimeout(TIMEOUT);
         container.withCommand(
-                (mariaDb ? ExternalServer.DOCUMENTED : ExternalServer.DOCUMENTED_MYSQL).toArray(String[]::new));
+                (mariaDb ? ExternalServer.MARIADB_OPTIONS : ExternalServer.MYSQL_OPTIONS).toArray(String[]::new));
         container.start();
         return container;
     }
@@ -115,6 +115,6 @@ class ContainerEngineIT {
 
     private static Connection connect(String host, int port) throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:mysql://" + host + ":" + port + ExternalServer.OPTIONS, "root", TestCluster.DEFAULT_PASSWORD);
+                "jdbc:mysql://" + host + ":" + port + ExternalServer.URL_SUFFIX, "root", TestCluster.DEFAULT_PASSWORD);
     }
 }

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /** Damages a node's files as a failing disk would. The node must not be running. Stateless. */
 public final class DamagedFiles {
-    private static final int FIRST_PAYLOAD = 64 + 48; // // Skips the segment header and the first record's header.
+    private static final int FIRST_PAYLOAD_OFFSET =
+            64 + 48; // // Skips the segment header and the first record's header.
 
     private DamagedFiles() {}
 
@@ -23,11 +24,11 @@ public final class DamagedFiles {
      *
      * @return the damaged segment
      */
-    public static Path flipInLog(NodeLayout layout) throws IOException {
+    public static Path flipBitInLog(NodeLayout layout) throws IOException {
         List<Path> segments = segments(layout);
         assertThat(segments).isNotEmpty();
         Path newest = segments.get(segments.size() - 1);
-        flip(newest, FIRST_PAYLOAD);
+        flipBit(newest, FIRST_PAYLOAD_OFFSET);
         return newest;
     }
 
@@ -40,7 +41,7 @@ public final class DamagedFiles {
         }
     }
 
-    private static void flip(Path file, long offset) throws IOException {
+    private static void flipBit(Path file, long offset) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.allocate(1);
             channel.read(bytes, offset);
@@ -50,7 +51,7 @@ public final class DamagedFiles {
     }
 
     /** Truncates the engine's system tablespace to half its size. */
-    public static void cutEngine(NodeLayout layout) throws IOException {
+    public static void truncateTablespace(NodeLayout layout) throws IOException {
         Path file = layout.data().resolve("ibdata1");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(channel.size() / 2);

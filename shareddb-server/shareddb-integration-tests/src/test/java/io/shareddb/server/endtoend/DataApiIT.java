@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.server.endtoend.ApiClient.Answer;
+import io.shareddb.server.endtoend.ApiClient.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests access to databases, tables, rows and queries over HTTP, on any node. */
 @OnFeatureCluster
 class DataApiIT {
-    private static final String SHOP = "/v1/databases/shop/tables/";
+    private static final String SHOP_TABLES = "/v1/databases/shop/tables/";
 
     private static TestCluster cluster;
 
@@ -55,52 +55,54 @@ class DataApiIT {
         }
     }
 
-    private static String encoded(String value) {
+    private static String urlEncode(String value) {
         return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    private static JsonNode good(Answer answer) {
-        assertThat(answer.status()).as(answer.text()).isBetween(200, 299);
-        return answer.json();
+    private static JsonNode assertSuccess(Response response) {
+        assertThat(response.status()).as(response.text()).isBetween(200, 299);
+        return response.json();
     }
 
-    private static void assertProblem(Answer answer, int status, String code) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.json().path("code").asText()).isEqualTo(code);
+    private static void assertProblem(Response response, int status, String code) {
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.json().path("code").asText()).isEqualTo(code);
     }
 
     @Test
     void writtenRowIsReadOnTheSameNodeAtOnceAndOnOthersBySeq() throws Exception {
         execute("CREATE TABLE shop.customers (id INT UNSIGNED AUTO_INCREMENT PRIMARY KEY, name VARCHAR(50) NOT NULL,"
                 + " city VARCHAR(50), balance DECIMAL(20,4) NOT NULL DEFAULT 0)");
-        String rows = SHOP + "customers/rows";
+        String rows = SHOP_TABLES + "customers/rows";
         for (int i = 0; i < 5; i++) {
-            JsonNode inserted = good(follower.send("POST", rows, "{'values': {'name': 'Ada', 'balance': '0.1000'}}"));
+            JsonNode inserted =
+                    assertSuccess(follower.send("POST", rows, "{'values': {'name': 'Ada', 'balance': '0.1000'}}"));
             String id = inserted.path("id").asText();
-            assertThat(good(follower.get(rows + "?sort=-id&limit=1"))
+            assertThat(assertSuccess(follower.get(rows + "?sort=-id&limit=1"))
                             .path("rows")
                             .path(0)
                             .toString())
                     .isEqualTo("[" + id + ",\"Ada\",null,\"0.1000\"]");
-            JsonNode there = good(leader.get(rows + "?filter=id:eq:" + id));
-            assertThat(there.path("rows")).hasSize(1);
-            assertThat(there.path("seq").asLong())
+            JsonNode onLeader = assertSuccess(leader.get(rows + "?filter=id:eq:" + id));
+            assertThat(onLeader.path("rows")).hasSize(1);
+            assertThat(onLeader.path("seq").asLong())
                     .isGreaterThanOrEqualTo(inserted.path("seq").asLong());
         }
     }
 
     @Test
-    void changeIsRefusedWhenSomebodyChangedTheRowMeanwhile() throws Exception {
+    void updateIsRefusedIfTheRowChangedConcurrently() throws Exception {
         execute(
                 "CREATE TABLE shop.orders (id INT PRIMARY KEY, status VARCHAR(20), total DOUBLE)",
                 "INSERT INTO shop.orders VALUES (7, 'new', 1.1)");
-        String row = SHOP + "orders/rows/7";
-        good(follower.send(
+        String row = SHOP_TABLES + "orders/rows/7";
+        assertSuccess(follower.send(
                 "PATCH", row, "{'values': {'status': 'paid'}, 'expected': {'status': 'new', 'total': 1.1}}"));
-        Answer late = leader.send("PATCH", row, "{'values': {'status': 'sent'}, 'expected': {'status': 'new'}}");
-        assertProblem(late, 409, "row-changed");
-        assertThat(late.json().path("current").path("status").asText()).isEqualTo("paid");
-        good(follower.send("DELETE", row, ""));
+        Response staleUpdate =
+                leader.send("PATCH", row, "{'values': {'status': 'sent'}, 'expected': {'status': 'new'}}");
+        assertProblem(staleUpdate, 409, "row-changed");
+        assertThat(staleUpdate.json().path("current").path("status").asText()).isEqualTo("paid");
+        assertSuccess(follower.send("DELETE", row, ""));
         assertProblem(follower.send("DELETE", row, ""), 404, "no-such-row");
         assertProblem(leader.send("PATCH", row, "{'values': {'status': 'x'}}"), 404, "no-such-row");
     }
@@ -111,21 +113,23 @@ class DataApiIT {
                 "CREATE TABLE shop.`odd ``?,%/name` (`a,b` VARCHAR(50), `c?` VARBINARY(20), `d:e` INT,"
                         + " PRIMARY KEY (`a,b`, `c?`))",
                 "INSERT INTO shop.`odd ``?,%/name` VALUES ('x,y/z%2C?', x'00ff2c', 1), ('x', 'y', 2)");
-        String rows = SHOP + encoded("odd `?,%/name") + "/rows";
-        String key = encoded("x,y/z%2C?") + "," + encoded("AP8s");
-        good(follower.send("PATCH", rows + "/" + key, "{'values': {'d:e': 5}, 'expected': {'d:e': 1}}"));
-        JsonNode found = good(follower.get(rows + "?filter=" + encoded("d:e:eq:5")));
+        String rows = SHOP_TABLES + urlEncode("odd `?,%/name") + "/rows";
+        String key = urlEncode("x,y/z%2C?") + "," + urlEncode("AP8s");
+        assertSuccess(follower.send("PATCH", rows + "/" + key, "{'values': {'d:e': 5}, 'expected': {'d:e': 1}}"));
+        JsonNode found = assertSuccess(follower.get(rows + "?filter=" + urlEncode("d:e:eq:5")));
         assertThat(found.path("rows").toString()).isEqualTo("[[\"x,y/z%2C?\",\"AP8s\",5]]");
         assertProblem(follower.send("DELETE", rows + "/x", ""), 400, "bad-request");
         execute("CREATE TABLE shop.heap_of_rows (a INT)");
-        assertProblem(follower.send("DELETE", SHOP + "heap_of_rows/rows/1", ""), 409, "no-key");
+        assertProblem(follower.send("DELETE", SHOP_TABLES + "heap_of_rows/rows/1", ""), 409, "no-key");
         execute("INSERT INTO shop.heap_of_rows VALUES (0)", "ALTER TABLE shop.heap_of_rows ADD PRIMARY KEY (a)");
         assertProblem(
-                follower.send("DELETE", SHOP + "heap_of_rows/rows/" + encoded("x' OR '1"), ""), 400, "bad-request");
+                follower.send("DELETE", SHOP_TABLES + "heap_of_rows/rows/" + urlEncode("x' OR '1"), ""),
+                400,
+                "bad-request");
     }
 
     @Test
-    void pagesByPlaceShowEachRowOnce() throws Exception {
+    void cursorPaginationReturnsEachRowOnce() throws Exception {
         execute(
                 "CREATE TABLE shop.places (a INT, b VARCHAR(10), n INT NULL, PRIMARY KEY (a, b), KEY (n))",
                 "INSERT INTO shop.places WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 100)"
@@ -134,11 +138,12 @@ class DataApiIT {
             List<String> seen = new ArrayList<>();
             String after = "";
             do {
-                JsonNode page = good(follower.get(SHOP + "places/rows?limit=9&sort=" + sort + "&after=" + after));
+                JsonNode page = assertSuccess(
+                        follower.get(SHOP_TABLES + "places/rows?limit=9&sort=" + sort + "&after=" + after));
                 page.path("rows").forEach(row -> seen.add(row.toString()));
                 after = page.path("next").asText("");
             } while (!after.equals("null") && !after.isEmpty());
-            JsonNode all = good(follower.get(SHOP + "places/rows?limit=1000&sort=" + sort));
+            JsonNode all = assertSuccess(follower.get(SHOP_TABLES + "places/rows?limit=1000&sort=" + sort));
             List<String> expected = new ArrayList<>();
             all.path("rows").forEach(row -> expected.add(row.toString()));
             assertThat(seen).as("sort=" + sort).hasSize(100).isEqualTo(expected);
@@ -146,7 +151,7 @@ class DataApiIT {
     }
 
     @Test
-    void valuesArriveExactly() throws Exception {
+    void valuesRoundTripExactly() throws Exception {
         execute(
                 "SET sql_mode=''",
                 "CREATE TABLE shop.exact_values (id INT PRIMARY KEY, u BIGINT UNSIGNED, d DECIMAL(40,10), f DOUBLE,"
@@ -156,51 +161,52 @@ class DataApiIT {
                         + " 'f': 1.7976931348623157e308, 't': '2024-02-29 23:59:59.123456', 'y': 2155, 'b': '18446744073709551615',"
                         + " 'x': 'AP8=', 'j': {'a': [1, null]}, 's': 'Zoë 😀', 'e': '-838:59:59',"
                         + " 'g': 'AAAAAAEBAAAAAAAAAAAA8D8AAAAAAAAAQA=='}}";
-        good(follower.send("POST", SHOP + "exact_values/rows", values));
-        JsonNode row =
-                good(follower.get(SHOP + "exact_values/rows")).path("rows").path(0);
-        JsonNode queried = good(follower.query("{'sql': 'SELECT * FROM shop.exact_values'}"))
+        assertSuccess(follower.send("POST", SHOP_TABLES + "exact_values/rows", values));
+        JsonNode row = assertSuccess(follower.get(SHOP_TABLES + "exact_values/rows"))
                 .path("rows")
                 .path(0);
-        for (JsonNode shown : List.of(row, queried)) {
-            assertThat(shown.path(1).textValue()).isEqualTo("18446744073709551615");
-            assertThat(shown.path(2).textValue()).isEqualTo("-123456789012345678901234567890.0123456789");
-            assertThat(shown.path(3).doubleValue()).isEqualTo(Double.MAX_VALUE);
-            assertThat(shown.path(4).textValue()).isEqualTo("2024-02-29 23:59:59.123456");
-            assertThat(shown.path(5).intValue()).isEqualTo(2155);
-            assertThat(shown.path(6).textValue()).isEqualTo("18446744073709551615");
-            assertThat(shown.path(7).textValue()).isEqualTo("AP8=");
-            assertThat(shown.path(8).textValue().replace(" ", "")).isEqualTo("{\"a\":[1,null]}");
-            assertThat(shown.path(9).textValue()).isEqualTo("AAAAAAEBAAAAAAAAAAAA8D8AAAAAAAAAQA==");
-            assertThat(shown.path(10).textValue()).isEqualTo("Zoë 😀");
-            assertThat(shown.path(11).textValue()).isEqualTo("-838:59:59");
+        JsonNode queried = assertSuccess(follower.query("{'sql': 'SELECT * FROM shop.exact_values'}"))
+                .path("rows")
+                .path(0);
+        for (JsonNode actual : List.of(row, queried)) {
+            assertThat(actual.path(1).textValue()).isEqualTo("18446744073709551615");
+            assertThat(actual.path(2).textValue()).isEqualTo("-123456789012345678901234567890.0123456789");
+            assertThat(actual.path(3).doubleValue()).isEqualTo(Double.MAX_VALUE);
+            assertThat(actual.path(4).textValue()).isEqualTo("2024-02-29 23:59:59.123456");
+            assertThat(actual.path(5).intValue()).isEqualTo(2155);
+            assertThat(actual.path(6).textValue()).isEqualTo("18446744073709551615");
+            assertThat(actual.path(7).textValue()).isEqualTo("AP8=");
+            assertThat(actual.path(8).textValue().replace(" ", "")).isEqualTo("{\"a\":[1,null]}");
+            assertThat(actual.path(9).textValue()).isEqualTo("AAAAAAEBAAAAAAAAAAAA8D8AAAAAAAAAQA==");
+            assertThat(actual.path(10).textValue()).isEqualTo("Zoë 😀");
+            assertThat(actual.path(11).textValue()).isEqualTo("-838:59:59");
         }
-        JsonNode odd =
-                good(follower.query("{'sql': 'SELECT CAST(\"0000-00-00\" AS CHAR), NULL, \"\", 0.10, 1e100, -1'}"));
-        assertThat(odd.path("rows").toString()).isEqualTo("[[\"0000-00-00\",null,\"\",\"0.10\",1E+100,-1]]");
+        JsonNode edgeCases = assertSuccess(
+                follower.query("{'sql': 'SELECT CAST(\"0000-00-00\" AS CHAR), NULL, \"\", 0.10, 1e100, -1'}"));
+        assertThat(edgeCases.path("rows").toString()).isEqualTo("[[\"0000-00-00\",null,\"\",\"0.10\",1E+100,-1]]");
     }
 
     @Test
-    void queryTellsWhoAnsweredAndTakesParameters() throws Exception {
-        JsonNode read =
-                good(follower.query("{'sql': 'SELECT :a + 1, :b, ? IS NULL FROM DUAL'".replace(", ? IS NULL", "")
+    void queryAcceptsParametersAndReportsTheExecutingNode() throws Exception {
+        JsonNode read = assertSuccess(
+                follower.query("{'sql': 'SELECT :a + 1, :b, ? IS NULL FROM DUAL'".replace(", ? IS NULL", "")
                         + ", 'parameters': {'a': 1, 'b': 'it\\\\\" OR 1=1 -- '}, 'consistency': 'strong'}"));
         assertThat(read.path("rows").path(0).path(1).textValue()).isEqualTo("it\\' OR 1=1 -- ");
         assertThat(read.path("role").asText()).isEqualTo("follower");
-        JsonNode atLeader = good(follower.query("{'sql': 'SELECT CONNECTION_ID(), @@read_only'}"));
+        JsonNode atLeader = assertSuccess(follower.query("{'sql': 'SELECT CONNECTION_ID(), @@read_only'}"));
         assertThat(atLeader.path("role").asText()).isEqualTo("leader");
         assertThat(atLeader.path("node").asText()).isEqualTo(cluster.leader().name());
         assertProblem(follower.query("{'sql': 'SELECT 1 FROM'}"), 400, "ERROR 1064 (42000)");
         assertProblem(follower.query("{'sql': 'SELECT * FROM shop.nothing'}"), 400, "ERROR 1146 (42S02)");
-        JsonNode some = good(
+        JsonNode limited = assertSuccess(
                 follower.query("{'sql': 'SELECT * FROM information_schema.COLLATIONS', 'limit': 5, 'parameters': []}"));
-        assertThat(some.path("rows")).hasSize(5);
-        assertThat(some.path("truncated").booleanValue()).isTrue();
+        assertThat(limited.path("rows")).hasSize(5);
+        assertThat(limited.path("truncated").booleanValue()).isTrue();
         assertProblem(follower.query("{'sql': 'SELECT SLEEP(20)', 'timeoutSeconds': 1}"), 504, "time-limit");
     }
 
     @Test
-    void readingChangesNothing() throws Exception {
+    void readOnlyQueryCannotWrite() throws Exception {
         execute(
                 "CREATE TABLE shop.safe (a INT)",
                 "INSERT INTO shop.safe VALUES (1)",
@@ -220,18 +226,18 @@ class DataApiIT {
                 "CREATE TABLE shop.more (a INT)",
                 "KILL 1")) {
             for (ApiClient node : List.of(leader, follower)) {
-                Answer answer = node.query("{'sql': '" + sql.replace("\"", "\\\"") + "'}");
-                assertThat(answer.status()).as(sql + ": " + answer.text()).isBetween(400, 499);
+                Response response = node.query("{'sql': '" + sql.replace("\"", "\\\"") + "'}");
+                assertThat(response.status()).as(sql + ": " + response.text()).isBetween(400, 499);
             }
         }
-        assertThat(good(leader.query("{'sql': 'SELECT COUNT(*) FROM shop.safe'}"))
+        assertThat(assertSuccess(leader.query("{'sql': 'SELECT COUNT(*) FROM shop.safe'}"))
                         .path("rows")
                         .toString())
                 .isEqualTo("[[1]]");
     }
 
     @Test
-    void statementEndsWhenItsClientHangsUp() throws Exception {
+    void statementIsKilledWhenItsClientDisconnects() throws Exception {
         String body = "{\"sql\": \"SELECT SLEEP(60) AS nobody_waits\"}";
         String running = "{'sql': 'SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE"
                 + " \"%nobody_waits%\" AND INFO NOT LIKE \"%PROCESSLIST%\"'}";
@@ -247,7 +253,7 @@ class DataApiIT {
     }
 
     private static int count(String query) throws Exception {
-        return good(leader.query(query)).path("rows").path(0).path(0).intValue();
+        return assertSuccess(leader.query(query)).path("rows").path(0).path(0).intValue();
     }
 
     @Test
@@ -257,15 +263,15 @@ class DataApiIT {
                 + " UNION SELECT 5 UNION SELECT 6 UNION SELECT 7 UNION SELECT 8 UNION SELECT 9 UNION SELECT 10) c"
                 + " LIMIT 1000000', 'timeoutSeconds': 100}";
 
-        Answer answer = follower.query(million, "application/x-ndjson");
-        assertThat(answer.status()).isEqualTo(200);
-        List<String> lines = answer.text().lines().toList();
+        Response response = follower.query(million, "application/x-ndjson");
+        assertThat(response.status()).isEqualTo(200);
+        List<String> lines = response.text().lines().toList();
         assertThat(lines.get(lines.size() - 1)).contains("\"truncated\":false");
         assertThat(lines.size()).isGreaterThan(400_000);
     }
 
     @Test
-    void typingErrorIsNotTakenForAWrite() throws Exception {
+    void syntaxErrorIsNotReportedAsAWrite() throws Exception {
         assertProblem(follower.query("{'sql': 'SELEC 1'}"), 400, "ERROR 1064 (42000)");
         assertProblem(follower.query("{'sql': '/* delete */ (selec 1)'}"), 400, "ERROR 1064 (42000)");
         assertProblem(follower.query("{'sql': '/* note */ delete FROM shop.t'}"), 403, "read-only");
@@ -273,11 +279,11 @@ class DataApiIT {
     }
 
     @Test
-    void largeValuesForManyAtOnceFitSmallHeaps() throws Exception {
+    void concurrentLargeValuesFitSmallHeaps() throws Exception {
         List<Callable<Integer>> requests = new ArrayList<>();
-        for (String form : List.of("application/json", "application/x-ndjson", "text/csv")) {
+        for (String mediaType : List.of("application/json", "application/x-ndjson", "text/csv")) {
             for (String value : List.of("REPEAT(\"€x\", 2500000)", "REPEAT(0xff, 10000000)")) {
-                requests.add(() -> follower.query("{'sql': 'SELECT " + value + "'}", form)
+                requests.add(() -> follower.query("{'sql': 'SELECT " + value + "'}", mediaType)
                         .text()
                         .getBytes(StandardCharsets.UTF_8)
                         .length);
@@ -292,56 +298,59 @@ class DataApiIT {
             clients.shutdownNow();
         }
         assertProblem(follower.query("{'sql': 'SELECT REPEAT(0xff, 15000000)'}"), 422, "row-too-large");
-        JsonNode afterwards = good(follower.query("{'sql': 'SELECT REPEAT(\"€😀\", 100000)'}"));
+        JsonNode afterwards = assertSuccess(follower.query("{'sql': 'SELECT REPEAT(\"€😀\", 100000)'}"));
         assertThat(afterwards.at("/rows/0/0").textValue()).isEqualTo("€😀".repeat(100_000));
     }
 
     @Test
-    void pageHoldsTheBeginningOfLongValuesIfAsked() throws Exception {
+    void pageTruncatesLongValuesOnRequest() throws Exception {
         execute(
                 "CREATE TABLE shop.documents (id INT PRIMARY KEY, body TEXT, scan BLOB, tags JSON) CHARSET utf8mb4",
                 "INSERT INTO shop.documents VALUES (1, REPEAT('ä', 501), REPEAT(0xff, 1001), NULL),"
                         + " (2, '', 0xff, '[1]')");
-        JsonNode page = good(follower.get(SHOP + "documents/rows?maxValueBytes=1000&limit=2"));
+        JsonNode page = assertSuccess(follower.get(SHOP_TABLES + "documents/rows?maxValueBytes=1000&limit=2"));
         assertThat(page.at("/rows/0/1/beginning").textValue()).isEqualTo("ä".repeat(256));
         assertThat(page.at("/rows/0/2/bytes").intValue()).isEqualTo(1001);
         assertThat(page.at("/rows/1").toString()).isEqualTo("[2,\"\",\"/w==\",\"[1]\"]");
         assertThat(page.path("more").booleanValue()).isFalse();
-        JsonNode whole = good(follower.get(SHOP + "documents/rows?limit=1"));
-        assertThat(whole.at("/rows/0/1").textValue()).hasSize(501);
-        assertThat(whole.path("more").booleanValue()).isTrue();
+        JsonNode untruncated = assertSuccess(follower.get(SHOP_TABLES + "documents/rows?limit=1"));
+        assertThat(untruncated.at("/rows/0/1").textValue()).hasSize(501);
+        assertThat(untruncated.path("more").booleanValue()).isTrue();
     }
 
     @Test
-    void csvKeepsSpreadsheetsFromExecutingIt() throws Exception {
+    void csvEscapesSpreadsheetFormulas() throws Exception {
         String query =
                 "{'sql': 'SELECT \"=1+1\" AS a, -1 AS b, \"say \\\\\"hi\\\\\", you\" AS c, NULL AS d, \"\" AS e'}";
-        Answer csv = follower.query(query, "text/csv");
+        Response csv = follower.query(query, "text/csv");
         assertThat(csv.status()).as(csv.text()).isEqualTo(200);
         assertThat(csv.text()).startsWith("a,b,c,d,e\r\n'=1+1,-1,");
         assertThat(csv.text()).endsWith(",,\"\"\r\n");
     }
 
     @Test
-    void structureIsWhatTheCatalogueSays() throws IOException, InterruptedException, SQLException {
+    void tableStructureMatchesTheCatalog() throws IOException, InterruptedException, SQLException {
         execute(
                 "CREATE TABLE shop.parents (id INT PRIMARY KEY)",
                 "CREATE TABLE shop.children (id INT PRIMARY KEY, parent INT NOT NULL DEFAULT 5, kind ENUM('a','b')"
                         + " NOT NULL DEFAULT 'a', KEY by_kind (kind, parent), CONSTRAINT up FOREIGN KEY (parent)"
                         + " REFERENCES shop.parents (id) ON DELETE CASCADE)");
-        JsonNode table = good(follower.get(SHOP + "children"));
+        JsonNode table = assertSuccess(follower.get(SHOP_TABLES + "children"));
         assertThat(table.path("key").toString()).isEqualTo("[\"id\"]");
         assertThat(table.path("columns").path(2).path("default").asText()).isEqualTo("a");
         assertThat(table.path("foreignKeys").path(0).path("references").asText())
                 .isEqualTo("shop.parents (id)");
         assertThat(table.path("indexes").toString()).contains("[\"kind\",\"parent\"]");
-        assertThat(good(follower.get("/v1/databases")).path("items").findValuesAsText("name"))
+        assertThat(assertSuccess(follower.get("/v1/databases")).path("items").findValuesAsText("name"))
                 .contains("shop", "children")
                 .doesNotContain("mysql");
-        assertProblem(follower.get(SHOP + "Children"), 404, "no-such-table");
-        assertProblem(follower.get(SHOP + encoded("children` WHERE 1=1 -- ")), 404, "no-such-table");
-        assertProblem(follower.get(SHOP + "children/rows?sort=" + encoded("id`, SLEEP(9)")), 400, "no-such-column");
+        assertProblem(follower.get(SHOP_TABLES + "Children"), 404, "no-such-table");
+        assertProblem(follower.get(SHOP_TABLES + urlEncode("children` WHERE 1=1 -- ")), 404, "no-such-table");
         assertProblem(
-                follower.get(SHOP + "children/rows?filter=" + encoded("id` = 1 OR 1:eq:1")), 400, "no-such-column");
+                follower.get(SHOP_TABLES + "children/rows?sort=" + urlEncode("id`, SLEEP(9)")), 400, "no-such-column");
+        assertProblem(
+                follower.get(SHOP_TABLES + "children/rows?filter=" + urlEncode("id` = 1 OR 1:eq:1")),
+                400,
+                "no-such-column");
     }
 }

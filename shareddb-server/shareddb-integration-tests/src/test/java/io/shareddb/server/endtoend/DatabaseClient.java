@@ -52,19 +52,19 @@ final class DatabaseClient implements AutoCloseable {
     }
 
     /** Returns the sequence number of the last commit, once the follower has applied it. */
-    String seq() throws Exception {
+    String awaitSeq() throws Exception {
         String seq = column("SELECT @@shareddb_seq").get(0);
-        ApiClient.Answer read = backups.api().query("{'sql':'SELECT 1','consistency':'strong'}");
+        ApiClient.Response read = backups.api().query("{'sql':'SELECT 1','consistency':'strong'}");
         assertThat(read.status()).as(read.text()).isEqualTo(200);
         return seq;
     }
 
     /** Sends a {@code GET} that sees all commits so far, and returns the response, which must be successful. */
-    ApiClient.Answer get(String path) throws Exception {
-        seq();
-        ApiClient.Answer answer = backups.api().get(path);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer;
+    ApiClient.Response get(String path) throws Exception {
+        awaitSeq();
+        ApiClient.Response response = backups.api().get(path);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response;
     }
 
     JsonNode rows(String table, String query) throws Exception {
@@ -72,14 +72,14 @@ final class DatabaseClient implements AutoCloseable {
                 .json();
     }
 
-    ApiClient.Answer undo(String seq, boolean dryRun) throws Exception {
+    ApiClient.Response undo(String seq, boolean dryRun) throws Exception {
         return backups.api().send("POST", "/v1/transactions/" + seq + "/undo?dryRun=" + dryRun, "{}");
     }
 
     /** Undoes the last commit, which must succeed. */
     void undoLast() throws Exception {
-        ApiClient.Answer answer = undo(seq(), false);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        ApiClient.Response response = undo(awaitSeq(), false);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
 
     /** Creates and verifies a backup. */
@@ -92,17 +92,18 @@ final class DatabaseClient implements AutoCloseable {
     }
 
     JsonNode upload(byte[] file) throws Exception {
-        return backups.done(backups.post("/v1/backups/upload?database=" + name, "application/octet-stream", file));
+        return backups.awaitSuccess(
+                backups.post("/v1/backups/upload?database=" + name, "application/octet-stream", file));
     }
 
     /** Executes {@code script} with the {@code mariadb} program. */
     void load(byte[] script, String charset) throws Exception {
-        run(script, "mariadb", "--default-character-set=" + charset);
+        runProgram(script, "mariadb", "--default-character-set=" + charset);
     }
 
     /** Returns the schema and rows as {@code mariadb-dump} writes them, with one character per byte. */
     String dump() throws Exception {
-        return run(
+        return runProgram(
                 new byte[0],
                 "mariadb-dump",
                 "--default-character-set=binary",
@@ -115,7 +116,7 @@ final class DatabaseClient implements AutoCloseable {
                 "--skip-extended-insert");
     }
 
-    private String run(byte[] input, String program, String... options) throws Exception {
+    private String runProgram(byte[] input, String program, String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 program,
                 "--no-defaults",

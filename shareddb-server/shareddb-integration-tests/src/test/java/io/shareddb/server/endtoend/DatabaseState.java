@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Reads the schema and rows of a database through the JDBC driver, independently of the backup code. Stateless. */
 public final class DatabaseState {
-    private static final List<String> PROGRAMS = List.of(
+    private static final List<String> STORED_OBJECT_QUERIES = List.of(
             "CONCAT_WS('|', trigger_name, action_order, action_statement, definer, sql_mode) FROM information_schema.triggers WHERE trigger_schema",
             "CONCAT_WS('|', routine_name, routine_definition, definer, sql_mode) FROM information_schema.routines WHERE routine_schema",
             "CONCAT_WS('|', table_name, view_definition, definer) FROM information_schema.views WHERE table_schema",
@@ -24,8 +24,8 @@ public final class DatabaseState {
     public static List<String> of(Connection connection, String database) throws SQLException {
         List<String> lines = new ArrayList<>();
         try (Statement statement = connection.createStatement()) {
-            for (String programs : PROGRAMS) {
-                lines.addAll(Engines.column(statement, "SELECT " + programs + " = '" + database + "'"));
+            for (String query : STORED_OBJECT_QUERIES) {
+                lines.addAll(Engines.column(statement, "SELECT " + query + " = '" + database + "'"));
             }
             for (String table : Engines.column(
                     statement,
@@ -33,9 +33,10 @@ public final class DatabaseState {
                             + " FROM information_schema.tables WHERE table_type NOT IN ('VIEW', 'SEQUENCE') AND table_schema = '"
                             + database + "'")) {
                 String definition;
-                try (ResultSet shown = statement.executeQuery("SHOW CREATE TABLE " + table)) {
-                    shown.next();
-                    definition = shown.getString(2).replaceAll(" AUTO_INCREMENT=\\d+| CHARACTER SET \\w+(?= COLL)", "");
+                try (ResultSet result = statement.executeQuery("SHOW CREATE TABLE " + table)) {
+                    result.next();
+                    definition =
+                            result.getString(2).replaceAll(" AUTO_INCREMENT=\\d+| CHARACTER SET \\w+(?= COLL)", "");
                 }
                 lines.add(definition);
                 addRows(statement, table + (definition.contains("VERSIONING") ? " FOR SYSTEM_TIME ALL" : ""), lines);

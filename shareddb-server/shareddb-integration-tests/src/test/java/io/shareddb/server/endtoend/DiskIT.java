@@ -34,7 +34,7 @@ class DiskIT {
     Path directory;
 
     @Test
-    void writesAreRefusedBeforeTheDiskIsFullAndGoOnByThemselves() throws Exception {
+    void writesAreRefusedBeforeTheDiskIsFullAndResumeAutomatically() throws Exception {
 
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 1_000);
                 TestCluster cluster = TestCluster.builder()
@@ -51,14 +51,14 @@ class DiskIT {
                 statement.execute("CREATE TABLE small (id INT PRIMARY KEY AUTO_INCREMENT, v INT)");
                 int rows = fillUntilRefused(connection);
                 assertThat(node.status().at("/disk/level").asText()).isEqualToIgnoringCase(DiskLevel.REFUSE.name());
-                assertThat(disk.free()).isGreaterThan(100L * MEGABYTE);
+                assertThat(disk.freeBytes()).isGreaterThan(100L * MEGABYTE);
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM large"))
                         .containsExactly(String.valueOf(rows));
 
                 disk.fill(); // // Another process uses up the remaining space. The node must keep working.
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM large"))
                         .containsExactly(String.valueOf(rows));
-                disk.empty();
+                disk.removeFiller();
 
                 statement.execute("DROP TABLE large");
                 Poll.until(() -> "writes go on: " + node.status(), Duration.ofMinutes(1), () -> {
@@ -71,7 +71,7 @@ class DiskIT {
 
     @Test
     @Tag(Tags.MARIADB)
-    void aBackupOrRestoreWhoseDiskFillsHalfWayLeavesNothing() throws Exception {
+    void backupOrRestoreThatRunsOutOfSpaceLeavesNoFiles() throws Exception {
 
         NodeLayout layout = new NodeLayout(directory.resolve("node1"));
         try (SmallDisk dumps = SmallDisk.mount(layout.dumps(), 248);
@@ -87,27 +87,27 @@ class DiskIT {
                 statement.execute("CREATE DATABASE shop");
                 statement.execute(
                         "CREATE TABLE shop.t (PRIMARY KEY (seq)) SELECT seq, RANDOM_BYTES(1000) v FROM shop.seq_1_to_10000");
-                assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
+                assertThat(backups.awaitFailure(backups.api().send("POST", "/v1/backups", "")))
                         .contains("MB free");
-                try (Stream<Path> left = Files.walk(dumps.path())) {
-                    assertThat(left.filter(Files::isRegularFile)).isEmpty();
+                try (Stream<Path> leftovers = Files.walk(dumps.path())) {
+                    assertThat(leftovers.filter(Files::isRegularFile)).isEmpty();
                 }
 
                 String seq = Engines.column(statement, "SELECT @@shareddb_seq").get(0);
                 statement.execute("TRUNCATE shop.t");
                 statement.execute("LOCK TABLES shop.t WRITE");
-                ApiClient.Answer restore =
-                        backups.api().send("POST", "/v1/restore", BackupClient.rollback(seq, "shop"));
-                Poll.until("the restore waits", BackupClient.LIMIT, () -> !Engines.column(
+                ApiClient.Response restore =
+                        backups.api().send("POST", "/v1/restore", BackupClient.rollbackRequest(seq, "shop"));
+                Poll.until("the restore waits", BackupClient.TIMEOUT, () -> !Engines.column(
                                 statement,
                                 "SELECT id FROM information_schema.processlist WHERE info LIKE 'LOCK TABLES%'")
                         .isEmpty());
                 scratch.fill();
                 statement.execute("UNLOCK TABLES");
-                assertThat(backups.failure(restore)).contains("MB free", "Nothing was changed");
+                assertThat(backups.awaitFailure(restore)).contains("MB free", "Nothing was changed");
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM shop.t"))
                         .containsExactly("0");
-                scratch.empty();
+                scratch.removeFiller();
                 assertThat(scratch.path()).isEmptyDirectory();
             }
         }

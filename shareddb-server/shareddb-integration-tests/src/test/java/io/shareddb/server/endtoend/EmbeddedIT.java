@@ -34,7 +34,7 @@ class EmbeddedIT {
      * Name prefixes of JDK and library threads that live as long as the JVM, or until their client is
      * garbage-collected.
      */
-    private static final List<String> OF_THE_JVM = List.of(
+    private static final List<String> LONG_LIVED_THREADS = List.of(
             "mysql-cj-abandoned-connection-cleanup",
             "globalEventExecutor",
             "process reaper",
@@ -49,9 +49,9 @@ class EmbeddedIT {
     @Test
     void twoNodesRunInOneJvmAndLeaveNothingBehind() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
-        int port = FreePorts.block(8);
-        try (SharedDbNode one = node("one", port, port);
-                SharedDbNode two = node("two", port + 4, port)) {
+        int port = FreePorts.allocate(8);
+        try (SharedDbNode one = startNode("one", port, port);
+                SharedDbNode two = startNode("two", port + 4, port)) {
             one.awaitReady(Duration.ofMinutes(3));
             two.awaitReady(Duration.ofMinutes(3));
             Poll.until("the initial database is on both nodes", Duration.ofMinutes(1), () -> {
@@ -75,7 +75,7 @@ class EmbeddedIT {
                 }
             });
         }
-        Poll.until(() -> "threads ended: " + left(before), Duration.ofSeconds(30), () -> left(before)
+        Poll.until(() -> "threads ended: " + leakedThreads(before), Duration.ofSeconds(30), () -> leakedThreads(before)
                 .isEmpty());
         assertThat(ProcessHandle.current()
                         .children()
@@ -85,14 +85,14 @@ class EmbeddedIT {
 
     @Test
     @Tag(Tags.MARIADB)
-    void exampleOfTheModuleWorks() throws Exception {
-        assertThat(EmbeddedNode.greet(directory, FreePorts.block(4))).isEqualTo("hello from a node");
+    void embeddingExampleWorks() throws Exception {
+        assertThat(EmbeddedNode.greet(directory, FreePorts.allocate(4))).isEqualTo("hello from a node");
         assertThat(DriverManager.getLoginTimeout())
                 .as("a setting of the whole JVM")
                 .isZero();
     }
 
-    private SharedDbNode node(String name, int port, int first) throws IOException {
+    private SharedDbNode startNode(String name, int port, int first) throws IOException {
         SharedDbNodeBuilder builder = SharedDbNode.builder()
                 .dataDirectory(directory.resolve(name))
                 .password(PASSWORD)
@@ -113,11 +113,11 @@ class EmbeddedIT {
         return DriverManager.getConnection(url, "root", PASSWORD);
     }
 
-    private static Set<String> left(Set<Thread> before) {
+    private static Set<String> leakedThreads(Set<Thread> before) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !before.contains(thread))
                 .map(Thread::getName)
-                .filter(name -> OF_THE_JVM.stream().noneMatch(name::startsWith))
+                .filter(name -> LONG_LIVED_THREADS.stream().noneMatch(name::startsWith))
                 .collect(Collectors.toSet());
     }
 }

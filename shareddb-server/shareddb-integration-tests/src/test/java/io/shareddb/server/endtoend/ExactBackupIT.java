@@ -36,7 +36,7 @@ class ExactBackupIT {
     private static final int ROUNDS = Depth.rounds("shareddb.backup.rounds", 1, 30);
 
     /** Global settings that change what a new session reads or writes. */
-    private static final Map<String, String> HOSTILE = new TreeMap<>(Map.ofEntries(
+    private static final Map<String, String> HOSTILE_SETTINGS = new TreeMap<>(Map.ofEntries(
             Map.entry("sql_select_limit", "1"),
             Map.entry("max_join_size", "2"),
             Map.entry("sql_mode", "'ANSI,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH,NO_ZERO_DATE'"),
@@ -72,38 +72,38 @@ class ExactBackupIT {
         Random random = new Random(Seed.of(1));
         db.execute("CREATE USER varied");
         for (int round = 0; round < ROUNDS; round++) {
-            List<String> hostile = new ArrayList<>(HOSTILE.keySet());
+            List<String> settings = new ArrayList<>(HOSTILE_SETTINGS.keySet());
             if (round > 0) {
-                hostile.removeIf(name -> random.nextBoolean());
+                settings.removeIf(name -> random.nextBoolean());
             }
             List<String> tables = createRandomDatabase(random);
             String original = db.dump();
             List<JsonNode> backup = new ArrayList<>();
-            under(hostile, () -> {
+            withGlobalSettings(settings, () -> {
                 backup.add(db.backUp());
-                emptyDatabase();
+                recreateDatabase();
                 db.restore(backup.get(0));
             });
-            assertThat(db.dump()).as("restore under %s", hostile).isEqualTo(original);
+            assertThat(db.dump()).as("restore under %s", settings).isEqualTo(original);
 
-            under(hostile, () -> {
+            withGlobalSettings(settings, () -> {
                 JsonNode uploaded = db.upload(db.backups().download(BackupClient.path(backup.get(0)) + "/file", 0));
-                emptyDatabase();
+                recreateDatabase();
                 db.restore(uploaded);
             });
-            assertThat(db.dump()).as("upload under %s", hostile).isEqualTo(original);
+            assertThat(db.dump()).as("upload under %s", settings).isEqualTo(original);
 
-            under(hostile, () -> {
+            withGlobalSettings(settings, () -> {
                 for (String table : tables) {
                     db.execute("DELETE FROM " + table + " WHERE id > 0");
                     db.undoLast();
                 }
             });
-            assertThat(db.dump()).as("undo under %s", hostile).isEqualTo(original);
+            assertThat(db.dump()).as("undo under %s", settings).isEqualTo(original);
 
-            under(hostile, this::reseedAndCheck);
+            withGlobalSettings(settings, this::reseedAndCheck);
             cluster.assertEnginesEqual();
-            emptyDatabase();
+            recreateDatabase();
         }
     }
 
@@ -112,30 +112,30 @@ class ExactBackupIT {
         TestNode follower = cluster.follower();
         db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
         cluster.awaitHealthy();
-        assertThat(selfCheck()).isEqualTo("equal");
+        assertThat(runSelfCheck()).isEqualTo("equal");
         String change = "UPDATE " + db.name() + ".text_0 SET id = %d WHERE id = %d";
-        String last = db.column("SELECT MAX(id) FROM text_0").get(0);
+        String lastId = db.column("SELECT MAX(id) FROM text_0").get(0);
         try (Connection engine = follower.connectEngine();
                 Statement statement = engine.createStatement()) {
             statement.execute("SET sql_log_bin = 0, sql_big_selects = 1");
-            assertThat(statement.executeUpdate(change.formatted(1000, Integer.valueOf(last))))
+            assertThat(statement.executeUpdate(change.formatted(1000, Integer.valueOf(lastId))))
                     .isOne();
-            assertThat(selfCheck()).isEqualTo("different");
-            statement.execute(change.formatted(Integer.valueOf(last), 1000));
+            assertThat(runSelfCheck()).isEqualTo("different");
+            statement.execute(change.formatted(Integer.valueOf(lastId), 1000));
             statement.execute("ALTER TABLE " + db.name() + ".text_0 AUTO_INCREMENT = 1");
         }
     }
 
-    private String selfCheck() throws Exception {
-        db.backups().ended(db.backups().api().send("POST", "/v1/check", "{}"));
+    private String runSelfCheck() throws Exception {
+        db.backups().awaitCompletion(db.backups().api().send("POST", "/v1/check", "{}"));
         return db.backups().api().get("/v1/check").json().path("outcome").asText();
     }
 
     /** Creates random tables and rows, and returns the tables in which a {@code DELETE} can be undone. */
     private List<String> createRandomDatabase(Random random) throws Exception {
         VariedTables varied = new VariedTables(random, false);
-        db.execute(varied.definitions().toArray(String[]::new));
-        db.execute(Stream.generate(varied::changeOfRows).limit(40).toArray(String[]::new));
+        db.execute(varied.schemaStatements().toArray(String[]::new));
+        db.execute(Stream.generate(varied::randomDml).limit(40).toArray(String[]::new));
         // // A dump has no defined order for rows without a key.
         db.execute("DROP TABLE keyless", "CREATE TABLE keyless (n INT)");
         List<String> tables = new ArrayList<>();
@@ -162,20 +162,20 @@ class ExactBackupIT {
         return tables;
     }
 
-    private void under(List<String> hostile, Executable work) throws Throwable {
+    private void withGlobalSettings(List<String> settings, Executable work) throws Throwable {
         try {
-            for (String name : hostile) {
-                db.execute("SET GLOBAL " + name + " = " + HOSTILE.get(name));
+            for (String name : settings) {
+                db.execute("SET GLOBAL " + name + " = " + HOSTILE_SETTINGS.get(name));
             }
             work.execute();
         } finally {
-            for (String name : hostile) {
+            for (String name : settings) {
                 db.execute("SET GLOBAL " + name + " = DEFAULT");
             }
         }
     }
 
-    private void emptyDatabase() throws SQLException {
+    private void recreateDatabase() throws SQLException {
         db.execute("DROP DATABASE " + db.name(), "CREATE DATABASE " + db.name(), "USE " + db.name());
     }
 
@@ -207,17 +207,17 @@ class ExactBackupIT {
                 DELETE FROM t
                 """.formatted(db.name()).getBytes(Charset.forName("Shift_JIS"));
         db.execute("CREATE DATABASE elsewhere", "CREATE TABLE elsewhere.users (id INT PRIMARY KEY)");
-        under(List.of("time_zone"), () -> {
+        withGlobalSettings(List.of("time_zone"), () -> {
             db.load(script, "sjis");
             String expected = db.dump();
-            emptyDatabase();
+            recreateDatabase();
             db.restore(db.upload(script));
             assertThat(db.dump()).isEqualTo(expected);
         });
     }
 
     @Test
-    void backupWithAViewOfTheOperatorCanBeUploaded() throws Exception {
+    void backupWithAViewDefinedByTheOperatorCanBeUploaded() throws Exception {
         db.execute(
                 "CREATE TABLE t (id INT PRIMARY KEY, gone INT)",
                 "INSERT INTO t VALUES (1, 1)",
@@ -228,7 +228,7 @@ class ExactBackupIT {
         var created = cluster.leader().send("POST", "/v1/query", "{\"write\":true,\"sql\":\"" + sql + "\"}");
         assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
         byte[] file = db.backups().download(BackupClient.path(db.backups().run("/v1/backups", "")) + "/file", 0);
-        emptyDatabase();
+        recreateDatabase();
         db.restore(db.upload(file));
         assertThat(db.column("SELECT id FROM v")).containsExactly("1");
     }
@@ -241,7 +241,7 @@ class ExactBackupIT {
                 "INSERT INTO t VALUES (1), (2), (5)",
                 "DELETE FROM t WHERE id = 5",
                 "CREATE EVENT cleanup ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO DELETE FROM t");
-        String seq = db.seq();
+        String seq = db.awaitSeq();
         db.execute("DROP EVENT cleanup", "TRUNCATE t");
         db.backups().rollBack(seq, db.name());
         db.execute("INSERT INTO t VALUES (NULL)");
@@ -251,7 +251,7 @@ class ExactBackupIT {
     }
 
     @Test
-    void programsOfAClientWithAnotherCharacterSetKeepTheirText() throws Exception {
+    void storedProgramsInAnotherCharacterSetKeepTheirText() throws Exception {
         String script = """
                 CREATE TABLE t (id INT PRIMARY KEY, note VARCHAR(20)) CHARSET cp1250;
                 CREATE TRIGGER mark BEFORE INSERT ON t FOR EACH ROW SET NEW.note = 'łódź';
@@ -261,7 +261,7 @@ class ExactBackupIT {
         db.load(script.getBytes(Charset.forName("windows-1250")), "cp1250");
         String original = db.dump();
         JsonNode backup = db.backUp();
-        emptyDatabase();
+        recreateDatabase();
         db.restore(backup);
         assertThat(db.dump().replace("_cp1250'", "'"))
                 .as("a view's literal gains an introducer")
@@ -285,7 +285,7 @@ class ExactBackupIT {
                         + " FROM " + db.name() + ".labels ORDER BY id";
         List<String> expected = List.of("FF41 612CFF2CF09F9880 why? 9", "FE FF why? 9", "3F 61 why? 9");
         JsonNode backup = db.backUp();
-        emptyDatabase();
+        recreateDatabase();
         db.restore(backup);
         assertThat(db.column(query)).isEqualTo(expected);
 
@@ -303,7 +303,7 @@ class ExactBackupIT {
         String hidden = HexFormat.of().formatHex("DO 1".getBytes(StandardCharsets.US_ASCII));
         String script = "SET character_set_connection = binary; SET @s = _utf16 0x" + hidden + "; PREPARE p FROM @s;";
         BackupClient backups = db.backups();
-        assertThat(backups.failure(backups.upload(script.getBytes(StandardCharsets.US_ASCII))))
+        assertThat(backups.awaitFailure(backups.upload(script.getBytes(StandardCharsets.US_ASCII))))
                 .contains("plain ASCII");
     }
 }

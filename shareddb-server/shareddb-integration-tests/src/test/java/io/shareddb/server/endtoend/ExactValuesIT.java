@@ -37,12 +37,12 @@ class ExactValuesIT {
     }
 
     @Test
-    void dryRunOfUndoWritesNothingToATableWithoutTransactions() throws Exception {
+    void dryRunOfUndoWritesNothingToANonTransactionalTable() throws Exception {
         db.execute("CREATE TABLE t (id INT PRIMARY KEY) ENGINE=MyISAM", "INSERT INTO t VALUES (1), (2)");
-        String seq = db.seq();
+        String seq = db.awaitSeq();
         db.undo(seq, true);
         assertThat(db.column("SELECT id FROM t ORDER BY id")).containsExactly("1", "2");
-        assertThat(db.seq()).isEqualTo(seq);
+        assertThat(db.awaitSeq()).isEqualTo(seq);
     }
 
     @Test
@@ -68,9 +68,9 @@ class ExactValuesIT {
                     "CREATE TABLE t (id INT PRIMARY KEY, v " + before + ") ENGINE=" + engine,
                     "INSERT INTO t VALUES (1, " + value + ")",
                     "DELETE FROM t WHERE id = 1");
-            String seq = db.seq();
+            String seq = db.awaitSeq();
             db.execute("ALTER TABLE t MODIFY v " + after);
-            db.seq();
+            db.awaitSeq();
             assertThat(db.undo(seq, false).status()).as(engine).isEqualTo(409);
             assertThat(db.column("SELECT id FROM t")).as(engine).isEmpty();
             db.execute("DROP TABLE t");
@@ -84,9 +84,9 @@ class ExactValuesIT {
                 "CREATE TABLE t (id INT PRIMARY KEY, v INT) ENGINE=" + engine,
                 "INSERT INTO t VALUES (1, 7)",
                 "DELETE FROM t WHERE id = 1");
-        String seq = db.seq();
+        String seq = db.awaitSeq();
         db.execute("ALTER TABLE t DROP v", "ALTER TABLE t ADD v INT AS (id + 1) " + kind);
-        db.seq();
+        db.awaitSeq();
         assertThat(db.undo(seq, false).status()).isEqualTo(409);
         assertThat(db.column("SELECT id FROM t")).isEmpty();
     }
@@ -112,20 +112,20 @@ class ExactValuesIT {
 
     @Test
     @Tag(Tags.MARIADB)
-    void undoTellsTheErrorValueOfAnEnumFromAnEmptyLabel() throws Exception {
+    void undoDistinguishesTheEnumErrorValueFromAnEmptyLabel() throws Exception {
         db.execute("CREATE TABLE t (v ENUM('', 'a'))", "INSERT IGNORE INTO t VALUES (0)", "INSERT INTO t VALUES (1)");
         db.undoLast();
         assertThat(db.column("SELECT v + 0 FROM t")).containsExactly("0");
         db.execute("INSERT INTO t VALUES (1), (2)", "DELETE FROM t WHERE v > 0");
         db.undoLast();
         db.execute("DELETE FROM t WHERE v = 0");
-        assertThat(db.undo(db.seq(), false).text()).contains("ENUM error value");
+        assertThat(db.undo(db.awaitSeq(), false).text()).contains("ENUM error value");
         assertThat(db.column("SELECT v + 0 FROM t ORDER BY 1")).containsExactly("1", "2");
     }
 
     @ParameterizedTest
     @CsvSource({"cp1250, 81", "sjis, 8540"})
-    void keyWithoutAUnicodeFormIsNoCursorAndAddressesNoOtherRow(String charset, String hex) throws Exception {
+    void keyWithoutAUnicodeFormYieldsNoCursorAndMatchesNoOtherRow(String charset, String hex) throws Exception {
         db.execute(
                 "CREATE TABLE t (k VARCHAR(9) PRIMARY KEY) COLLATE " + charset + "_bin",
                 "INSERT INTO t VALUES ('?'), ('a?'), (X'" + hex + "'), (X'" + hex + "61')");
@@ -156,7 +156,7 @@ class ExactValuesIT {
                         + " PERIOD FOR SYSTEM_TIME (s, e)) WITH SYSTEM VERSIONING",
                 "INSERT INTO t (id) VALUES (1)",
                 "DELETE FROM t");
-        assertThat(db.undo(db.seq(), false).text()).contains("is system-versioned");
+        assertThat(db.undo(db.awaitSeq(), false).text()).contains("is system-versioned");
     }
 
     @Test
@@ -222,7 +222,7 @@ class ExactValuesIT {
     void changeStreamDoesNotMaskACheckOnAColumnNamedPassword() throws Exception {
         String sql = "CREATE TABLE t (id INT PRIMARY KEY, password VARCHAR(99) CHECK (password <> ''))";
         db.execute(sql);
-        assertThat(db.get("/v1/changes?from=" + db.seq() + "&tables=" + db.name() + ".*")
+        assertThat(db.get("/v1/changes?from=" + db.awaitSeq() + "&tables=" + db.name() + ".*")
                         .text())
                 .contains(sql);
     }
@@ -259,20 +259,20 @@ class ExactValuesIT {
     }
 
     @Test
-    void readOnlyQueryIsRefusedIfItsParameterGrowsBeyondWhatTheProxyReads() throws Exception {
+    void readOnlyQueryIsRefusedIfEscapingExceedsTheProxyParseLimit() throws Exception {
         String backslashes = "\\\\".repeat(450_000); // // Escaping doubles each backslash.
-        ApiClient.Answer answer = db.backups()
+        ApiClient.Response response = db.backups()
                 .api()
                 .query("{'sql':'SELECT LENGTH(:a), LENGTH(:a)','parameters':{'a':'" + backslashes + "'}}");
         // // The proxy closes the connection when it refuses the query, possibly before the whole text has been sent.
-        assertThat(answer.status()).as(answer.text()).isEqualTo(403);
+        assertThat(response.status()).as(response.text()).isEqualTo(403);
     }
 
     @Test
     void undoThatKeepsConflictsDoesNotDeleteANewerRowWithAFormerKey() throws Exception {
         db.execute("CREATE TABLE t (id INT PRIMARY KEY, v TEXT)");
         db.execute("BEGIN", "INSERT INTO t VALUES (1, 'old')", "UPDATE t SET id = 2", "COMMIT");
-        String seq = db.seq();
+        String seq = db.awaitSeq();
         db.execute("INSERT INTO t VALUES (1, 'new')");
         db.backups().api().send("POST", "/v1/transactions/" + seq + "/undo", "{'onConflict':'keep'}");
         assertThat(db.column("SELECT v FROM t ORDER BY id")).containsExactly("new", "old");
@@ -286,7 +286,7 @@ class ExactValuesIT {
                         + " FOREIGN KEY (p) REFERENCES parents (id) ON UPDATE SET NULL)",
                 "INSERT INTO parents VALUES (1)",
                 "UPDATE parents SET id = 2");
-        String seq = db.seq();
+        String seq = db.awaitSeq();
         db.execute("INSERT INTO children VALUES (9, 2)");
         assertThat(db.undo(seq, false).status()).isEqualTo(409);
         assertThat(db.column("SELECT p FROM children")).containsExactly("2");
@@ -308,10 +308,10 @@ class ExactValuesIT {
     @Test
     void rowIsFoundByTheFloatKeyThatTheApiShows() throws Exception {
         db.execute("CREATE TABLE t (k FLOAT PRIMARY KEY)", "INSERT INTO t VALUES (19.99)");
-        db.seq();
-        ApiClient.Answer answer =
+        db.awaitSeq();
+        ApiClient.Response response =
                 db.backups().api().send("DELETE", "/v1/databases/" + db.name() + "/tables/t/rows/19.99", "");
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
         assertThat(db.column("SELECT k FROM t")).isEmpty();
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests faults and changes of external engines while clients write. */
 class ExternalClusterIT {
-    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_CONNECTIONS = 60;
     private static final int ERROR_TOO_MANY_CONNECTIONS = 1040;
 
@@ -39,8 +39,8 @@ class ExternalClusterIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException, SQLException {
-        Path data = ExternalServer.template(EngineUnderTest.binaries(), directory.resolve("template"));
-        List<String> options = new ArrayList<>(ExternalServer.documented(EngineUnderTest.binaries()));
+        Path data = ExternalServer.createTemplate(EngineUnderTest.binaries(), directory.resolve("template"));
+        List<String> options = new ArrayList<>(ExternalServer.documentedOptions(EngineUnderTest.binaries()));
         options.add("--max-connections=" + MAX_CONNECTIONS);
         cluster = TestCluster.builder().build();
         engines = ExternalServer.forEachNode(cluster, data, options);
@@ -59,29 +59,29 @@ class ExternalClusterIT {
     }
 
     @AfterEach
-    void enginesAreEqual() {
+    void assertEnginesEqual() {
         cluster.assertEnginesEqual();
     }
 
     @BeforeEach
-    void healthy() {
+    void awaitReady() {
         cluster.awaitReady();
     }
 
     @Test
-    void thePastIsRestoredAndTheEnginesAreCompared() throws Exception {
+    void pointInTimeRestoreAndSelfCheckWork() throws Exception {
         BackupClient backups = new BackupClient(cluster.follower().uiPort());
         VariedTables tables = new VariedTables(new Random(3), EngineUnderTest.isMySql());
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE varied CHARSET utf8mb4");
             statement.execute("USE varied");
-            for (String sql : tables.definitions()) {
+            for (String sql : tables.schemaStatements()) {
                 statement.execute(sql);
             }
             backups.run("/v1/backups", "");
             for (int i = 0; i < 30; i++) {
-                statement.execute(tables.changeOfRows());
+                statement.execute(tables.randomDml());
             }
             String seq = Engines.column(statement, "SELECT @@shareddb_seq").get(0);
             List<String> expected = DatabaseState.of(connection, "varied");
@@ -103,69 +103,69 @@ class ExternalClusterIT {
     }
 
     @Test
-    void engineThatMovesToAnotherPortIsTakenUpThere() throws Exception {
+    void engineThatMovesToAnotherPortRejoins() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "moved", 1)) {
-            writers.awaitAcknowledged(50, LONG);
+            writers.awaitAcknowledged(50, TIMEOUT);
             for (int moved :
                     new int[] {cluster.follower().index(), cluster.leader().index()}) {
                 ExternalServer engine = engines.get(moved);
                 engine.kill();
-                engine.move("127.0.0.1", FreePorts.block(1));
+                engine.move("127.0.0.1", FreePorts.allocate(1));
                 engine.start();
                 cluster.node(moved).stop();
                 engine.assignTo(cluster.node(moved)).start();
                 cluster.awaitReady();
-                writers.awaitAcknowledged(50, LONG);
+                writers.awaitAcknowledged(50, TIMEOUT);
             }
             writers.stopAndVerify();
         }
     }
 
     @Test
-    void engineWithoutAFreeConnectionIsWaitedFor() throws Exception {
+    void nodeWaitsForAnEngineWithoutFreeConnections() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "crowded", 1)) {
-            writers.awaitAcknowledged(50, LONG);
+            writers.awaitAcknowledged(50, TIMEOUT);
             int leader = cluster.leader().index();
-            List<Connection> taken = takeAll(engines.get(leader));
-            writers.awaitAcknowledged(100, LONG); // // Existing sessions keep working.
+            List<Connection> connections = exhaustConnections(engines.get(leader));
+            writers.awaitAcknowledged(100, TIMEOUT); // // Existing sessions keep working.
             assertThat(cluster.node(leader).state()).isEqualTo("LEADING");
-            release(taken);
-            writers.awaitAcknowledged(50, LONG);
+            closeAll(connections);
+            writers.awaitAcknowledged(50, TIMEOUT);
 
             int follower = cluster.follower().index();
-            taken = takeAll(engines.get(follower));
+            connections = exhaustConnections(engines.get(follower));
             cluster.node(follower).stop();
             cluster.node(follower).start();
-            writers.awaitAcknowledged(50, LONG);
-            release(taken);
+            writers.awaitAcknowledged(50, TIMEOUT);
+            closeAll(connections);
             cluster.awaitReady();
-            writers.awaitAcknowledged(50, LONG);
+            writers.awaitAcknowledged(50, TIMEOUT);
             writers.stopAndVerify();
         }
     }
 
-    private static List<Connection> takeAll(ExternalServer engine) throws SQLException {
-        List<Connection> taken = new ArrayList<>();
-        Poll.until("all connections are taken", LONG, () -> {
+    private static List<Connection> exhaustConnections(ExternalServer engine) throws SQLException {
+        List<Connection> connections = new ArrayList<>();
+        Poll.until("all connections are taken", TIMEOUT, () -> {
             try {
-                taken.add(DriverManager.getConnection(engine.url(), "app", "app"));
+                connections.add(DriverManager.getConnection(engine.url(), "app", "app"));
                 return false;
             } catch (SQLException e) {
                 assertThat(e.getErrorCode()).as(e.getMessage()).isEqualTo(ERROR_TOO_MANY_CONNECTIONS);
                 return true;
             }
         });
-        return taken;
+        return connections;
     }
 
-    private static void release(List<Connection> taken) throws SQLException {
-        for (Connection connection : taken) {
+    private static void closeAll(List<Connection> connections) throws SQLException {
+        for (Connection connection : connections) {
             connection.close();
         }
     }
 
     @Test
-    void engineWithATransactionOfItsOwnGetsACopy() throws Exception {
+    void engineWithAnErrantTransactionIsReseeded() throws Exception {
         cluster.leader()
                 .execute(
                         "CREATE DATABASE IF NOT EXISTS errant",
@@ -175,7 +175,7 @@ class ExternalClusterIT {
                         "GRANT SELECT (id) ON errant.t TO reader@'%'");
         cluster.assertEnginesEqual();
         try (RowWriters writers = RowWriters.start(cluster, "errant", 1)) {
-            writers.awaitAcknowledged(50, LONG);
+            writers.awaitAcknowledged(50, TIMEOUT);
             int follower = cluster.follower().index();
             try (Connection connection = engines.get(follower).connect();
                     Statement statement = connection.createStatement()) {
@@ -184,10 +184,10 @@ class ExternalClusterIT {
                 statement.execute("UPDATE errant.t SET v = 'errant' WHERE id = 2");
             }
             engines.get(follower).kill();
-            writers.awaitAcknowledged(50, LONG);
+            writers.awaitAcknowledged(50, TIMEOUT);
             engines.get(follower).start();
             cluster.awaitReady();
-            writers.awaitAcknowledged(50, LONG);
+            writers.awaitAcknowledged(50, TIMEOUT);
             writers.stopAndVerify();
             try (Connection connection = engines.get(follower).connect();
                     Statement statement = connection.createStatement()) {

@@ -33,20 +33,20 @@ import org.junit.jupiter.api.io.TempDir;
 class ExternalEngineIT {
 
     /** The delay between the start of the last node and the start of its engine, in seconds. */
-    private static final long LATE = Depth.rounds("shareddb.test.late", 3, 60);
+    private static final long START_DELAY_SECONDS = Depth.rounds("shareddb.test.late", 3, 60);
 
-    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
-    static Path shared;
+    static Path sharedDirectory;
 
     @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
-    private static Path data;
+    private static Path template;
 
     @TempDir
     Path directory;
 
-    private final List<String> documented = ExternalServer.documented(EngineUnderTest.binaries());
+    private final List<String> documentedOptions = ExternalServer.documentedOptions(EngineUnderTest.binaries());
     private List<ExternalServer> engines = List.of();
 
     @AfterEach
@@ -55,59 +55,60 @@ class ExternalEngineIT {
     }
 
     @BeforeAll
-    static void makeData() throws InterruptedException, SQLException {
-        data = ExternalServer.template(EngineUnderTest.binaries(), shared.resolve("template"));
+    static void createTemplate() throws InterruptedException, SQLException {
+        template = ExternalServer.createTemplate(EngineUnderTest.binaries(), sharedDirectory.resolve("template"));
     }
 
     @Test
     @Tag(Tags.RANDOM)
-    void clusterOnEnginesThatAreFirstLastAndLateAndKilledLosesNothing() throws Exception {
+    void noCommitIsLostWhenEnginesStartInAnyOrderAndAreKilled() throws Exception {
         try (TestCluster cluster = TestCluster.builder().directory(directory).build()) {
-            engines = ExternalServer.forEachNode(cluster, data, documented);
+            engines = ExternalServer.forEachNode(cluster, template, documentedOptions);
             engines.get(0).start();
             cluster.node(2).set(Setting.RELAY_HOST, "localhost");
             cluster.startNodes();
             engines.get(1).start();
-            Poll.until(() -> "it says what it waits for: " + cluster.node(2).status(), LONG, () -> cluster.node(2)
+            Poll.until(() -> "it says what it waits for: " + cluster.node(2).status(), TIMEOUT, () -> cluster.node(2)
                     .reason()
                     .contains("waiting for its engine: cannot log in to the engine at 127.0.0.1:"
                             + engines.get(2).port()));
-            Poll.until(() -> "another says so, too: " + cluster.node(0).status(), LONG, () -> cluster.node(0)
+            Poll.until(() -> "another says so, too: " + cluster.node(0).status(), TIMEOUT, () -> cluster.node(0)
                     .reason()
                     .contains("the engine has not been examined yet on node3"));
-            boolean never = new CountDownLatch(1).await(LATE, TimeUnit.SECONDS);
-            assertThat(never).isFalse();
+            boolean released = new CountDownLatch(1).await(START_DELAY_SECONDS, TimeUnit.SECONDS);
+            assertThat(released).isFalse();
             engines.get(2).start();
             cluster.awaitReady();
 
             try (RowWriters writers = RowWriters.start(cluster, "killed", 1)) {
                 for (boolean leader : new boolean[] {true, false}) {
-                    writers.awaitAcknowledged(50, LONG);
+                    writers.awaitAcknowledged(50, TIMEOUT);
                     int victim = (leader ? cluster.leader() : cluster.follower()).index();
                     engines.get(victim).kill();
-                    writers.awaitAcknowledged(50, LONG); // // The other nodes keep accepting writes.
+                    writers.awaitAcknowledged(50, TIMEOUT); // // The other nodes keep accepting writes.
                     engines.get(victim).start();
                     cluster.awaitReady();
                 }
-                writers.awaitAcknowledged(50, LONG);
+                writers.awaitAcknowledged(50, TIMEOUT);
                 writers.stopAndVerify();
             }
             if (cluster.leader().index() != 2) {
-                assertThat(source(engines.get(2)))
+                assertThat(replicationSourceHost(engines.get(2)))
                         .as("where it was told to fetch from")
                         .isEqualTo("localhost");
             }
 
             try (TestCluster other = TestCluster.builder().nodes(1).build()) {
-                TestNode stranger = engines.get(0).assignTo(other.node(0)).start();
-                Poll.until(() -> "refused: " + stranger.status(), LONG, () -> stranger.reason()
+                TestNode foreignNode = engines.get(0).assignTo(other.node(0)).start();
+                Poll.until(() -> "refused: " + foreignNode.status(), TIMEOUT, () -> foreignNode
+                        .reason()
                         .contains("belongs to node"));
-                assertThat(stranger.reason()).contains("which is running", "was not changed");
+                assertThat(foreignNode.reason()).contains("which is running", "was not changed");
             }
         }
     }
 
-    private String source(ExternalServer engine) throws SQLException {
+    private String replicationSourceHost(ExternalServer engine) throws SQLException {
         try (Connection connection = engine.connect();
                 Statement statement = connection.createStatement();
                 var row = statement.executeQuery(
@@ -118,15 +119,16 @@ class ExternalEngineIT {
     }
 
     @Test
-    void engineThatCannotBeUsedIsToldWhatItNeeds() throws Exception {
-        int enginePort = FreePorts.block(1);
-        List<String> wrong = EngineUnderTest.isMySql() ? List.of("--skip-log-bin") : List.of("--log-slave-updates");
-        try (ExternalServer engine = engine("engine", enginePort, wrong);
-                ExternalServer repaired = engine("repaired", enginePort, documented)) {
+    void nodeReportsTheOptionsThatAMisconfiguredEngineNeeds() throws Exception {
+        int enginePort = FreePorts.allocate(1);
+        List<String> wrongOptions =
+                EngineUnderTest.isMySql() ? List.of("--skip-log-bin") : List.of("--log-slave-updates");
+        try (ExternalServer engine = createEngine("engine", enginePort, wrongOptions);
+                ExternalServer repaired = createEngine("repaired", enginePort, documentedOptions)) {
             engine.start();
             try (TestCluster cluster = TestCluster.builder().nodes(1).build()) {
                 TestNode node = engine.assignTo(cluster.node(0)).start();
-                Poll.until(() -> "refused: " + node.status(), LONG, () -> node.reason()
+                Poll.until(() -> "refused: " + node.status(), TIMEOUT, () -> node.reason()
                         .contains("cannot be used"));
                 assertThat(node.reason())
                         .contains("log_bin is OFF", "under 'command:'): --log-bin=binlog", "[mysqld]: log-bin=binlog");
@@ -146,18 +148,18 @@ class ExternalEngineIT {
         }
     }
 
-    private ExternalServer engine(String name, int port, List<String> options) throws Exception {
-        return new ExternalServer(EngineUnderTest.binaries(), data, directory.resolve(name), port, options);
+    private ExternalServer createEngine(String name, int port, List<String> options) throws Exception {
+        return new ExternalServer(EngineUnderTest.binaries(), template, directory.resolve(name), port, options);
     }
 
     /** The host name stays the same but resolves to a new address, as happens when a container is recreated. */
     @Test
-    void engineThatComesBackAtAnotherAddressIsFound() throws Exception {
-        int port = FreePorts.block(1);
+    void engineThatRestartsAtAnotherAddressIsFound() throws Exception {
+        int port = FreePorts.allocate(1);
         Path hosts = directory.resolve("hosts");
         Files.writeString(hosts, "127.0.0.1 localhost engine.test\n");
 
-        try (ExternalServer engine = engine("engine", port, documented);
+        try (ExternalServer engine = createEngine("engine", port, documentedOptions);
                 TestCluster cluster =
                         TestCluster.builder().nodes(1).mode(NodeMode.PROCESS).build()) {
             TestNode node = engine.assignTo(cluster.node(0))
@@ -177,7 +179,7 @@ class ExternalEngineIT {
             engine.move("127.0.0.2", port);
             Files.writeString(hosts, "127.0.0.1 localhost\n127.0.0.2 engine.test\n");
             engine.start();
-            Poll.until(() -> "it writes again: " + node.status(), LONG, () -> {
+            Poll.until(() -> "it writes again: " + node.status(), TIMEOUT, () -> {
                 try (Connection connection = node.connect("");
                         Statement statement = connection.createStatement()) {
                     statement.execute("REPLACE INTO d.t VALUES (2)");

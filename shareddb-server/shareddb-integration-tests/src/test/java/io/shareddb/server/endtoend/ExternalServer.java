@@ -34,19 +34,19 @@ import org.jspecify.annotations.Nullable;
 /** A MariaDB or MySQL server that runs independently of any operator, with its own process and configuration. */
 final class ExternalServer implements AutoCloseable {
     /** The options that the documentation requires for MariaDB. */
-    static final List<String> DOCUMENTED =
+    static final List<String> MARIADB_OPTIONS =
             List.of("--log-bin", "--init-rpl-role=SLAVE", "--skip-slave-start", "--read-only=1");
 
     /**
      * The options that the documentation requires for MySQL. The prefix {@code loose} lets older versions ignore the
      * option.
      */
-    static final List<String> DOCUMENTED_MYSQL = List.of("--loose-innodb-native-foreign-keys=ON");
+    static final List<String> MYSQL_OPTIONS = List.of("--loose-innodb-native-foreign-keys=ON");
 
-    static final String OPTIONS = "/?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
+    static final String URL_SUFFIX = "/?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
 
     /** The file that holds the server UUID. It is not copied, so each server generates its own. */
-    private static final String IDENTITY = "auto.cnf";
+    private static final String SERVER_UUID_FILE = "auto.cnf";
 
     private final EngineBinaries binaries;
     private final Path directory;
@@ -56,8 +56,8 @@ final class ExternalServer implements AutoCloseable {
     private @Nullable Process process;
 
     /** Returns the options that the documentation requires for the given product. */
-    static List<String> documented(EngineBinaries binaries) {
-        return binaries.product() == EngineBinaries.Product.MARIADB ? DOCUMENTED : DOCUMENTED_MYSQL;
+    static List<String> documentedOptions(EngineBinaries binaries) {
+        return binaries.product() == EngineBinaries.Product.MARIADB ? MARIADB_OPTIONS : MYSQL_OPTIONS;
     }
 
     /**
@@ -65,12 +65,12 @@ final class ExternalServer implements AutoCloseable {
      *
      * @param folder a directory that does not exist yet
      */
-    static Path template(EngineBinaries binaries, Path folder) throws InterruptedException, SQLException {
+    static Path createTemplate(EngineBinaries binaries, Path folder) throws InterruptedException, SQLException {
         try (ManagedEngine engine = new ManagedEngine(ManagedEngineConfig.of(
                 folder,
                 EngineUnderTest.CACHE,
                 binaries,
-                FreePorts.block(1),
+                FreePorts.allocate(1),
                 new Credentials("root", TestCluster.DEFAULT_PASSWORD),
                 ExternalServer::unpooled))) {
             engine.start();
@@ -95,7 +95,7 @@ final class ExternalServer implements AutoCloseable {
 
     private static DataSourceFactory.Connections unpooled(String host, int port, Credentials account) {
         MysqlDataSource source = new MysqlDataSource();
-        source.setUrl("jdbc:mysql://" + host + ":" + port + OPTIONS);
+        source.setUrl("jdbc:mysql://" + host + ":" + port + URL_SUFFIX);
         source.setUser(account.user());
         source.setPassword(account.password());
         return new DataSourceFactory.Connections() {
@@ -126,7 +126,7 @@ final class ExternalServer implements AutoCloseable {
                         directory.resolve("data").resolve(data.relativize(file).toString());
                 if (Files.isDirectory(file)) {
                     Files.createDirectories(copy);
-                } else if (!file.endsWith(IDENTITY)) {
+                } else if (!file.endsWith(SERVER_UUID_FILE)) {
                     Files.copy(file, copy);
                 }
             }
@@ -138,7 +138,8 @@ final class ExternalServer implements AutoCloseable {
         List<ExternalServer> servers = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
             Path directory = cluster.directory().resolve("engine" + (node.index() + 1));
-            servers.add(new ExternalServer(EngineUnderTest.binaries(), data, directory, FreePorts.block(1), options));
+            servers.add(
+                    new ExternalServer(EngineUnderTest.binaries(), data, directory, FreePorts.allocate(1), options));
             servers.get(node.index()).assignTo(node);
         }
         return servers;
@@ -154,9 +155,9 @@ final class ExternalServer implements AutoCloseable {
     }
 
     /** Sets the local address and the port on which the server listens from its next start on. */
-    void move(String toAddress, int toPort) {
-        address = toAddress;
-        port = toPort;
+    void move(String newAddress, int newPort) {
+        address = newAddress;
+        port = newPort;
     }
 
     /** Starts the server and waits until it accepts connections. */
@@ -208,7 +209,7 @@ final class ExternalServer implements AutoCloseable {
 
     /** Returns the JDBC URL, without credentials. */
     String url() {
-        return "jdbc:mysql://" + address + ":" + port + OPTIONS;
+        return "jdbc:mysql://" + address + ":" + port + URL_SUFFIX;
     }
 
     @Override

@@ -30,7 +30,7 @@ class FailedStartIT {
     @TempDir
     Path directory;
 
-    private final int port = FreePorts.block(3);
+    private final int port = FreePorts.allocate(3);
 
     private SharedDbNode start() throws IOException {
         return SharedDbNode.builder()
@@ -42,13 +42,15 @@ class FailedStartIT {
     }
 
     @Test
-    void nodeStartsInTheSameProcessOnceWhatWasInItsWayIsGone() throws Exception {
+    void nodeStartsInTheSameProcessAfterFailedStarts() throws Exception {
         Path node = Files.createDirectories(directory.resolve("node"));
-        Set<Thread> before = threads();
-        for (int taken = port; taken < port + 3; taken++) {
+        Set<Thread> before = nodeThreads();
+        for (int occupiedPort = port; occupiedPort < port + 3; occupiedPort++) {
             try (ServerSocket socket = new ServerSocket()) {
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), taken));
-                assertThatThrownBy(this::start).isInstanceOf(IOException.class).hasMessageContaining(":" + taken);
+                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), occupiedPort));
+                assertThatThrownBy(this::start)
+                        .isInstanceOf(IOException.class)
+                        .hasMessageContaining(":" + occupiedPort);
             }
         }
         for (String folder : List.of("log", "archive")) { // // A regular file blocks each directory in turn.
@@ -60,17 +62,17 @@ class FailedStartIT {
             Files.delete(node.resolve(folder));
         }
         Poll.until("no thread is left", Duration.ofSeconds(20), () -> {
-            Set<Thread> left = threads();
-            left.removeAll(before);
-            return left.isEmpty();
+            Set<Thread> leaked = nodeThreads();
+            leaked.removeAll(before);
+            return leaked.isEmpty();
         });
-        try (SharedDbNode well = start()) {
-            well.awaitReady(Duration.ofMinutes(2));
+        try (SharedDbNode healthy = start()) {
+            healthy.awaitReady(Duration.ofMinutes(2));
         }
     }
 
     /** Returns the threads that belong to the logs, ports, engines and roles of nodes. */
-    private static Set<Thread> threads() {
+    private static Set<Thread> nodeThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches("(again|shareddb|proxy|XNIO|administration).*"))
                 .collect(Collectors.toCollection(HashSet::new));

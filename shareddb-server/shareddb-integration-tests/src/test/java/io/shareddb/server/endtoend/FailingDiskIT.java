@@ -33,30 +33,30 @@ import org.junit.jupiter.api.io.TempDir;
     "Read-only file system"
 })
 class FailingDiskIT {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;
     private static final int MEGABYTE = 1 << 20;
-    private static final int REFUSED_BELOW = 200;
+    private static final int MIN_FREE_MEGABYTES = 200;
 
     @TempDir
     private Path directory;
 
     /** Selects the node whose disk fails: the leader or a follower. */
-    private interface Choice {
-        TestNode of(TestCluster cluster);
+    private interface NodeSelector {
+        TestNode select(TestCluster cluster);
     }
 
     @Test
-    void followerWithoutRoomHoldsNobodyUp() throws Exception {
+    void followerWithAFullDiskDoesNotBlockWrites() throws Exception {
         fillDisk(TestCluster::follower);
     }
 
     @Test
-    void leaderWithoutRoomLetsAnotherNodeLead() throws Exception {
+    void leaderWithAFullDiskStepsDown() throws Exception {
         fillDisk(TestCluster::leader);
     }
 
-    private void fillDisk(Choice choice) throws Exception {
+    private void fillDisk(NodeSelector selector) throws Exception {
         List<SmallDisk> disks = new ArrayList<>();
         try {
             Path home = directory.resolve("cluster");
@@ -65,24 +65,24 @@ class FailingDiskIT {
             }
             try (TestCluster cluster = startOnSmallDisks(home)) {
                 try (RowWriters writers = RowWriters.start(cluster, "full", WRITERS)) {
-                    writers.awaitAcknowledged(100, LIMIT);
-                    TestNode node = choice.of(cluster);
+                    writers.awaitAcknowledged(100, TIMEOUT);
+                    TestNode node = selector.select(cluster);
                     disks.get(node.index()).fill();
                     Poll.until(
-                            () -> "another node leads; " + cluster.describe(), LIMIT, () -> cluster.leader() != node);
-                    writers.awaitAcknowledged(2_000, LIMIT);
+                            () -> "another node leads; " + cluster.describe(), TIMEOUT, () -> cluster.leader() != node);
+                    writers.awaitAcknowledged(2_000, TIMEOUT);
                     // // The operator may exit instead, if its log had no space left even to store the new leader's
                     // term.
 
                     Poll.until(
                             () -> "it says why; " + cluster.describe(),
-                            LIMIT,
+                            TIMEOUT,
                             () -> node.lastExitCode().isPresent()
                                     || node.reason().matches(".*its disk is (nearly )?full.*"));
                     // // The node may have deleted old log segments since, but that does not free enough space.
-                    assertThat(disks.get(node.index()).free()).isLessThan(REFUSED_BELOW * (long) MEGABYTE);
-                    disks.get(node.index()).empty();
-                    check(writers);
+                    assertThat(disks.get(node.index()).freeBytes()).isLessThan(MIN_FREE_MEGABYTES * (long) MEGABYTE);
+                    disks.get(node.index()).removeFiller();
+                    assertRecovered(writers);
                 }
             }
         } finally {
@@ -97,7 +97,7 @@ class FailingDiskIT {
      * read-only.
      */
     @Test
-    void leaderWhoseDiskBreaksLetsAnotherNodeLeadAndGetsANewOne() throws Exception {
+    void leaderWithABrokenDiskStepsDownAndRecoversOnANewDisk() throws Exception {
         List<SmallDisk> disks = new ArrayList<>();
         try {
             Path home = directory.resolve("cluster");
@@ -111,14 +111,14 @@ class FailingDiskIT {
                 TestNode node = cluster.leader();
                 disks.get(node.index()).fail();
                 // // The failure is detected even though no client writes.
-                Poll.until(() -> "another node leads; " + cluster.describe(), LIMIT, () -> cluster.leader() != node);
+                Poll.until(() -> "another node leads; " + cluster.describe(), TIMEOUT, () -> cluster.leader() != node);
                 try (RowWriters writers = RowWriters.start(cluster, "broken", WRITERS)) {
-                    writers.awaitAcknowledged(500, LIMIT);
+                    writers.awaitAcknowledged(500, TIMEOUT);
 
-                    Poll.until("the operator ends", LIMIT, () -> node.lastExitCode()
+                    Poll.until("the operator ends", TIMEOUT, () -> node.lastExitCode()
                             .isPresent());
                     disks.get(node.index()).replace();
-                    check(writers);
+                    assertRecovered(writers);
                 }
             }
         } finally {
@@ -129,8 +129,8 @@ class FailingDiskIT {
     }
 
     /** Asserts that writes continue, that every node recovers, and that no row is lost or duplicated. */
-    private static void check(RowWriters writers) throws Exception {
-        writers.awaitAcknowledged(100, LIMIT);
+    private static void assertRecovered(RowWriters writers) throws Exception {
+        writers.awaitAcknowledged(100, TIMEOUT);
         writers.stopAndVerify();
     }
 
@@ -141,7 +141,7 @@ class FailingDiskIT {
                 .set(Setting.LEADER_TIMEOUT, "1s")
                 .set(Setting.HISTORY_RETENTION_SIZE, "128MB")
                 .set(Setting.DISK_WARN, "300MB")
-                .set(Setting.DISK_REFUSE, REFUSED_BELOW + "MB")
+                .set(Setting.DISK_REFUSE, MIN_FREE_MEGABYTES + "MB")
                 .start();
     }
 }

@@ -8,9 +8,9 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 @OnFaultCluster
 class FailureIT {
     private static final Logger log = LoggerFactory.getLogger(FailureIT.class);
-    private static final Duration HEALED = Duration.ofSeconds(90);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS = 6;
 
     private static TestCluster cluster;
@@ -47,23 +47,23 @@ class FailureIT {
     }
 
     /** A fault to inject, given the current leader. */
-    private interface Harm {
-        void to(TestNode leader) throws Exception;
+    private interface Fault {
+        void inject(TestNode leader) throws Exception;
     }
 
     @Test
     void leadersOperatorIsKilled() throws Exception {
-        survive("operator_killed", leader -> Processes.kill(leader.operatorPid()));
+        assertSurvives("operator_killed", leader -> Processes.kill(leader.operatorPid()));
     }
 
     @Test
     void leadersEngineIsKilled() throws Exception {
-        survive("engine_killed", leader -> leader.killEngine());
+        assertSurvives("engine_killed", leader -> leader.killEngine());
     }
 
     @Test
-    void statementThatEndsTheEngineIsGivenToNoOtherOne() throws Exception {
-        survive("fatal_statement", leader -> {
+    void statementThatCrashesAnEngineIsNotRetriedOnAnother() throws Exception {
+        assertSurvives("fatal_statement", leader -> {
             try (FatalStatement fatal = FatalStatement.watch(cluster.nodes())) {
                 for (TestNode node : List.of(cluster.follower(), leader)) {
                     try (Connection connection = node.connect("");
@@ -72,14 +72,14 @@ class FailureIT {
                                 .isInstanceOf(CommunicationsException.class);
                     }
                 }
-                assertThat(fatal.endings()).isEqualTo(2);
+                assertThat(fatal.crashCount()).isEqualTo(2);
             }
         });
     }
 
     @Test
     void leadersOperatorAndEngineAreKilled() throws Exception {
-        survive("both_killed", leader -> {
+        assertSurvives("both_killed", leader -> {
             long engine = leader.enginePid();
             Processes.kill(leader.operatorPid());
             Processes.kill(engine);
@@ -88,39 +88,39 @@ class FailureIT {
 
     @Test
     void followersEngineIsKilledUnderLoad() throws Exception {
-        survive("follower_engine_killed", leader -> cluster.follower().killEngine());
+        assertSurvives("follower_engine_killed", leader -> cluster.follower().killEngine());
     }
 
     @Test
     void leaderIsSuspendedUntilAnotherNodeTakesWrites() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "leader_stopped", WRITERS)) {
-            writers.awaitAcknowledged(200, HEALED);
+            writers.awaitAcknowledged(200, RECOVERY_TIMEOUT);
             TestNode leader = cluster.leader();
             long operator = leader.operatorPid();
             long engine = leader.enginePid();
-            Processes.stop(operator);
-            Processes.stop(engine);
+            Processes.suspend(operator);
+            Processes.suspend(engine);
             try {
-                writers.awaitWriteAfter(System.nanoTime(), HEALED);
-                writers.awaitAcknowledged(200, HEALED);
+                writers.awaitWriteAfter(System.nanoTime(), RECOVERY_TIMEOUT);
+                writers.awaitAcknowledged(200, RECOVERY_TIMEOUT);
             } finally {
                 Processes.resume(engine);
                 Processes.resume(operator);
             }
-            writers.awaitAcknowledged(200, HEALED);
+            writers.awaitAcknowledged(200, RECOVERY_TIMEOUT);
             writers.stopAndVerify();
         }
     }
 
     @Test
     void leadersEngineHangs() throws Exception {
-        survive("engine_hangs", leader -> Processes.stop(leader.enginePid()));
+        assertSurvives("engine_hangs", leader -> Processes.suspend(leader.enginePid()));
     }
 
     /** Every poll of the engine then times out with a failure, and none returns a result. */
     @Test
     void leadersEngineHangsAndItsOperatorHasNoConnectionToIt() throws Exception {
-        survive("engine_hangs_unconnected", leader -> {
+        assertSurvives("engine_hangs_unconnected", leader -> {
             try (Connection connection = leader.connectEngine();
                     Statement statement = connection.createStatement()) {
                 List<Long> sessions = new ArrayList<>();
@@ -134,7 +134,7 @@ class FailureIT {
                 for (long session : sessions) {
                     statement.execute("KILL " + session);
                 }
-                Processes.stop(leader.enginePid());
+                Processes.suspend(leader.enginePid());
             }
         });
     }
@@ -143,9 +143,9 @@ class FailureIT {
     void nodeWhoseEngineHangsServesThroughTheLeader() throws Exception {
         TestNode follower = cluster.follower();
         try {
-            Poll.until(() -> "it does not read there; " + cluster.describe(), HEALED, () -> {
+            Poll.until(() -> "it does not read there; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
                 // // The pid is read again each time, because the engine may have been restarted.
-                Processes.stop(follower.enginePid());
+                Processes.suspend(follower.enginePid());
                 return follower.httpStatus("/readyz") != 200;
             });
             assertServes(follower, "not_answering");
@@ -155,15 +155,15 @@ class FailureIT {
     }
 
     @Test
-    void nodeWhoseEngineDoesNotComeUpServesThroughTheLeader() throws Exception {
+    void nodeWhoseEngineDoesNotStartServesThroughTheLeader() throws Exception {
         TestNode follower = cluster.follower();
-        long former = follower.enginePid();
-        Processes.kill(former);
-        long engine = Poll.value(() -> "its engine is started again; " + cluster.describe(), HEALED, () -> {
-            long now = follower.enginePid();
-            return now == 0 || now == former ? Optional.empty() : Optional.of(now);
+        long formerPid = follower.enginePid();
+        Processes.kill(formerPid);
+        long engine = Poll.value(() -> "its engine is started again; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
+            long currentPid = follower.enginePid();
+            return currentPid == 0 || currentPid == formerPid ? Optional.empty() : Optional.of(currentPid);
         });
-        Processes.stop(engine);
+        Processes.suspend(engine);
         try {
             assertServes(follower, "not_started");
         } finally {
@@ -186,21 +186,21 @@ class FailureIT {
 
     @Test
     @ExpectedLog({"File too large", "exit code 5"})
-    void leaderWhoseLogCannotBeWrittenEndsAndComesBack() throws Exception {
-        survive("leader_log_fails", FailureIT::failLogWrites);
+    void leaderWithAnUnwritableLogExitsAndRecovers() throws Exception {
+        assertSurvives("leader_log_fails", FailureIT::failLogWrites);
     }
 
     @Test
     @Tag(Tags.SOAK)
     @ExpectedLog({"File too large", "exit code 5"})
-    void followerWhoseLogCannotBeWrittenEndsAndComesBack() throws Exception {
-        survive("follower_log_fails", leader -> failLogWrites(cluster.follower()));
+    void followerWithAnUnwritableLogExitsAndRecovers() throws Exception {
+        assertSurvives("follower_log_fails", leader -> failLogWrites(cluster.follower()));
     }
 
     /** Limits the size of the operator's files to one megabyte, and makes the current log segment exceed that limit. */
     private static void failLogWrites(TestNode node) throws Exception {
         long operator = node.operatorPid();
-        assertThat(Processes.limitFiles(operator, 1 << 20))
+        assertThat(Processes.limitFileSize(operator, 1 << 20))
                 .as("prlimit is installed")
                 .isTrue();
         try (Connection connection = cluster.leader().connect("load_test");
@@ -213,21 +213,21 @@ class FailureIT {
         }
         Poll.until(
                 "the operator ends with exit code 5",
-                HEALED,
+                RECOVERY_TIMEOUT,
                 () -> node.lastExitCode().orElse(0) == 5);
         assertThat(Files.readString(node.layout().operatorLog()))
                 .contains("the Raft log of " + node.name(), "File too large");
     }
 
-    private static void survive(String table, Harm harm) throws Exception {
+    private static void assertSurvives(String table, Fault fault) throws Exception {
 
         RowWriters writers = RowWriters.start(cluster, table, WRITERS);
         try (writers) {
             writers.awaitAcknowledged(200, Duration.ofSeconds(30));
-            harm.to(cluster.leader());
-            long since = System.nanoTime();
-            Duration again = writers.awaitWriteAfter(since, Duration.ofSeconds(30));
-            log.info("{}: writes again after {} ms; {}", table, again.toMillis(), writers);
+            fault.inject(cluster.leader());
+            long faultNanos = System.nanoTime();
+            Duration downtime = writers.awaitWriteAfter(faultNanos, Duration.ofSeconds(30));
+            log.info("{}: writes again after {} ms; {}", table, downtime.toMillis(), writers);
             writers.awaitAcknowledged(200, Duration.ofMinutes(1));
 
             writers.stopAndVerify();
@@ -235,16 +235,16 @@ class FailureIT {
     }
 
     @Test
-    void engineWhoseDataIsGoneIsFilledAgain() throws Exception {
+    void engineThatLostItsDataIsReseeded() throws Exception {
         TestNode follower = cluster.follower();
         RowWriters writers = RowWriters.start(cluster, "data_gone", WRITERS);
         try (writers) {
             writers.awaitAcknowledged(200, Duration.ofSeconds(30));
             long operator = follower.operatorPid();
             long engine = follower.enginePid();
-            Processes.stop(operator); // // Keeps the operator from restarting its engine immediately.
+            Processes.suspend(operator); // // Keeps the operator from restarting its engine immediately.
             Processes.kill(engine);
-            Trees.delete(follower.layout().data());
+            FileTrees.delete(follower.layout().data());
             Processes.kill(operator);
             Processes.resume(operator);
             cluster.awaitReady();
@@ -254,7 +254,7 @@ class FailureIT {
     }
 
     @Test
-    void engineThatHoldsATransactionOfItsOwnIsRebuilt() throws Exception {
+    void engineWithAnErrantTransactionIsReseeded() throws Exception {
         TestNode follower = cluster.follower();
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
@@ -273,7 +273,7 @@ class FailureIT {
             statement.execute("UPDATE errant.t SET v = 20 WHERE id = 2");
         }
         Processes.kill(follower.operatorPid());
-        Poll.until("operator is started again", HEALED, () -> follower.httpStatus("/livez") == 200);
+        Poll.until("operator is started again", RECOVERY_TIMEOUT, () -> follower.httpStatus("/livez") == 200);
         cluster.awaitReady();
         cluster.assertEnginesEqual();
     }

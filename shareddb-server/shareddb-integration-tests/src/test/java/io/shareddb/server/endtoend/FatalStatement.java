@@ -19,38 +19,38 @@ public final class FatalStatement implements AutoCloseable {
     /** A read with the marker comment that any node may execute. */
     public static final String READ = "SELECT SLEEP(20) " + COMMENT;
 
-    private static final Duration LOOK = Duration.ofMillis(20);
-    private static final String QUESTION = "SELECT COUNT(*) FROM information_schema.processlist" + " WHERE info LIKE '%"
-            + COMMENT + "%' AND id <> CONNECTION_ID() AND command IN ('Query', 'Execute')";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final String COUNT_QUERY = "SELECT COUNT(*) FROM information_schema.processlist"
+            + " WHERE info LIKE '%" + COMMENT + "%' AND id <> CONNECTION_ID() AND command IN ('Query', 'Execute')";
 
-    private final CountDownLatch over = new CountDownLatch(1);
-    private final AtomicInteger endings = new AtomicInteger();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final AtomicInteger crashCount = new AtomicInteger();
 
     private FatalStatement() {}
 
     /** Polls the engines of {@code nodes} until the returned instance is closed. */
     public static FatalStatement watch(List<TestNode> nodes) {
-        FatalStatement watch = new FatalStatement();
+        FatalStatement watcher = new FatalStatement();
         for (TestNode node : nodes) {
-            Thread thread = new Thread(() -> watch.look(node), "fatal-statement");
+            Thread thread = new Thread(() -> watcher.poll(node), "fatal-statement");
             thread.setDaemon(true);
             thread.start();
         }
-        return watch;
+        return watcher;
     }
 
     /** Returns the number of engines that this instance has crashed. */
-    public int endings() {
-        return endings.get();
+    public int crashCount() {
+        return crashCount.get();
     }
 
-    private void look(TestNode node) {
-        while (!isOver()) {
+    private void poll(TestNode node) {
+        while (!awaitClosed()) {
             try (Connection connection = node.connectEngine();
                     Statement statement = connection.createStatement()) {
-                while (!isOver()) {
-                    if (executes(statement)) {
-                        endings.incrementAndGet();
+                while (!awaitClosed()) {
+                    if (isMarkedStatementRunning(statement)) {
+                        crashCount.incrementAndGet();
                         Processes.crash(node.enginePid());
                         break;
                     }
@@ -61,15 +61,15 @@ public final class FatalStatement implements AutoCloseable {
         }
     }
 
-    private static boolean executes(Statement statement) throws Exception {
-        try (ResultSet count = statement.executeQuery(QUESTION)) {
+    private static boolean isMarkedStatementRunning(Statement statement) throws Exception {
+        try (ResultSet count = statement.executeQuery(COUNT_QUERY)) {
             return count.next() && count.getInt(1) > 0;
         }
     }
 
-    private boolean isOver() {
+    private boolean awaitClosed() {
         try {
-            return over.await(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            return closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;
@@ -78,6 +78,6 @@ public final class FatalStatement implements AutoCloseable {
 
     @Override
     public void close() {
-        over.countDown();
+        closed.countDown();
     }
 }

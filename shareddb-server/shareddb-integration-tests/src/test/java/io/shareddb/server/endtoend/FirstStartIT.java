@@ -26,12 +26,12 @@ class FirstStartIT {
     @TempDir
     private Path directory;
 
-    private SharedDbNodeBuilder node(String... scripts) throws IOException {
+    private SharedDbNodeBuilder nodeBuilder(String... scripts) throws IOException {
         Path init = Files.createDirectories(directory.resolve("init"));
         for (int i = 0; i < scripts.length; i++) {
             Files.writeString(init.resolve(i + ".sql"), scripts[i]);
         }
-        int port = FreePorts.block(3);
+        int port = FreePorts.allocate(3);
         return SharedDbNode.builder()
                 .dataDirectory(directory.resolve("data"))
                 .password("secret")
@@ -53,7 +53,7 @@ class FirstStartIT {
 
     @Test
     void sqlFilesRunOnceAndInOrderBeforeTheNodeIsReady() throws Exception {
-        SharedDbNodeBuilder builder = node(
+        SharedDbNodeBuilder builder = nodeBuilder(
                         "CREATE TABLE t (name VARCHAR(9)); CREATE USER app IDENTIFIED BY 'secret'; SELECT 1;", """
                         DELIMITER //
                         CREATE PROCEDURE fill() BEGIN INSERT INTO t VALUES ('Zo\u00eb'); END//
@@ -75,7 +75,7 @@ class FirstStartIT {
 
     @Test
     void failedSqlFileKeepsTheNodeUnreadyAfterARestart() throws Exception {
-        SharedDbNodeBuilder builder = node("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
+        SharedDbNodeBuilder builder = nodeBuilder("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
         try (SharedDbNode node = builder.start()) {
             assertThat(node.failure().toCompletableFuture().get(2, TimeUnit.MINUTES))
                     .hasMessageContainingAll("0.sql, line 2", "missing");

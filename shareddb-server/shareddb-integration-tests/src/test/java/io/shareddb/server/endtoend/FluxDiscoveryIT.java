@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class FluxDiscoveryIT {
 
     private final List<String> instances = new CopyOnWriteArrayList<>();
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger requestCount = new AtomicInteger();
     private HttpServer flux;
 
     @BeforeEach
@@ -36,7 +36,7 @@ class FluxDiscoveryIT {
         flux = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         flux.createContext("/apps/location/shop", exchange -> {
             // // The first two requests get the error that FluxOS is not ready yet.
-            boolean ready = asked.incrementAndGet() > 2;
+            boolean ready = requestCount.incrementAndGet() > 2;
             String data = instances.stream()
                     .map(ip -> "{\"ip\":\"" + ip + ":16127\",\"staticIp\":false,\"osUptime\":1}")
                     .reduce((one, other) -> one + "," + other)
@@ -60,7 +60,7 @@ class FluxDiscoveryIT {
 
     @Test
     void instancesOfAnApplicationFormACluster() throws Exception {
-        int firstPort = FreePorts.block(5);
+        int firstPort = FreePorts.allocate(5);
         int outsideClientPort = firstPort + 3;
         int outsideClusterPort = firstPort + 4;
         try (PortMappings mappings = new PortMappings();
@@ -90,7 +90,7 @@ class FluxDiscoveryIT {
                 node.start();
             }
             cluster.awaitHealthy();
-            assertThat(asked.get()).isGreaterThan(2);
+            assertThat(requestCount.get()).isGreaterThan(2);
 
             cluster.node(0).execute("CREATE DATABASE shop", "CREATE TABLE shop.t (a INT PRIMARY KEY)");
             for (TestNode node : cluster.nodes()) { // // Followers forward their writes to the leader's outside port.

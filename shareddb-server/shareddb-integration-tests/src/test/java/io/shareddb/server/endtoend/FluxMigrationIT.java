@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates engines that Flux Shared DB has used: each holds the application's data and its own statement log. */
 class FluxMigrationIT {
-    private static final Duration LONG = Duration.ofMinutes(2);
-    private static final String BACKLOG = "SELECT `query` FROM flux_backlog.backlog";
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String BACKLOG_QUERY = "SELECT `query` FROM flux_backlog.backlog";
 
     @TempDir
     Path directory;
@@ -40,16 +40,17 @@ class FluxMigrationIT {
 
     @Test
     void migrationKeepsTheBacklogAndTheHealthCheckAccountLocal() throws Exception {
-        Path data = ExternalServer.template(EngineUnderTest.binaries(), directory.resolve("template"));
+        Path data = ExternalServer.createTemplate(EngineUnderTest.binaries(), directory.resolve("template"));
         try (TestCluster cluster = TestCluster.builder().build()) {
-            engines = ExternalServer.forEachNode(cluster, data, ExternalServer.documented(EngineUnderTest.binaries()));
+            engines = ExternalServer.forEachNode(
+                    cluster, data, ExternalServer.documentedOptions(EngineUnderTest.binaries()));
             for (int i = 0; i < engines.size(); i++) {
                 engines.get(i).start();
                 prepare(i);
             }
             cluster.startNodes();
             TestNode first = cluster.node(0);
-            Poll.until(() -> "the engines are compared: " + first.status(), LONG, () -> first.reason()
+            Poll.until(() -> "the engines are compared: " + first.status(), TIMEOUT, () -> first.reason()
                     .matches("(?is).*(no difference|they differ).*"));
             assertThat(first.reason()).containsIgnoringCase("no difference").doesNotContain("flux_backlog");
 
@@ -61,7 +62,7 @@ class FluxMigrationIT {
             cluster.assertEnginesEqual();
 
             for (int i = 0; i < engines.size(); i++) {
-                assertThat(query(i, BACKLOG)).containsExactly("statement of engine " + i);
+                assertThat(query(i, BACKLOG_QUERY)).containsExactly("statement of engine " + i);
                 if (!EngineUnderTest.isMySql()) {
                     DriverManager.getConnection(engines.get(i).url(), "healthcheck", "password" + i)
                             .close();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * requests expect a table {@code garbage.t}.
  */
 final class GarbageRequests {
-    private static final List<String> TEXTS = List.of(
+    private static final List<String> GARBAGE_PARAMETERS = List.of(
             "-1",
             "9223372036854775807",
             "99999999999999999999",
@@ -28,13 +28,15 @@ final class GarbageRequests {
             "\0😀%s",
             "+1000000000-01-01T00:00:00Z",
             "x".repeat(300));
-    private static final List<String> VALUES = List.of("null", "-1", "1e999", "[[]]", "{\"id\":{}}", "\"\\ud800 `'\"");
-    private static final List<String> BODIES = List.of("", "null", "[]", "{", "{}{}", "{\"a\":" + "[".repeat(500));
-    private static final Map<String, String> PLAUSIBLE =
+    private static final List<String> GARBAGE_FIELDS =
+            List.of("null", "-1", "1e999", "[[]]", "{\"id\":{}}", "\"\\ud800 `'\"");
+    private static final List<String> GARBAGE_BODIES =
+            List.of("", "null", "[]", "{", "{}{}", "{\"a\":" + "[".repeat(500));
+    private static final Map<String, String> PLAUSIBLE_VALUES =
             Map.of("node", "node1", "database", "garbage", "table", "t", "sql", "SELECT 1");
 
     /** The operation to skip, because wrong passwords would slow down the logins of other tests. */
-    private static final String LOGIN = "login";
+    private static final String LOGIN_OPERATION = "login";
 
     private final JsonNode document;
     private final List<Sample> samples = new ArrayList<>();
@@ -45,7 +47,7 @@ final class GarbageRequests {
         this.document = document;
         document.path("paths")
                 .forEachEntry((template, path) -> path.forEachEntry((method, operation) -> {
-                    if (!operation.path("operationId").asText(LOGIN).equals(LOGIN)) {
+                    if (!operation.path("operationId").asText(LOGIN_OPERATION).equals(LOGIN_OPERATION)) {
                         add(method.toUpperCase(Locale.ROOT), template, path, operation);
                     }
                 }));
@@ -67,15 +69,15 @@ final class GarbageRequests {
         samples.add(new Sample(method, target, body));
         for (JsonNode parameter : parameters) {
             String name = parameter.path("name").asText();
-            TEXTS.forEach(
+            GARBAGE_PARAMETERS.forEach(
                     text -> samples.add(new Sample(method, target(template, parameters, Map.of(name, text)), body)));
         }
         schema.path("properties")
                 .fieldNames()
-                .forEachRemaining(name -> VALUES.forEach(
+                .forEachRemaining(name -> GARBAGE_FIELDS.forEach(
                         value -> samples.add(new Sample(method, target, body(schema, Map.of(name, value))))));
         if (schema.isObject()) {
-            BODIES.forEach(garbage -> samples.add(new Sample(method, target, garbage)));
+            GARBAGE_BODIES.forEach(garbage -> samples.add(new Sample(method, target, garbage)));
         }
     }
 
@@ -86,7 +88,7 @@ final class GarbageRequests {
             String name = parameter.path("name").asText();
             boolean dryRun = name.equals("dryRun");
             String value = URLEncoder.encode(
-                    garbage.getOrDefault(name, dryRun ? "true" : plausible(name)), StandardCharsets.UTF_8);
+                    garbage.getOrDefault(name, dryRun ? "true" : plausibleValue(name)), StandardCharsets.UTF_8);
             if (parameter.path("in").asText().equals("path")) {
                 path = path.replace("{" + name + "}", value);
             } else if (dryRun
@@ -101,14 +103,14 @@ final class GarbageRequests {
     private static String body(JsonNode schema, Map<String, String> garbage) {
         Map<String, String> fields = new TreeMap<>(garbage);
         schema.path("required")
-                .forEach(name -> fields.putIfAbsent(name.asText(), '"' + plausible(name.asText()) + '"'));
+                .forEach(name -> fields.putIfAbsent(name.asText(), '"' + plausibleValue(name.asText()) + '"'));
         return fields.entrySet().stream()
                 .map(field -> '"' + field.getKey() + "\":" + field.getValue())
                 .collect(Collectors.joining(",", "{", "}"));
     }
 
-    private static String plausible(String name) {
-        return name.equals("address") ? "127.0.0.1:1" : PLAUSIBLE.getOrDefault(name, "1");
+    private static String plausibleValue(String name) {
+        return name.equals("address") ? "127.0.0.1:1" : PLAUSIBLE_VALUES.getOrDefault(name, "1");
     }
 
     private JsonNode resolve(JsonNode node) {

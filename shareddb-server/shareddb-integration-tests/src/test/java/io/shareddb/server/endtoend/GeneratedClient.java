@@ -50,7 +50,7 @@ final class GeneratedClient {
                 folder.resolve("openapi.json"),
                 new ApiClient(port).get("/v1/openapi.json").text());
         Files.writeString(folder.resolve("Program.java"), PROGRAM);
-        String libraries =
+        String classPath =
                 String.join(File.pathSeparator, "classes", GENERATOR.toString(), System.getProperty("java.class.path"));
         execute(
                 folder,
@@ -70,13 +70,13 @@ final class GeneratedClient {
                 "javac",
                 "-proc:none",
                 "-cp",
-                libraries,
+                classPath,
                 "-sourcepath",
                 "src/main/java",
                 "-d",
                 "classes",
                 "Program.java");
-        return execute(folder, "java", "-cp", libraries, "Program", "http://127.0.0.1:" + port, authorization);
+        return execute(folder, "java", "-cp", classPath, "Program", "http://127.0.0.1:" + port, authorization);
     }
 
     private static List<String> execute(Path folder, String tool, String... arguments)

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.server.endtoend.ApiClient.Answer;
+import io.shareddb.server.endtoend.ApiClient.Response;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class HistoryIT {
 
     @Test
-    void transactionIsShownWithItsRowsAndTakenBack(TestCluster cluster) throws Exception {
+    void transactionIsShownWithItsRowsAndCanBeUndone(TestCluster cluster) throws Exception {
         ApiClient api = new ApiClient(cluster.leader().uiPort());
         try (Connection connection = cluster.leader().connect("shop", "&createDatabaseIfNotExist=true");
                 Statement statement = connection.createStatement()) {
@@ -30,32 +30,32 @@ class HistoryIT {
                             + " (3, NULL, NULL, '')");
             List<String> before = rows(statement);
             statement.execute("UPDATE goods SET price = 0, name = CONCAT(name, '!')");
-            String mistake = newest(api, "?kind=update");
+            String mistake = latestSeq(api, "?kind=update");
             statement.execute("DELETE FROM goods WHERE id = 2");
-            String deletion = newest(api, "?table=shop.goods");
+            String deletion = latestSeq(api, "?table=shop.goods");
 
-            JsonNode shown = api.get("/v1/transactions/" + mistake).json();
-            assertThat(shown.path("tables").toString())
+            JsonNode details = api.get("/v1/transactions/" + mistake).json();
+            assertThat(details.path("tables").toString())
                     .isEqualTo("[{\"name\":\"shop.goods\",\"inserted\":0,\"updated\":3,\"deleted\":0}]");
-            assertThat(shown.path("changes").path(0).path("before").toString())
+            assertThat(details.path("changes").path(0).path("before").toString())
                     .isEqualTo("[1,\"lamp\",\"89.00\",{\"base64\":\"AP8=\"},\"178.00\"]");
 
-            Answer refused = api.send("POST", "/v1/transactions/" + mistake + "/undo", "{}");
+            Response refused = api.send("POST", "/v1/transactions/" + mistake + "/undo", "{}");
             assertThat(refused.status()).isEqualTo(409); // // One of the updated rows was deleted.
             assertThat(refused.json().path("code").asText()).isEqualTo("changed-since");
-            JsonNode preview = revert(api, deletion, "?dryRun=true");
+            JsonNode preview = undo(api, deletion, "?dryRun=true");
             assertThat(preview.path("allowed").asBoolean()).isTrue();
             assertThat(rows(statement)).hasSize(2);
 
-            revert(api, deletion, "");
-            revert(api, mistake, "");
+            undo(api, deletion, "");
+            undo(api, mistake, "");
             assertThat(rows(statement)).isEqualTo(before);
-            revert(api, newest(api, ""), ""); // // Undoes the previous undo.
+            undo(api, latestSeq(api, ""), ""); // // Undoes the previous undo.
             assertThat(rows(statement)).isNotEqualTo(before).hasSize(3);
 
             statement.execute("CREATE TABLE films (id INT PRIMARY KEY, content LONGBLOB)");
             statement.execute("INSERT INTO films VALUES (1, ''), (2, REPEAT('x', 5000000))");
-            String large = "/v1/transactions/" + newest(api, "?table=shop.films&kind=insert");
+            String large = "/v1/transactions/" + latestSeq(api, "?table=shop.films&kind=insert");
             assertThat(api.get(large).json().path("complete").asBoolean(true)).isFalse();
             assertThat(api.send("POST", large + "/undo", "{}").text()).contains("too large");
         }
@@ -69,16 +69,16 @@ class HistoryIT {
         assertThat(rows).isEqualTo(9);
     }
 
-    private static JsonNode revert(ApiClient api, String seq, String query) throws Exception {
-        Answer answer = api.send("POST", "/v1/transactions/" + seq + "/undo" + query, "{}");
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json();
+    private static JsonNode undo(ApiClient api, String seq, String query) throws Exception {
+        Response response = api.send("POST", "/v1/transactions/" + seq + "/undo" + query, "{}");
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json();
     }
 
-    private static String newest(ApiClient api, String query) throws Exception {
-        Answer answer = api.get("/v1/transactions" + query);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json().path("items").path(0).path("seq").asText();
+    private static String latestSeq(ApiClient api, String query) throws Exception {
+        Response response = api.get("/v1/transactions" + query);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json().path("items").path(0).path("seq").asText();
     }
 
     private static List<String> rows(Statement statement) throws SQLException {

@@ -46,11 +46,11 @@ class HostileClientsIT {
     /** The allowed heap growth. Bounded caches, such as the statement statistics, fill up during the run. */
     private static final long MAX_GROWTH_BYTES = 8 << 20;
 
-    private static final Pattern TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
+    private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void noNodeEndsAndTheHeapReturnsToItsSize(TestCluster cluster) throws Exception {
+    void noNodeCrashesOrLeaksMemory(TestCluster cluster) throws Exception {
         cluster.leader()
                 .execute(
                         "CREATE DATABASE hostile",
@@ -58,26 +58,26 @@ class HostileClientsIT {
                         "GRANT SELECT ON hostile.* TO hostile");
         cluster.awaitHealthy();
         long seed = Seed.of(1);
-        List<Long> operators =
+        List<Long> operatorPids =
                 cluster.nodes().stream().map(TestNode::operatorPid).toList();
         List<Long> before = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
             before.add(liveHeapBytes(node));
         }
 
-        ExecutorService threads = Executors.newFixedThreadPool(ATTACKERS);
+        ExecutorService executor = Executors.newFixedThreadPool(ATTACKERS);
         try {
             List<Callable<Integer>> attackers = IntStream.range(0, ATTACKERS)
                     .<Callable<Integer>>mapToObj(i -> () -> attack(cluster, new Random(seed + i)))
                     .toList();
-            for (Future<Integer> attacks : threads.invokeAll(attackers)) {
+            for (Future<Integer> attacks : executor.invokeAll(attackers)) {
                 log.info("an attacker has finished: attacks={}", attacks.get());
             }
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
 
-        assertThat(cluster.nodes().stream().map(TestNode::operatorPid).toList()).isEqualTo(operators);
+        assertThat(cluster.nodes().stream().map(TestNode::operatorPid).toList()).isEqualTo(operatorPids);
         for (TestNode node : cluster.nodes()) {
             Poll.until("the hostile sessions end", Duration.ofMinutes(1), () -> hostileSessions(node)
                     .isEmpty());
@@ -90,7 +90,7 @@ class HostileClientsIT {
 
     /** Runs each attack at least once, and checks after each one that the node still serves. */
     private static int attack(TestCluster cluster, Random random) throws SQLException {
-        long end = System.nanoTime() + DURATION.toNanos();
+        long deadlineNanos = System.nanoTime() + DURATION.toNanos();
         List<Attack> attacks = new ArrayList<>(List.of(Attack.values()));
         int count = 0;
         do {
@@ -105,7 +105,7 @@ class HostileClientsIT {
                 node.execute("BEGIN", "SELECT COUNT(*) FROM mysql.user", "COMMIT");
                 count++;
             }
-        } while (System.nanoTime() - end < 0);
+        } while (System.nanoTime() - deadlineNanos < 0);
         return count;
     }
 
@@ -124,7 +124,7 @@ class HostileClientsIT {
                 .start();
         String histogram = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         log.info("{}: largest classes:\n{}", node, histogram.lines().limit(15).collect(Collectors.joining("\n")));
-        Matcher total = TOTAL.matcher(histogram);
+        Matcher total = HISTOGRAM_TOTAL.matcher(histogram);
         assertThat(total.find()).as(histogram).isTrue();
         return Long.parseLong(total.group(1));
     }

@@ -16,7 +16,7 @@ class LongLogIT {
     private static final int LARGE_ROWS = 22;
 
     @Test
-    void aLongLogIsNotSentToANewNodeBesidesTheCopy() throws Exception {
+    void newNodeReceivesASnapshotInsteadOfALongLog() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .nodes(1)
                 .set(Setting.CLUSTER_TLS, "off")
@@ -34,13 +34,13 @@ class LongLogIT {
                     insert.executeUpdate();
                 }
             }
-            Path first = Path.of("00000000000000000001.segment");
-            assertThat(cluster.node(0).layout().log().resolve(first)).exists();
+            Path firstSegment = Path.of("00000000000000000001.segment");
+            assertThat(cluster.node(0).layout().log().resolve(firstSegment)).exists();
 
-            TestNode late = cluster.addNode().start();
+            TestNode newNode = cluster.addNode().start();
 
             cluster.assertEnginesEqual();
-            assertThat(late.layout().log().resolve(first)).doesNotExist();
+            assertThat(newNode.layout().log().resolve(firstSegment)).doesNotExist();
         }
     }
 }

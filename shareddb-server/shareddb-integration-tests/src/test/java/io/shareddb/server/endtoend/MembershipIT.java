@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @OnFeatureCluster
 @ExpectedLog("was removed from the cluster")
 class MembershipIT {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;
 
     private final TestCluster cluster;
@@ -35,12 +35,12 @@ class MembershipIT {
         this.cluster = cluster;
     }
 
-    private Launcher.Outcome command(String... arguments) throws Exception {
+    private Launcher.Outcome runCli(String... arguments) throws Exception {
         return Launcher.run(cluster.follower(), arguments);
     }
 
     /** Returns the nodes that the leader lists. */
-    private List<JsonNode> listed() throws IOException, InterruptedException {
+    private List<JsonNode> listNodes() throws IOException, InterruptedException {
         List<JsonNode> nodes = new ArrayList<>();
         JsonMapper.builder()
                 .build()
@@ -51,16 +51,16 @@ class MembershipIT {
     }
 
     private static void awaitFollowing(TestNode node, boolean votes) {
-        Poll.until(() -> "it follows, votes=" + votes + "; " + node.status(), LIMIT, () -> {
-            JsonNode own = node.status();
-            return own.path("state").asText().equals("FOLLOWING")
-                    && own.path("votes").asBoolean(!votes) == votes
-                    && own.path("committedSeq").asLong() > 0;
+        Poll.until(() -> "it follows, votes=" + votes + "; " + node.status(), TIMEOUT, () -> {
+            JsonNode status = node.status();
+            return status.path("state").asText().equals("FOLLOWING")
+                    && status.path("votes").asBoolean(!votes) == votes
+                    && status.path("committedSeq").asLong() > 0;
         });
     }
 
     private static void awaitRows(TestNode node, int count) {
-        Poll.until("it has the rows", LIMIT, () -> {
+        Poll.until("it has the rows", TIMEOUT, () -> {
             try (Connection connection = node.connect("load_test");
                     Statement statement = connection.createStatement()) {
                 return Engines.column(statement, "SELECT COUNT(*) >= " + count + " FROM members")
@@ -73,7 +73,7 @@ class MembershipIT {
     void nodesJoinMoveAndAreRemovedWhileClientsWrite() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "members", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(300, LIMIT);
+            writers.awaitAcknowledged(300, TIMEOUT);
             TestNode fourth = cluster.addNode().start();
             TestNode replica = cluster.addNode()
                     .set(Setting.NODE_NAME, "replica1")
@@ -83,79 +83,81 @@ class MembershipIT {
             awaitFollowing(replica, false);
             awaitRows(fourth, 300);
             awaitRows(replica, 300);
-            assertThat(listed()).hasSize(5);
+            assertThat(listNodes()).hasSize(5);
 
             fourth.stop();
-            fourth.setPorts(FreePorts.block(4)).start();
+            fourth.setPorts(FreePorts.allocate(4)).start();
             awaitFollowing(fourth, true);
-            Poll.until("the leader knows where it is", LIMIT, () -> listed().stream()
+            Poll.until("the leader knows where it is", TIMEOUT, () -> listNodes().stream()
                     .anyMatch(node -> node.path("name").asText().equals("node4")
                             && fourth.url().endsWith(node.path("ui").asText())
                             && node.path("state").asText().equals("FOLLOWING")));
 
-            Launcher.Outcome removal = command("node", "remove", "--yes", "node4");
+            Launcher.Outcome removal = runCli("node", "remove", "--yes", "node4");
             assertThat(removal.exitCode()).as(removal.output()).isZero();
             assertThat(removal.output()).contains("node4 is removed");
             awaitRemoved(fourth);
             fourth.stop();
-            fourth.setPorts(FreePorts.block(4)).start();
+            fourth.setPorts(FreePorts.allocate(4)).start();
             awaitRemoved(fourth);
-            assertThat(command("node", "remove", "--yes", "replica1").exitCode())
-                    .isZero();
+            assertThat(runCli("node", "remove", "--yes", "replica1").exitCode()).isZero();
             awaitRemoved(replica);
             // // The list lags, because the leader polls its peers.
-            Poll.until("three are listed", LIMIT, () -> listed().size() == 3);
+            Poll.until("three are listed", TIMEOUT, () -> listNodes().size() == 3);
             fourth.stop();
             replica.stop();
 
-            writers.awaitAcknowledged(100, LIMIT);
+            writers.awaitAcknowledged(100, TIMEOUT);
             writers.stopAndVerify();
         }
     }
 
     private static void awaitRemoved(TestNode node) {
-        Poll.until(() -> "it says that it was removed; " + node.status(), LIMIT, () -> {
-            JsonNode own = node.status();
-            return own.path("state").asText().equals("FAILED")
-                    && own.path("reason").asText().contains("was removed from the cluster");
+        Poll.until(() -> "it says that it was removed; " + node.status(), TIMEOUT, () -> {
+            JsonNode status = node.status();
+            return status.path("state").asText().equals("FAILED")
+                    && status.path("reason").asText().contains("was removed from the cluster");
         });
     }
 
     @Test
-    void nodeThatLostItsDiskComesBackAsANewOneAndLeaderThatIsRemovedHandsOver() throws Exception {
+    void nodeThatLostItsDiskRejoinsWithANewIdAndRemovedLeaderStepsDown() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "survivors", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(300, LIMIT);
+            writers.awaitAcknowledged(300, TIMEOUT);
             TestNode lost = cluster.follower();
-            String former = lost.status().path("memberId").asText();
+            String formerId = lost.status().path("memberId").asText();
             lost.kill();
-            Trees.delete(lost.layout().directory());
+            FileTrees.delete(lost.layout().directory());
             lost.start();
             Poll.until(
                     () -> "it is back under another id; " + cluster.describe(),
-                    LIMIT,
-                    () -> !lost.status().path("memberId").asText().equals(former)
+                    TIMEOUT,
+                    () -> !lost.status().path("memberId").asText().equals(formerId)
                             && lost.state().equals("FOLLOWING")
                             && lost.status().path("votes").asBoolean());
-            assertThat(listed())
+            assertThat(listNodes())
                     .hasSize(3)
-                    .noneMatch(node -> node.path("memberId").asText().equals(former));
-            writers.awaitAcknowledged(100, LIMIT);
+                    .noneMatch(node -> node.path("memberId").asText().equals(formerId));
+            writers.awaitAcknowledged(100, TIMEOUT);
             writers.stop();
             cluster.assertEnginesEqual();
 
             TestNode leader = cluster.leader();
-            Launcher.Outcome removal = command("node", "remove", "--yes", leader.name());
+            Launcher.Outcome removal = runCli("node", "remove", "--yes", leader.name());
             assertThat(removal.exitCode()).as(removal.output()).isZero();
-            Poll.until(() -> "the former leader says so; " + cluster.describe(), LIMIT, () -> leader.reason()
+            Poll.until(() -> "the former leader says so; " + cluster.describe(), TIMEOUT, () -> leader.reason()
                     .contains("was removed"));
-            Poll.until(() -> "two are left; " + cluster.describe(), LIMIT, () -> listed().size() == 2);
+            Poll.until(
+                    () -> "two are left; " + cluster.describe(),
+                    TIMEOUT,
+                    () -> listNodes().size() == 2);
             try (Connection connection = cluster.leader().connect("load_test");
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO survivors (writer, number) VALUES (99, 1)");
             }
             leader.stop(); // // The node must rejoin with an empty directory.
-            Trees.delete(leader.layout().directory());
+            FileTrees.delete(leader.layout().directory());
         }
     }
 }

@@ -28,25 +28,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemoryBoundsIT {
     private final TestCluster cluster;
     private final String database;
-    private final List<Long> operators;
+    private final List<Long> operatorPids;
 
     MemoryBoundsIT(TestCluster cluster, TestDatabase database) {
         this.cluster = cluster;
         this.database = database.name();
-        this.operators = operators();
+        this.operatorPids = operatorPids();
     }
 
-    private List<Long> operators() {
+    private List<Long> operatorPids() {
         return cluster.nodes().stream().map(TestNode::operatorPid).toList();
     }
 
     @AfterEach
     void noOperatorHasRestarted() {
-        assertThat(operators()).isEqualTo(operators);
+        assertThat(operatorPids()).isEqualTo(operatorPids);
     }
 
     @Test
-    void insertOfManyShortRows() throws SQLException {
+    void insertOfManyShortRowsSucceeds() throws SQLException {
         try (Connection connection = cluster.follower().connect(database);
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE t (a INT)");
@@ -56,7 +56,7 @@ class MemoryBoundsIT {
     }
 
     @Test
-    void largeStatementsOfManyClientsAtOnce() throws Exception {
+    void manyConcurrentLargeStatementsSucceed() throws Exception {
         String sql = "SELECT LENGTH('" + "x".repeat(900_000) + "')";
         TestNode follower = cluster.follower();
         inParallel(120, () -> {
@@ -68,7 +68,7 @@ class MemoryBoundsIT {
     }
 
     @Test
-    void preparedStatementsEndWithAnErrorThatNamesTheLimit() throws SQLException {
+    void preparedStatementsBeyondTheLimitAreRefused() throws SQLException {
         String options = "&useServerPrepStmts=true&emulateUnsupportedPstmts=false";
         List<PreparedStatement> prepared = new ArrayList<>();
         try (Connection connection = cluster.follower().connect(database, options)) {
@@ -89,7 +89,7 @@ class MemoryBoundsIT {
     }
 
     @Test
-    void longStatementsOfManyClientsAtOnce() throws Exception {
+    void concurrentCompressedHugeStatementsSucceed() throws Exception {
         String sql = "SELECT LENGTH('" + "x".repeat(4_000_000) + "')";
         TestNode follower = cluster.follower();
         inParallel(12, () -> {
@@ -118,7 +118,7 @@ class MemoryBoundsIT {
                 "SET session_track_system_variables = ''",
                 "ALTER TABLE t ADD b DOUBLE DEFAULT (RAND())"
             })
-    void refusedStatementIsFoundBehindMegabytesOfText(String refused) throws SQLException {
+    void refusedStatementIsDetectedAfterMegabytesOfText(String refused) throws SQLException {
         try (Connection connection = cluster.follower().connect(database, "&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE t (a INT)");
@@ -130,13 +130,13 @@ class MemoryBoundsIT {
     }
 
     private static void inParallel(int clients, Callable<Object> client) throws Exception {
-        ExecutorService threads = Executors.newCachedThreadPool();
+        ExecutorService executor = Executors.newCachedThreadPool();
         try {
-            for (Future<Object> answer : threads.invokeAll(Collections.nCopies(clients, client))) {
-                answer.get();
+            for (Future<Object> result : executor.invokeAll(Collections.nCopies(clients, client))) {
+                result.get();
             }
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
     }
 }

@@ -15,7 +15,7 @@ class MixedEnginesIT {
     private static final String MYSQL = EngineUnderTest.binaries().describe();
 
     @Test
-    void formNothing() throws Exception {
+    void incompatibleEnginesFormNoCluster() throws Exception {
         try (TestCluster cluster = TestCluster.builder().nodes(2).build()) {
             cluster.node(0).set(Setting.ENGINE_BINARY, "");
             cluster.startNodes();
@@ -26,7 +26,7 @@ class MixedEnginesIT {
     }
 
     @Test
-    void oneThatDoesNotFitIsNotTakenIn() throws Exception {
+    void nodeWithAnIncompatibleEngineCannotJoin() throws Exception {
         try (TestCluster cluster = TestCluster.builder().nodes(1).build()) {
             cluster.node(0).set(Setting.ENGINE_BINARY, "").start();
             cluster.awaitHealthy();

@@ -18,19 +18,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs a cluster on external MySQL 8 engines with default options. {@code .ci/install-tools compat} installs them. */
 @Tag(Tags.COMPAT)
 class MySql8IT {
-    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @ParameterizedTest
     @ValueSource(strings = {"mysqld-8.4", "mysqld-8.0"})
     void clusterSurvivesASwitchoverAndTheLossOfAllDataDirectories(String program, @TempDir Path directory)
             throws Exception {
         EngineBinaries binaries = EngineBinaries.find(program);
-        Path data = ExternalServer.template(binaries, directory.resolve("template"));
+        Path data = ExternalServer.createTemplate(binaries, directory.resolve("template"));
         List<ExternalServer> engines = new ArrayList<>();
         try (TestCluster cluster = TestCluster.builder().build()) {
             for (TestNode node : cluster.nodes()) {
                 ExternalServer engine = new ExternalServer(
-                        binaries, data, directory.resolve(node.name()), FreePorts.block(1), List.of());
+                        binaries, data, directory.resolve(node.name()), FreePorts.allocate(1), List.of());
                 engines.add(engine);
                 engine.assignTo(node);
                 engine.start();
@@ -38,16 +38,16 @@ class MySql8IT {
             cluster.startNodes();
             cluster.awaitHealthy();
             try (RowWriters writers = RowWriters.start(cluster, "mysql8", 1)) {
-                writers.awaitAcknowledged(20, LONG);
+                writers.awaitAcknowledged(20, TIMEOUT);
                 cluster.switchover();
-                writers.awaitAcknowledged(20, LONG);
+                writers.awaitAcknowledged(20, TIMEOUT);
                 for (TestNode node : cluster.nodes()) {
                     node.stop();
                     Folders.delete(node.layout().directory());
                 }
                 cluster.startNodes();
                 cluster.awaitReady();
-                writers.awaitAcknowledged(20, LONG);
+                writers.awaitAcknowledged(20, TIMEOUT);
                 writers.stopAndVerify();
             }
         } finally {

@@ -71,23 +71,23 @@ final class PageFigures implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, SQLException {
         try (Browser browser = Browser.start()) {
-            browser.logIn(address(""), password());
+            browser.logIn(url(""), password());
             for (Part part : parts) {
                 switch (part) {
-                    case FILL -> fill();
-                    case FIRST -> firstPage(browser.page());
-                    case LARGE -> large(browser);
-                    case SESSIONS -> sessions(browser);
-                    case MEMORY -> memory(browser);
+                    case FILL -> createTables();
+                    case FIRST -> measureFirstPage(browser.page());
+                    case LARGE -> measureLargeTables(browser);
+                    case SESSIONS -> measureSessions(browser);
+                    case MEMORY -> measureMemory(browser);
                 }
             }
-            List<String> complaints = browser.complaints(); // // A node that crashed also shows up in this list.
-            complaints.forEach(System.err::println);
-            return complaints.isEmpty() ? 0 : 1;
+            List<String> problems = browser.problems(); // // A node that crashed also shows up in this list.
+            problems.forEach(System.err::println);
+            return problems.isEmpty() ? 0 : 1;
         }
     }
 
-    private String address(String view) {
+    private String url(String view) {
         return "http://127.0.0.1:" + uiPort + "/#/" + view;
     }
 
@@ -101,7 +101,7 @@ final class PageFigures implements Callable<Integer> {
     }
 
     /** Creates the test tables. Most columns are added after the rows, which takes neither time nor space. */
-    private void fill() throws IOException, SQLException {
+    private void createTables() throws IOException, SQLException {
         try (Connection connection = connect(0);
                 Statement sql = connection.createStatement()) {
             sql.execute("DROP DATABASE IF EXISTS page_figures");
@@ -127,77 +127,82 @@ final class PageFigures implements Callable<Integer> {
      * Measures the time from the start of the navigation until the cluster diagram is in the page, by the browser's
      * clock.
      */
-    private void firstPage(Page page) {
+    private void measureFirstPage(Page page) {
         page.addInitScript("""
                 window.shown = new Promise(done => new MutationObserver((_, observer) => {
                   if (!document.querySelector('.node-card')) return;
                   observer.disconnect();
                   done(performance.now());
                 }).observe(document, { childList: true, subtree: true }))""");
-        CDPSession tools = page.context().newCDPSession(page);
+        CDPSession devTools = page.context().newCDPSession(page);
         DoubleSupplier load = () -> {
             page.navigate("about:blank");
-            page.navigate(address("overview"));
-            return number(page.evaluate("window.shown"));
+            page.navigate(url("overview"));
+            return toDouble(page.evaluate("window.shown"));
         };
         report("first page, empty cache", () -> {
-            tools.send("Network.clearBrowserCache");
+            devTools.send("Network.clearBrowserCache");
             return load.getAsDouble();
         });
-        double bytes = number(
+        double bytes = toDouble(
                 page.evaluate("performance.getEntries().reduce((sum, one) => sum + (one.transferSize ?? 0), 0)"));
         System.out.printf(Locale.ROOT, "first page: %.0f kB%n", bytes / 1000);
         report("first page, again", load);
     }
 
-    private void large(Browser browser) {
+    private void measureLargeTables(Browser browser) {
         Page page = browser.page();
         String wide = "data/page_figures/wide";
-        time(browser, "large table, open", "nodes", () -> browser.open(address(wide)), "[role=gridcell]");
-        time(browser, "large table, next page", wide, () -> page.click("[aria-label='Next rows']"), cell(ROWS - 100));
-        time(
+        measure(browser, "large table, open", "nodes", () -> browser.open(url(wide)), "[role=gridcell]");
+        measure(
+                browser,
+                "large table, next page",
+                wide,
+                () -> page.click("[aria-label='Next rows']"),
+                cellSelector(ROWS - 100));
+        measure(
                 browser,
                 "large table, filter by key",
                 wide,
-                () -> page.navigate(address(wide + "?filter=id:le:5000000")),
-                cell(5_000_000));
-        time(
+                () -> page.navigate(url(wide + "?filter=id:le:5000000")),
+                cellSelector(5_000_000));
+        measure(
                 browser,
                 "large table, last cell",
                 wide,
-                () -> page.press(cell(ROWS), "Control+End"),
+                () -> page.press(cellSelector(ROWS), "Control+End"),
                 "[aria-colindex='201']:focus");
         String documents = "data/page_figures/documents";
-        time(browser, "table with values of 10 MB", "nodes", () -> browser.open(address(documents)), "[role=gridcell]");
-        time(
+        measure(browser, "table with values of 10 MB", "nodes", () -> browser.open(url(documents)), "[role=gridcell]");
+        measure(
                 browser,
                 "text of 10 MB",
                 documents,
                 () -> page.dblclick("[role=gridcell]:has-text('some')"),
                 "dialog pre");
-        time(
+        measure(
                 browser,
                 "bytes of 10 MB",
                 documents,
                 () -> page.dblclick("[role=gridcell]:has-text('0xff')"),
                 "dialog pre");
-        browser.open(address("query"));
+        browser.open(url("query"));
         browser.field("Row limit").selectOption("100000");
         String sql = "SELECT id, c2, c3, c4, MD5(id), NOW() FROM page_figures.wide";
-        time(browser, "result of 100,000 rows", "query", () -> browser.run(sql), "[aria-rowcount='100001']");
+        measure(browser, "result of 100,000 rows", "query", () -> browser.runQuery(sql), "[aria-rowcount='100001']");
     }
 
-    private void sessions(Browser browser) throws IOException, SQLException {
+    private void measureSessions(Browser browser) throws IOException, SQLException {
         List<Connection> clients = new ArrayList<>();
         try {
             while (clients.size() < SESSIONS) {
                 clients.add(connect(clients.size()));
             }
-            time(
+            measure(
                     browser,
                     SESSIONS + " sessions",
                     "nodes",
-                    () -> browser.open(address("sessions")),
+                    () -> browser.open(url("sessions")),
                     "tr:nth-child(" + SESSIONS + ")");
         } finally {
             for (Connection client : clients) {
@@ -207,17 +212,17 @@ final class PageFigures implements Callable<Integer> {
     }
 
     /** Prints the memory that the scripts and the document retain after a garbage collection, once per minute. */
-    private void memory(Browser browser) {
+    private void measureMemory(Browser browser) {
         Page page = browser.page();
         page.navigate("about:blank");
-        browser.open(address("overview"));
-        CDPSession tools = page.context().newCDPSession(page);
+        browser.open(url("overview"));
+        CDPSession devTools = page.context().newCDPSession(page);
         for (int minute = 0; minute <= minutes; minute++) {
             if (minute > 0) {
                 page.waitForTimeout((double) Duration.ofMinutes(1).toMillis());
             }
-            tools.send("HeapProfiler.collectGarbage");
-            JsonObject heap = tools.send("Runtime.getHeapUsage");
+            devTools.send("HeapProfiler.collectGarbage");
+            JsonObject heap = devTools.send("Runtime.getHeapUsage");
             double bytes = heap.entrySet().stream()
                     .filter(part -> !part.getKey().equals("totalSize"))
                     .mapToDouble(part -> part.getValue().getAsDouble())
@@ -227,11 +232,11 @@ final class PageFigures implements Callable<Integer> {
                     "overview after %d min: %.2f MB, %s%n",
                     minute,
                     bytes / 1e6,
-                    tools.send("Memory.getDOMCounters"));
+                    devTools.send("Memory.getDOMCounters"));
         }
     }
 
-    private static String cell(int value) {
+    private static String cellSelector(int value) {
         return "[role=gridcell]:text-is('" + value + "')";
     }
 
@@ -239,10 +244,10 @@ final class PageFigures implements Callable<Integer> {
      * Measures the time from an action in {@code view} until {@code selector} is rendered. The time includes the
      * overhead of remote control.
      */
-    private void time(Browser browser, String what, String view, Runnable action, String selector) {
-        report(what, () -> {
-            browser.open(address("nodes"));
-            browser.open(address(view));
+    private void measure(Browser browser, String label, String view, Runnable action, String selector) {
+        report(label, () -> {
+            browser.open(url("nodes"));
+            browser.open(url(view));
             long start = System.nanoTime();
             action.run();
             browser.page()
@@ -254,18 +259,18 @@ final class PageFigures implements Callable<Integer> {
         });
     }
 
-    private static void report(String what, DoubleSupplier run) {
+    private static void report(String label, DoubleSupplier run) {
         double[] millis = DoubleStream.generate(run).limit(RUNS).sorted().toArray();
         System.out.printf(
                 Locale.ROOT,
                 "%s: median %.0f ms (%.0f to %.0f)%n",
-                what,
+                label,
                 millis[RUNS / 2],
                 millis[0],
                 millis[RUNS - 1]);
     }
 
-    private static double number(@Nullable Object value) {
+    private static double toDouble(@Nullable Object value) {
         return ((Number) Objects.requireNonNull(value)).doubleValue();
     }
 }

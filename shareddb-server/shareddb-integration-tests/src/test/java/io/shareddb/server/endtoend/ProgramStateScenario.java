@@ -15,12 +15,12 @@ import java.util.List;
  * get an error.
  */
 record ProgramStateScenario(TestCluster cluster) {
-    private static final int STATE_LOST = 1053;
+    private static final int ERROR_STATE_LOST = 1053;
 
     /**
      * The schema. {@code #} is replaced by the node's index, because sessions on two nodes cannot hold the same lock.
      */
-    private static final List<String> DEFINITIONS = List.of(
+    private static final List<String> SCHEMA = List.of(
             "CREATE TABLE plain (n INT)",
             "CREATE TABLE locking (n INT)",
             "CREATE TABLE earlier (n INT)",
@@ -44,7 +44,7 @@ record ProgramStateScenario(TestCluster cluster) {
             "CALL quiet()",
             "DROP TRIGGER d");
 
-    private static final List<String> HOLD_NOTHING = List.of(
+    private static final List<String> STATELESS_SCRIPTS = List.of(
             "CALL quiet()",
             "CALL never()",
             "CALL balanced()",
@@ -53,7 +53,7 @@ record ProgramStateScenario(TestCluster cluster) {
             "INSERT INTO plain VALUES (LENGTH('noting'))",
             "INSERT INTO freed VALUES (1)",
             "SELECT * FROM noting FOR UPDATE");
-    private static final List<String> HOLD_SOMETHING = List.of(
+    private static final List<String> STATEFUL_SCRIPTS = List.of(
             "CALL caller()",
             "CALL fails()",
             "CALL zählen()",
@@ -64,24 +64,24 @@ record ProgramStateScenario(TestCluster cluster) {
             "INSERT INTO noting VALUES (?)",
             "USE mysql; CALL programs#.zählen()");
 
-    private record Session(Connection connection, String label, boolean holds) {}
+    private record Session(Connection connection, String label, boolean holdsState) {}
 
     void run() throws Exception {
         List<Session> sessions = new ArrayList<>();
         try {
             for (int node : List.of(cluster.leader().index(), cluster.follower().index())) {
-                sessions.add(open(node, DEFINITIONS, false));
-                for (String script : HOLD_NOTHING) {
+                sessions.add(open(node, SCHEMA, false));
+                for (String script : STATELESS_SCRIPTS) {
                     sessions.add(open(node, List.of(script.split("; ")), false));
                 }
-                for (String script : HOLD_SOMETHING) {
+                for (String script : STATEFUL_SCRIPTS) {
                     sessions.add(open(node, List.of(script.split("; ")), true));
                 }
             }
             cluster.switchover();
             assertThat(sessions).allSatisfy(session -> assertThat(errorOfNextWrite(session.connection()))
                     .as(session.label())
-                    .isEqualTo(session.holds() ? STATE_LOST : 0));
+                    .isEqualTo(session.holdsState() ? ERROR_STATE_LOST : 0));
         } finally {
             for (Session session : sessions) {
                 session.connection().close();
@@ -89,7 +89,7 @@ record ProgramStateScenario(TestCluster cluster) {
         }
     }
 
-    private Session open(int node, List<String> script, boolean holds) throws SQLException {
+    private Session open(int node, List<String> script, boolean holdsState) throws SQLException {
         Connection connection =
                 cluster.node(node).connect("programs" + node, "&createDatabaseIfNotExist=true&useServerPrepStmts=true");
         for (String sql : script) {
@@ -99,7 +99,7 @@ record ProgramStateScenario(TestCluster cluster) {
                 assertThat(e.getSQLState()).as("%s: %s", sql, e).isEqualTo("45000");
             }
         }
-        return new Session(connection, "node " + node + ": " + script, holds);
+        return new Session(connection, "node " + node + ": " + script, holdsState);
     }
 
     private static void execute(Connection connection, String sql) throws SQLException {

@@ -45,24 +45,24 @@ final class RandomTransactions {
             List.of("SET('p','q')", "''", "'p,q'"),
             List.of("JSON", "'{\"a\": [1, 2.5, null]}'", "'\"b\"'"));
 
-    private static final List<String> WIDE = List.of("keyed", "keyless", "keyed_triggers", "keyless_triggers");
+    private static final List<String> WIDE_TABLES = List.of("keyed", "keyless", "keyed_triggers", "keyless_triggers");
 
     private final Random random;
-    private int ids;
+    private int lastId;
 
     RandomTransactions(Random random) {
         this.random = random;
     }
 
     /** Creates the tables in the current database. */
-    static void create(Statement statement) throws SQLException {
+    static void createTables(Statement statement) throws SQLException {
         statement.execute("CREATE TABLE trail (owner INT, id INT, what CHAR(6))");
         statement.execute("CREATE TABLE parent (id INT PRIMARY KEY, owner INT)");
         statement.execute("CREATE TABLE child (id INT PRIMARY KEY, owner INT,"
                 + " FOREIGN KEY (id) REFERENCES parent (id) ON DELETE CASCADE)");
-        for (String table : WIDE) {
+        for (String table : WIDE_TABLES) {
             statement.execute("CREATE TABLE " + table + " (id INT, owner INT, version INT DEFAULT 0, "
-                    + each(i -> "c" + i + " " + COLUMNS.get(i).get(0))
+                    + joinColumns(i -> "c" + i + " " + COLUMNS.get(i).get(0))
                     + ", twice INT AS (c1 * 2) VIRTUAL, more INT AS (c1 + 1) STORED"
                     + (table.startsWith("keyed") ? ", PRIMARY KEY (owner, id))" : ")"));
             if (table.endsWith("triggers")) {
@@ -80,7 +80,7 @@ final class RandomTransactions {
                 trigger.formatted(table, "BEFORE", "DELETE", "INSERT INTO trail VALUES (OLD.owner, OLD.id, 'delete')"));
     }
 
-    private static String each(IntFunction<String> column) {
+    private static String joinColumns(IntFunction<String> column) {
         return IntStream.range(0, COLUMNS.size()).mapToObj(column).collect(Collectors.joining(", "));
     }
 
@@ -88,17 +88,17 @@ final class RandomTransactions {
     List<String> next(int owner) {
         List<String> statements = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
-            String table = WIDE.get(random.nextInt(WIDE.size()));
+            String table = WIDE_TABLES.get(random.nextInt(WIDE_TABLES.size()));
             String where = " WHERE owner = " + owner + " AND id % 3 <> " + random.nextInt(3);
-            String row = ++ids + ", " + owner;
+            String row = ++lastId + ", " + owner;
             statements.addAll(
                     switch (i == 0 ? 0 : random.nextInt(9)) {
                         case 0, 1, 2 ->
-                            List.of("INSERT INTO " + table + " (id, owner, " + each(column -> "c" + column)
-                                    + ") VALUES (" + row + ", " + each(this::value) + ")");
+                            List.of("INSERT INTO " + table + " (id, owner, " + joinColumns(column -> "c" + column)
+                                    + ") VALUES (" + row + ", " + joinColumns(this::randomValue) + ")");
                         case 3, 4 ->
-                            List.of("UPDATE " + table + " SET " + each(column -> "c" + column + " = " + value(column))
-                                    + where);
+                            List.of("UPDATE " + table + " SET "
+                                    + joinColumns(column -> "c" + column + " = " + randomValue(column)) + where);
                         case 5 -> List.of("UPDATE " + table + " SET id = -id" + where);
                         case 6 -> List.of("DELETE FROM " + table + where);
                         case 7 ->
@@ -111,7 +111,7 @@ final class RandomTransactions {
         return statements;
     }
 
-    private String value(int column) {
+    private String randomValue(int column) {
         int choice = random.nextInt(COLUMNS.get(column).size());
         return choice == 0 ? "NULL" : COLUMNS.get(column).get(choice);
     }
@@ -120,11 +120,11 @@ final class RandomTransactions {
     static List<String> state(Statement statement) throws SQLException {
         List<String> rows = new ArrayList<>();
         for (String table : Engines.column(statement, "SHOW TABLES")) {
-            try (ResultSet found = statement.executeQuery("SELECT * FROM " + table)) {
-                while (found.next()) {
+            try (ResultSet result = statement.executeQuery("SELECT * FROM " + table)) {
+                while (result.next()) {
                     StringBuilder row = new StringBuilder(table);
-                    for (int i = 1; i <= found.getMetaData().getColumnCount(); i++) {
-                        byte[] value = found.getBytes(i);
+                    for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                        byte[] value = result.getBytes(i);
                         row.append('|').append(value == null ? "NULL" : new String(value, StandardCharsets.ISO_8859_1));
                     }
                     rows.add(row.toString());

@@ -29,15 +29,15 @@ import org.junit.jupiter.api.Test;
  */
 @ExpectedLog({"was left behind", "reports that this cluster was recovered"})
 class RecoveryIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String ROWS = "SELECT number FROM drill.numbers ORDER BY number";
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String ROWS_QUERY = "SELECT number FROM drill.numbers ORDER BY number";
 
     /**
      * Inserts rows until an insert fails.
      *
      * @return the numbers that were acknowledged
      */
-    private static List<Integer> write(TestNode node, Runnable afterSome) throws SQLException {
+    private static List<Integer> writeUntilFailure(TestNode node, Runnable fault) throws SQLException {
         List<Integer> acknowledged = new ArrayList<>();
         try (Connection connection = node.connect("drill");
                 Statement statement = connection.createStatement()) {
@@ -45,7 +45,7 @@ class RecoveryIT {
                 statement.executeUpdate("INSERT INTO numbers VALUES (" + number + ")");
                 acknowledged.add(number);
                 if (number == 200) {
-                    afterSome.run();
+                    fault.run();
                 }
             }
         } catch (SQLException e) {
@@ -55,15 +55,15 @@ class RecoveryIT {
 
     private static Set<Integer> rows(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            List<String> all = Engines.column(statement, ROWS);
+            List<String> all = Engines.column(statement, ROWS_QUERY);
             assertThat(all).doesNotHaveDuplicates();
             return all.stream().map(Integer::valueOf).collect(Collectors.toCollection(HashSet::new));
         }
     }
 
-    private Launcher.Outcome recover(TestNode survivor, String... more) throws Exception {
+    private Launcher.Outcome recover(TestNode survivor, String... extraArguments) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("cluster", "recover"));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         return Launcher.run(
                 survivor.layout().directory().resolveSibling("."),
                 survivor.environment(),
@@ -71,18 +71,18 @@ class RecoveryIT {
     }
 
     @Test
-    void whatIsLeftOfAClusterThatLostItsMajorityGoesOnAndTheLostNodesStayOut() throws Exception {
+    void survivorRecoversFromQuorumLossAndRefusesTheLostNodes() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .mode(NodeMode.PROCESS)
                 .set(Setting.LEADER_TIMEOUT, "1s")
                 .set(Setting.LEADER_WAIT, "4s")
                 .set(Setting.CLIENT_TLS, "off")
                 .start()) {
-            loseTheMajorityAndRecover(cluster);
+            loseQuorumAndRecover(cluster);
         }
     }
 
-    private void loseTheMajorityAndRecover(TestCluster cluster) throws Exception {
+    private void loseQuorumAndRecover(TestCluster cluster) throws Exception {
         TestNode leader = cluster.leader();
         TestNode survivor = cluster.follower();
         List<TestNode> lost =
@@ -92,25 +92,25 @@ class RecoveryIT {
             statement.execute("CREATE DATABASE drill");
             statement.execute("CREATE TABLE drill.numbers (number INT PRIMARY KEY)");
         }
-        List<Integer> acknowledged = write(leader, () -> lost.forEach(TestNode::kill));
+        List<Integer> acknowledged = writeUntilFailure(leader, () -> lost.forEach(TestNode::kill));
         assertThat(acknowledged).hasSizeGreaterThan(200);
         for (TestNode node : lost) {
             Files.move(node.layout().directory(), cluster.directory().resolve("lost-" + node.name()));
         }
 
-        saysWhyItDoesNotServe(survivor);
+        assertReportsLostQuorum(survivor);
         String refused = recover(survivor, "--yes").output();
         assertThat(refused).contains("is in use by process", "Stop that node first");
         survivor.stop();
-        Launcher.Outcome shown = recover(survivor);
-        assertThat(shown.exitCode()).as(shown.output()).isZero();
-        assertThat(shown.output())
+        Launcher.Outcome preview = recover(survivor);
+        assertThat(preview.exitCode()).as(preview.output()).isZero();
+        assertThat(preview.output())
                 .contains("Chosen: " + survivor.name(), "Kept:", "Lost:", "unreachable", "Nothing was changed");
-        Launcher.Outcome done = recover(survivor, "--yes");
-        assertThat(done.exitCode()).as(done.output()).isZero();
-        assertThat(done.output()).contains("Done: [" + survivor.name());
-        String again = recover(survivor).output();
-        assertThat(again).contains("no recovery is needed");
+        Launcher.Outcome recovery = recover(survivor, "--yes");
+        assertThat(recovery.exitCode()).as(recovery.output()).isZero();
+        assertThat(recovery.output()).contains("Done: [" + survivor.name());
+        String secondPreview = recover(survivor).output();
+        assertThat(secondPreview).contains("no recovery is needed");
 
         survivor.start();
         cluster.awaitHealthy();
@@ -134,31 +134,32 @@ class RecoveryIT {
         }
         cluster.assertEnginesEqual();
 
-        TestNode revenant = cluster.addNode().set(Setting.NODE_NAME, lost.get(0).name());
+        TestNode staleNode =
+                cluster.addNode().set(Setting.NODE_NAME, lost.get(0).name());
         Files.move(
-                cluster.directory().resolve("lost-" + revenant.name()),
-                revenant.layout().directory());
-        revenant.start();
-        revenant.await(
+                cluster.directory().resolve("lost-" + staleNode.name()),
+                staleNode.layout().directory());
+        staleNode.start();
+        staleNode.await(
                 "is refused",
-                own -> own.path("state").asText().equals("FAILED")
-                        && own.path("reason").asText().contains("was left behind"));
-        assertThat(revenant.status().path("reason").asText()).contains("empty its data directory");
-        revenant.stop();
-        revenant.start();
-        revenant.await("still knows", own -> own.path("reason").asText().contains("was left behind"));
+                status -> status.path("state").asText().equals("FAILED")
+                        && status.path("reason").asText().contains("was left behind"));
+        assertThat(staleNode.status().path("reason").asText()).contains("empty its data directory");
+        staleNode.stop();
+        staleNode.start();
+        staleNode.await("still knows", own -> own.path("reason").asText().contains("was left behind"));
     }
 
-    private static void saysWhyItDoesNotServe(TestNode survivor) throws Exception {
+    private static void assertReportsLostQuorum(TestNode survivor) throws Exception {
         String eventual = "SELECT /* shareddb: consistency=eventual */ COUNT(*) FROM numbers";
         try (Connection connection =
-                        Poll.value(() -> "a connection", LIMIT, () -> Optional.of(survivor.connect("drill")));
+                        Poll.value(() -> "a connection", TIMEOUT, () -> Optional.of(survivor.connect("drill")));
                 Statement statement = connection.createStatement()) {
 
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO numbers VALUES (-1)"))
                     .hasMessageContaining("no leader");
 
-            Poll.until("reads are refused", LIMIT, () -> {
+            Poll.until("reads are refused", TIMEOUT, () -> {
                 try {
                     statement.executeQuery("SELECT COUNT(*) FROM numbers").close();
                     return false;
@@ -169,6 +170,6 @@ class RecoveryIT {
             });
             assertThat(Engines.column(statement, eventual)).isNotEmpty();
         }
-        survivor.await("says why", own -> own.path("reason").asText().contains("1 of 3 voters reachable"));
+        survivor.await("says why", status -> status.path("reason").asText().contains("1 of 3 voters reachable"));
     }
 }

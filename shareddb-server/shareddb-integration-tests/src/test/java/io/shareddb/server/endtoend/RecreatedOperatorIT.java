@@ -30,19 +30,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests operators that are recreated without their data directories while their external engines keep running. */
 class RecreatedOperatorIT {
-    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
-    static Path shared;
+    static Path sharedDirectory;
 
     @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
-    private static Path data;
+    private static Path template;
 
     private List<ExternalServer> engines = List.of();
 
     @BeforeAll
-    static void makeData() throws InterruptedException, SQLException {
-        data = ExternalServer.template(EngineUnderTest.binaries(), shared.resolve("template"));
+    static void createTemplate() throws InterruptedException, SQLException {
+        template = ExternalServer.createTemplate(EngineUnderTest.binaries(), sharedDirectory.resolve("template"));
     }
 
     @AfterEach
@@ -62,7 +62,7 @@ class RecreatedOperatorIT {
             TestNode node = cluster.node(0);
             node.execute("INSERT INTO shop.t VALUES (1)");
 
-            delete(node);
+            stopAndWipe(node);
             node.start();
             cluster.awaitHealthy();
             node.execute("INSERT INTO shop.t VALUES (2)");
@@ -81,36 +81,37 @@ class RecreatedOperatorIT {
             start(cluster);
             try (RowWriters writers = RowWriters.start(cluster, "recreated", 1)) {
                 for (TestNode node : cluster.nodes()) {
-                    writers.awaitAcknowledged(20, LONG);
-                    delete(node);
-                    node.setPorts(FreePorts.block(4)); // // The leader cannot recognize the node by its address.
+                    writers.awaitAcknowledged(20, TIMEOUT);
+                    stopAndWipe(node);
+                    node.setPorts(FreePorts.allocate(4)); // // The leader cannot recognize the node by its address.
                     node.set(Setting.PEERS, peers(cluster));
                     node.start();
-                    Poll.until(() -> "/readyz of " + cluster.describe(), LONG, node::isReady);
+                    Poll.until(() -> "/readyz of " + cluster.describe(), TIMEOUT, node::isReady);
                     assertThat(node.status().path("votes").asBoolean()).isTrue();
                 }
                 cluster.awaitReady();
                 awaitThreeRecordedVoters();
 
                 TestNode lagging = cluster.follower();
-                delete(lagging);
-                writers.awaitAcknowledged(20, LONG);
+                stopAndWipe(lagging);
+                writers.awaitAcknowledged(20, TIMEOUT);
                 cluster.nodes().stream()
                         .filter(node -> !node.equals(lagging))
                         .toList()
-                        .forEach(RecreatedOperatorIT::delete);
+                        .forEach(RecreatedOperatorIT::stopAndWipe);
                 cluster.nodes().forEach(node -> node.set(Setting.PEERS, peers(cluster)));
                 cluster.startNodes();
                 cluster.awaitReady();
 
-                writers.awaitAcknowledged(20, LONG);
+                writers.awaitAcknowledged(20, TIMEOUT);
                 writers.stopAndVerify();
             }
         }
     }
 
     private void start(TestCluster cluster) throws IOException {
-        engines = ExternalServer.forEachNode(cluster, data, ExternalServer.documented(EngineUnderTest.binaries()));
+        engines = ExternalServer.forEachNode(
+                cluster, template, ExternalServer.documentedOptions(EngineUnderTest.binaries()));
         for (ExternalServer engine : engines) {
             engine.start();
         }
@@ -124,7 +125,7 @@ class RecreatedOperatorIT {
                 .collect(Collectors.joining(","));
     }
 
-    private static void delete(TestNode node) {
+    private static void stopAndWipe(TestNode node) {
         node.stop();
         try {
             Folders.delete(node.layout().directory());
@@ -134,17 +135,17 @@ class RecreatedOperatorIT {
     }
 
     private void awaitThreeRecordedVoters() {
-        Poll.until("every engine lists the three new voters", LONG, () -> {
-            Set<String> lists = new HashSet<>();
-            Set<String> owners = new TreeSet<>();
+        Poll.until("every engine lists the three new voters", TIMEOUT, () -> {
+            Set<String> voterLists = new HashSet<>();
+            Set<String> nodeIds = new TreeSet<>();
             for (ExternalServer engine : engines) {
                 try (Connection connection = engine.connect();
                         Statement statement = connection.createStatement()) {
-                    lists.addAll(Engines.column(statement, "SELECT voters FROM mysql.shareddb_node"));
-                    owners.addAll(Engines.column(statement, "SELECT node_id FROM mysql.shareddb_node"));
+                    voterLists.addAll(Engines.column(statement, "SELECT voters FROM mysql.shareddb_node"));
+                    nodeIds.addAll(Engines.column(statement, "SELECT node_id FROM mysql.shareddb_node"));
                 }
             }
-            return lists.equals(Set.of(String.join(",", owners)));
+            return voterLists.equals(Set.of(String.join(",", nodeIds)));
         });
     }
 }

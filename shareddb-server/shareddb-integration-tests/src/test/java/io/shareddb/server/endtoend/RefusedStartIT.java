@@ -19,7 +19,7 @@ class RefusedStartIT {
     Path directory;
 
     @Test
-    void readOnlyDirectoryIsNamed() throws Exception {
+    void errorNamesTheReadOnlyDirectory() throws Exception {
 
         Path locked = Files.createDirectory(
                 directory.resolve("locked"),
@@ -35,9 +35,9 @@ class RefusedStartIT {
     }
 
     @Test
-    void portInUseIsNamed() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String port = String.valueOf(taken.getLocalPort());
+    void errorNamesThePortInUse() throws Exception {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String port = String.valueOf(socket.getLocalPort());
 
             Launcher.Outcome outcome = Launcher.run(
                     directory,

@@ -51,7 +51,7 @@ class ReplicationIT {
     }
 
     @Test
-    void whatRoutinesAndTriggersLeaveInASessionIsNotLostSilently() throws Exception {
+    void sessionStateFromRoutinesAndTriggersIsNotLostSilently() throws Exception {
         new ProgramStateScenario(cluster).run();
     }
 
@@ -83,7 +83,7 @@ class ReplicationIT {
     }
 
     @Test
-    void databaseIsThereForItsMakerOnANodeThatLagsBehind() throws Exception {
+    void newDatabaseIsVisibleToItsCreatorOnALaggingNode() throws Exception {
         TestNode follower = cluster.follower();
         try (Connection engine = follower.connectEngine();
                 Statement lock = engine.createStatement();
@@ -98,10 +98,10 @@ class ReplicationIT {
             statement.execute("INSERT INTO t VALUES (1)");
             assertThat(Engines.column(statement, "SELECT id FROM t")).containsExactly("1");
             try (Connection another = follower.connect("fresh");
-                    Statement reads = another.createStatement()) {
-                assertThat(Engines.column(reads, "SELECT id FROM t")).containsExactly("1");
+                    Statement otherStatement = another.createStatement()) {
+                assertThat(Engines.column(otherStatement, "SELECT id FROM t")).containsExactly("1");
                 lock.execute("UNLOCK TABLES");
-                assertThat(Engines.column(reads, "SELECT id FROM t")).containsExactly("1");
+                assertThat(Engines.column(otherStatement, "SELECT id FROM t")).containsExactly("1");
             }
             assertThat(Engines.column(statement, "SELECT DATABASE()")).containsExactly("fresh");
             assertThatThrownBy(() -> statement.execute("USE missing")).hasMessageContaining("missing");
@@ -111,7 +111,7 @@ class ReplicationIT {
     }
 
     @Test
-    void definitionOfASessionThatIsNotStrictIsTakenByEveryEngine() throws Exception {
+    void ddlOfANonStrictSessionIsAppliedByEveryEngine() throws Exception {
         try (Connection connection = cluster.follower().connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE lax");
@@ -124,7 +124,7 @@ class ReplicationIT {
     }
 
     @Test
-    void whatIsDifferentEachTimeIsTheSameOnEveryEngine() throws Exception {
+    void nondeterministicValuesAreTheSameOnEveryEngine() throws Exception {
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE chance");
@@ -172,7 +172,7 @@ class ReplicationIT {
     }
 
     /** Returns the sample script. On MySQL, which has no sequences, the script omits its sequence. */
-    private Path sample() throws Exception {
+    private Path sampleScript() throws Exception {
         Path script = Path.of(getClass().getResource("/sample/lending.sql").toURI());
         if (!EngineUnderTest.isMySql()) {
             return script;
@@ -187,7 +187,7 @@ class ReplicationIT {
         RowWriters writers = RowWriters.start(cluster, "beside", 2);
         try (writers) {
             writers.awaitAcknowledged(20, Duration.ofSeconds(30));
-            ClientProgram.Outcome outcome = ClientProgram.run(cluster, follower.index(), sample());
+            ClientProgram.Outcome outcome = ClientProgram.run(cluster, follower.index(), sampleScript());
             assertThat(outcome.exitCode()).as(outcome.output()).isZero();
             writers.awaitAcknowledged(20, Duration.ofSeconds(30));
             try (Connection connection = follower.connect("lending");
@@ -204,7 +204,7 @@ class ReplicationIT {
             for (TestNode node : cluster.nodes()) {
                 try (Connection connection = node.connectEngine();
                         Statement statement = connection.createStatement()) {
-                    writers.assertHonest(connection);
+                    writers.assertOutcomesMatch(connection);
                     assertThat(Engines.column(statement, "SELECT COUNT(*) FROM lending.book"))
                             .containsExactly("200");
                     assertThat(Engines.column(statement, "SELECT COUNT(*) FROM lending.audit"))
@@ -246,16 +246,16 @@ class ReplicationIT {
     }
 
     private static void transfer(Connection connection, int client, int i) throws SQLException {
-        try (PreparedStatement move =
+        try (PreparedStatement update =
                 connection.prepareStatement("UPDATE account SET amount = amount + ? WHERE id = ?")) {
             int from = 1 + (client * 7 + i) % 20;
             int to = 1 + (client * 3 + i * 5 + 1) % 20;
-            move.setInt(1, -1);
-            move.setInt(2, Math.min(from, to)); // // All clients lock the rows in the same order, to avoid deadlocks.
-            move.executeUpdate();
-            move.setInt(1, 1);
-            move.setInt(2, Math.max(from, to));
-            move.executeUpdate();
+            update.setInt(1, -1);
+            update.setInt(2, Math.min(from, to)); // // All clients lock the rows in the same order, to avoid deadlocks.
+            update.executeUpdate();
+            update.setInt(1, 1);
+            update.setInt(2, Math.max(from, to));
+            update.executeUpdate();
             if (i % 5 == 4) {
                 connection.rollback();
             } else {
@@ -265,13 +265,13 @@ class ReplicationIT {
     }
 
     @Test
-    void thousandConnectionsLeaveNothingBehind() throws Exception {
+    void thousandConnectionsLeakNoResources() throws Exception {
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE crowd");
             statement.execute("CREATE TABLE crowd.t (id BIGINT AUTO_INCREMENT PRIMARY KEY)");
         }
-        List<Integer> before = sizes();
+        List<Integer> before = resourceCounts();
         inParallel(10, client -> {
             for (int i = 0; i < 100; i++) {
                 try (Connection connection = cluster.node(
@@ -287,10 +287,10 @@ class ReplicationIT {
             return null;
         });
         Poll.until(
-                () -> "connections and threads are as before: " + before + ", now " + sizes(),
+                () -> "connections and threads are as before: " + before + ", now " + resourceCounts(),
                 Duration.ofSeconds(30),
                 () -> {
-                    List<Integer> now = sizes();
+                    List<Integer> now = resourceCounts();
                     for (int i = 0; i < now.size(); i++) {
                         if (now.get(i) > before.get(i) + 5) { // // Pool sizes fluctuate.
                             return false;
@@ -301,24 +301,24 @@ class ReplicationIT {
     }
 
     /** Returns the numbers of engine connections, operator threads and operator file descriptors of each node. */
-    private static List<Integer> sizes() {
-        List<Integer> sizes = new ArrayList<>();
+    private static List<Integer> resourceCounts() {
+        List<Integer> counts = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connectEngine();
                     Statement statement = connection.createStatement();
                     ResultSet rows = statement.executeQuery("SELECT COUNT(*) FROM information_schema.processlist")) {
                 rows.next();
-                sizes.add(rows.getInt(1));
-                sizes.add(entries(Path.of("/proc", String.valueOf(node.operatorPid()), "task")));
-                sizes.add(entries(Path.of("/proc", String.valueOf(node.operatorPid()), "fd")));
+                counts.add(rows.getInt(1));
+                counts.add(countEntries(Path.of("/proc", String.valueOf(node.operatorPid()), "task")));
+                counts.add(countEntries(Path.of("/proc", String.valueOf(node.operatorPid()), "fd")));
             } catch (SQLException e) {
                 throw new IllegalStateException(e);
             }
         }
-        return sizes;
+        return counts;
     }
 
-    private static int entries(Path directory) {
+    private static int countEntries(Path directory) {
         String[] names = directory.toFile().list();
         return names == null ? 0 : names.length; // // The count is 0 on systems without /proc.
     }
@@ -331,18 +331,18 @@ class ReplicationIT {
     }
 
     private static void inParallel(int clients, Client client) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(clients);
+        ExecutorService executor = Executors.newFixedThreadPool(clients);
         try {
             List<Callable<String>> tasks = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
                 int number = i;
                 tasks.add(() -> String.valueOf(client.run(number)));
             }
-            for (Future<String> result : threads.invokeAll(tasks)) {
+            for (Future<String> result : executor.invokeAll(tasks)) {
                 result.get();
             }
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @OnFaultCluster
 @Tag(Tags.RANDOM)
 class RestartOrderIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_PAUSE_MILLIS = 1_000 * Depth.rounds("shareddb.test.pause", 3, 20);
     private static final List<List<Integer>> ORDERS = List.of(
             List.of(0, 1, 2), List.of(2, 1, 0), List.of(1, 0, 2), List.of(1, 2, 0), List.of(2, 0, 1), List.of(0, 2, 1));
@@ -36,7 +36,7 @@ class RestartOrderIT {
     }
 
     @Test
-    void nodesThatAreKilledAllAtOnceComeBackInAnyOrder() throws Exception {
+    void nodesThatAreKilledTogetherRestartInAnyOrder() throws Exception {
         List<List<Integer>> orders = new ArrayList<>(ORDERS);
         Collections.shuffle(orders, random);
         for (int round = 0; round < Depth.rounds("shareddb.restart.orders", 1, orders.size()); round++) {
@@ -48,7 +48,7 @@ class RestartOrderIT {
                     TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS)); // // The pause is part of the fault.
                     cluster.node(node).start();
                 }
-                writers.awaitAcknowledged(10, LIMIT);
+                writers.awaitAcknowledged(10, TIMEOUT);
                 writers.stopAndVerify();
             }
         }
@@ -56,7 +56,7 @@ class RestartOrderIT {
 
     /** The first round leaves out the former leader, because its log may be the longest. */
     @Test
-    void twoOfThreeThatWereKilledGoOnAndTheThirdCatchesUp() throws Exception {
+    void twoOfThreeRestartedNodesAcceptWritesAndTheThirdCatchesUp() throws Exception {
         for (int round = 0; round < Depth.rounds("shareddb.restart.missing", 2, 3); round++) {
             try (RowWriters writers = RowWriters.start(cluster, "missing" + round, 3)) {
                 TestNode missing = cluster.node((cluster.leader().index() + round) % 3);
@@ -67,7 +67,7 @@ class RestartOrderIT {
                     }
                 }
                 cluster.awaitReady();
-                writers.awaitAcknowledged(10, LIMIT);
+                writers.awaitAcknowledged(10, TIMEOUT);
                 missing.start();
                 writers.stopAndVerify();
             }
@@ -76,11 +76,11 @@ class RestartOrderIT {
 
     /** Suspends every process first, so that all nodes fail within milliseconds. */
     private void killAllUnderLoad(RowWriters writers) {
-        writers.awaitAcknowledged(300 + random.nextInt(300), LIMIT);
+        writers.awaitAcknowledged(300 + random.nextInt(300), TIMEOUT);
         cluster.nodes().stream()
                 .flatMap(node -> Stream.of(node.operatorPid(), node.enginePid()))
                 .toList()
-                .forEach(Processes::stop);
+                .forEach(Processes::suspend);
         cluster.nodes().forEach(TestNode::kill);
     }
 }

@@ -29,18 +29,18 @@ import org.slf4j.LoggerFactory;
 class RollingUpgradeIT {
     private static final Logger log = LoggerFactory.getLogger(RollingUpgradeIT.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration RETRY_SWITCHOVER = Duration.ofSeconds(10); // // A busy leader may refuse.
+    private static final Duration SWITCHOVER_RETRY_DELAY = Duration.ofSeconds(10); // // A busy leader may refuse.
     private static final int ROWS_PER_STEP = 200;
 
-    private static Path previous;
-    private static Path current;
+    private static Path previousLauncher;
+    private static Path currentLauncher;
 
     @BeforeAll
     static void findBothBuilds() throws IOException, InterruptedException {
         String given = System.getProperty("shareddb.previousLauncher", "");
-        previous = Path.of(given.isEmpty() ? buildPrevious() : given).toRealPath();
-        current = Path.of(System.getProperty("shareddb.launcher")).toRealPath();
-        assertThat(previous).as("the previous launcher").isNotEqualTo(current);
+        previousLauncher = Path.of(given.isEmpty() ? buildPrevious() : given).toRealPath();
+        currentLauncher = Path.of(System.getProperty("shareddb.launcher")).toRealPath();
+        assertThat(previousLauncher).as("the previous launcher").isNotEqualTo(currentLauncher);
     }
 
     private static String buildPrevious() throws IOException, InterruptedException {
@@ -56,7 +56,7 @@ class RollingUpgradeIT {
     @Test
     void noAcknowledgedRowIsLostWhileEitherVersionLeads() throws Exception {
         try (TestCluster cluster = TestCluster.builder().mode(NodeMode.PROCESS).build()) {
-            cluster.nodes().forEach(node -> node.useLauncher(previous));
+            cluster.nodes().forEach(node -> node.useLauncher(previousLauncher));
             cluster.startNodes();
             cluster.awaitHealthy();
             TestNode last = cluster.leader();
@@ -64,34 +64,34 @@ class RollingUpgradeIT {
             TestNode second = cluster.node((last.index() + 2) % 3);
 
             try (RowWriters writers = RowWriters.start(cluster, "upgrade", 6)) {
-                writeUnder(last, previous, writers, "before");
+                writeWithLeader(last, previousLauncher, writers, "before");
 
                 upgrade(cluster, first);
-                writeUnder(last, previous, writers, "old_leads_one_new");
+                writeWithLeader(last, previousLauncher, writers, "old_leads_one_new");
                 switchOver(cluster, first);
-                writeUnder(first, current, writers, "new_leads_two_old");
+                writeWithLeader(first, currentLauncher, writers, "new_leads_two_old");
 
                 upgrade(cluster, second);
-                writeUnder(first, current, writers, "new_leads_one_old");
+                writeWithLeader(first, currentLauncher, writers, "new_leads_one_old");
                 switchOver(cluster, last);
-                writeUnder(last, previous, writers, "old_leads_two_new");
+                writeWithLeader(last, previousLauncher, writers, "old_leads_two_new");
 
                 upgrade(cluster, last);
-                writeUnder(cluster.leader(), current, writers, "after");
+                writeWithLeader(cluster.leader(), currentLauncher, writers, "after");
 
                 writers.stopAndVerify();
-                log.info("upgraded from {}: {}", previous, writers);
+                log.info("upgraded from {}: {}", previousLauncher, writers);
             }
         }
     }
 
     private static void upgrade(TestCluster cluster, TestNode node) throws IOException {
-        assertRuns(node, previous);
+        assertRuns(node, previousLauncher);
         String id = node.status().required("id").asText();
         node.stop();
-        node.useLauncher(current).start();
+        node.useLauncher(currentLauncher).start();
         cluster.awaitReady();
-        assertRuns(node, current);
+        assertRuns(node, currentLauncher);
         assertThat(node.status().required("id").asText())
                 .as("the node keeps its identity and its Raft log")
                 .isEqualTo(id);
@@ -102,7 +102,7 @@ class RollingUpgradeIT {
         AtomicLong nextRequestNanos = new AtomicLong(System.nanoTime());
         Poll.until(() -> successor + " leads; " + cluster.describe(), TIMEOUT, () -> {
             if (!successor.isLeader() && System.nanoTime() - nextRequestNanos.get() >= 0) {
-                nextRequestNanos.set(System.nanoTime() + RETRY_SWITCHOVER.toNanos());
+                nextRequestNanos.set(System.nanoTime() + SWITCHOVER_RETRY_DELAY.toNanos());
                 cluster.leader().send("POST", "/v1/cluster/switchover", "{\"to\":\"" + successor.name() + "\"}");
             }
             return successor.isLeader();
@@ -111,7 +111,7 @@ class RollingUpgradeIT {
     }
 
     /** Commits a schema change and rows while {@code leader} leads with the given build. */
-    private static void writeUnder(TestNode leader, Path launcher, RowWriters writers, String step)
+    private static void writeWithLeader(TestNode leader, Path launcher, RowWriters writers, String step)
             throws SQLException {
         assertRuns(leader, launcher);
         leader.execute("CREATE TABLE load_test.step_" + step + " (id INT PRIMARY KEY)");

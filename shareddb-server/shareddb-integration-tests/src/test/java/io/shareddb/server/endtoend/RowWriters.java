@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowWriters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration FULL_SPEED = Duration.ofSeconds(1);
+    private static final Duration FULL_SPEED_PERIOD = Duration.ofSeconds(1);
 
     /** The identity of a row. */
     record Row(int writer, int number) {}
 
     /** An acknowledged row, with the {@link System#nanoTime} of its request and of its response. */
-    record Acknowledged(Row row, long askedNanos, long toldNanos) {}
+    record Acknowledged(Row row, long sentNanos, long acknowledgedNanos) {}
 
     private final TestCluster cluster;
     private final String table;
@@ -103,23 +103,23 @@ final class RowWriters implements AutoCloseable {
      * @return whether the connection is still usable
      */
     private boolean insert(PreparedStatement insert, Row row) {
-        long asked = System.nanoTime();
+        long sentNanos = System.nanoTime();
         try {
             insert.setInt(1, row.writer());
             insert.setInt(2, row.number());
             insert.executeUpdate();
             synchronized (acknowledged) {
-                acknowledged.add(new Acknowledged(row, asked, System.nanoTime()));
+                acknowledged.add(new Acknowledged(row, sentNanos, System.nanoTime()));
             }
             return true;
         } catch (SQLException e) {
-            boolean lost = e.getSQLState() == null || e.getSQLState().startsWith("08");
-            Map<Row, String> outcome = lost ? unknown : rolledBack;
+            boolean connectionLost = e.getSQLState() == null || e.getSQLState().startsWith("08");
+            Map<Row, String> outcome = connectionLost ? unknown : rolledBack;
             synchronized (outcome) {
                 outcome.put(row, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
             }
             pause();
-            return !lost;
+            return !connectionLost;
         }
     }
 
@@ -137,12 +137,12 @@ final class RowWriters implements AutoCloseable {
         }
     }
 
-    /** Waits until {@code more} rows have been acknowledged from now on. */
-    void awaitAcknowledged(int more, Duration limit) {
-        int wanted = acknowledgedCount() + more;
-        Poll.until(() -> wanted + " rows acknowledged; " + this, limit, () -> {
-            fullSpeedUntilNanos = System.nanoTime() + FULL_SPEED.toNanos();
-            return acknowledgedCount() >= wanted;
+    /** Waits until {@code count} rows have been acknowledged from now on. */
+    void awaitAcknowledged(int count, Duration timeout) {
+        int target = acknowledgedCount() + count;
+        Poll.until(() -> target + " rows acknowledged; " + this, timeout, () -> {
+            fullSpeedUntilNanos = System.nanoTime() + FULL_SPEED_PERIOD.toNanos();
+            return acknowledgedCount() >= target;
         });
     }
 
@@ -150,43 +150,43 @@ final class RowWriters implements AutoCloseable {
      * Waits until a row that was sent after {@code sinceNanos} is acknowledged, and returns the time from
      * {@code sinceNanos} to the first such acknowledgement.
      */
-    Duration awaitWriteAfter(long sinceNanos, Duration limit) {
-        Poll.until(() -> "a write after the failure; " + this, limit, () -> firstAfter(sinceNanos)
+    Duration awaitWriteAfter(long sinceNanos, Duration timeout) {
+        Poll.until(() -> "a write after the failure; " + this, timeout, () -> firstAcknowledgementAfter(sinceNanos)
                 .isPresent());
-        return Duration.ofNanos(firstAfter(sinceNanos).orElseThrow() - sinceNanos);
+        return Duration.ofNanos(firstAcknowledgementAfter(sinceNanos).orElseThrow() - sinceNanos);
     }
 
-    private OptionalLong firstAfter(long sinceNanos) {
+    private OptionalLong firstAcknowledgementAfter(long sinceNanos) {
         synchronized (acknowledged) {
             return acknowledged.stream()
-                    .filter(row -> row.askedNanos() - sinceNanos > 0)
-                    .mapToLong(Acknowledged::toldNanos)
+                    .filter(row -> row.sentNanos() - sinceNanos > 0)
+                    .mapToLong(Acknowledged::acknowledgedNanos)
                     .min();
         }
     }
 
     /** Returns the highest latency of the inserts that were acknowledged after {@code sinceNanos}. */
-    Duration slowestSince(long sinceNanos) {
+    Duration maxLatencySince(long sinceNanos) {
         synchronized (acknowledged) {
             return Duration.ofNanos(acknowledged.stream()
-                    .filter(row -> row.toldNanos() - sinceNanos > 0)
-                    .mapToLong(row -> row.toldNanos() - row.askedNanos())
+                    .filter(row -> row.acknowledgedNanos() - sinceNanos > 0)
+                    .mapToLong(row -> row.acknowledgedNanos() - row.sentNanos())
                     .max()
                     .orElse(0));
         }
     }
 
     /** Returns the number of inserts that were not acknowledged. */
-    int refusals() {
+    int failureCount() {
         return rolledBack.size() + unknown.size();
     }
 
     /** Returns the errors of the clients that started on a node other than {@code node}. */
-    Map<Row, String> refusalsElsewhere(int node) {
-        Map<Row, String> refusals = new HashMap<>(rolledBack);
-        refusals.putAll(unknown);
-        refusals.keySet().removeIf(row -> row.writer() % cluster.nodes().size() == node);
-        return refusals;
+    Map<Row, String> failuresOnOtherNodes(int node) {
+        Map<Row, String> failures = new HashMap<>(rolledBack);
+        failures.putAll(unknown);
+        failures.keySet().removeIf(row -> row.writer() % cluster.nodes().size() == node);
+        return failures;
     }
 
     /** Stops the clients and waits until each has finished its current insert. */
@@ -201,7 +201,7 @@ final class RowWriters implements AutoCloseable {
      * Asserts that the rows that {@code connection} reads match the outcomes reported to the clients. Call
      * {@link #stop} first.
      */
-    void assertHonest(Connection connection) throws SQLException {
+    void assertOutcomesMatch(Connection connection) throws SQLException {
         Map<Row, Integer> found = new HashMap<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT writer, number FROM load_test." + table)) {
@@ -210,15 +210,15 @@ final class RowWriters implements AutoCloseable {
             }
         }
         Set<Row> missing = new HashSet<>();
-        acknowledged.forEach(told -> missing.add(told.row()));
+        acknowledged.forEach(acknowledgement -> missing.add(acknowledgement.row()));
         missing.removeAll(found.keySet());
         assertThat(missing).as("acknowledged rows that are missing; %s", this).isEmpty();
         assertThat(found)
                 .as("rows that are there twice; %s", this)
                 .allSatisfy((row, count) -> assertThat(count).as("%s", row).isEqualTo(1));
-        Map<Row, String> dishonest = new HashMap<>(rolledBack);
-        dishonest.keySet().retainAll(found.keySet());
-        assertThat(dishonest)
+        Map<Row, String> unexpected = new HashMap<>(rolledBack);
+        unexpected.keySet().retainAll(found.keySet());
+        assertThat(unexpected)
                 .as("rows that were reported rolled back and are there")
                 .isEmpty();
     }
@@ -231,8 +231,8 @@ final class RowWriters implements AutoCloseable {
 
     private static String sample(Map<Row, String> outcomes) {
         synchronized (outcomes) {
-            @Nullable String any = outcomes.values().stream().findFirst().orElse(null);
-            return any == null ? "" : " (such as: " + any + ")";
+            @Nullable String example = outcomes.values().stream().findFirst().orElse(null);
+            return example == null ? "" : " (such as: " + example + ")";
         }
     }
 
@@ -251,7 +251,7 @@ final class RowWriters implements AutoCloseable {
         cluster.assertEnginesEqual();
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connectEngine()) {
-                assertHonest(connection);
+                assertOutcomesMatch(connection);
             }
         }
     }

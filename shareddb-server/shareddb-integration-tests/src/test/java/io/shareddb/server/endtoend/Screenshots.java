@@ -23,7 +23,8 @@ class Screenshots {
 
     private static final int CUSTOMERS = 500;
     /** The duration of the load, which is long enough to fill the charts. */
-    private static final Duration IN_USE = Duration.ofSeconds(Integer.getInteger("shareddb.screenshots.seconds", 90));
+    private static final Duration LOAD_DURATION =
+            Duration.ofSeconds(Integer.getInteger("shareddb.screenshots.seconds", 90));
 
     private static final List<String> NAMES = List.of(
             "Ada Lindqvist", "Bram de Wit", "Chiara Conti", "Dawit Haile", "Elif Kaya", "Greta Vogel", "Hana Sato");
@@ -42,39 +43,39 @@ class Screenshots {
         ExecutorService clients =
                 Executors.newFixedThreadPool(2 * cluster.nodes().size());
         try (Browser browser = Browser.start()) {
-            fill(cluster);
+            createShop(cluster);
             for (int client = 0; client < 2 * cluster.nodes().size(); client++) {
                 int node = client % cluster.nodes().size();
-                clients.execute(() -> use(cluster, node));
+                clients.execute(() -> generateLoad(cluster, node));
             }
-            browser.logIn(Browser.pages(cluster.node(0)));
-            browser.page().waitForTimeout((double) IN_USE.toMillis());
+            browser.logIn(Browser.baseUrl(cluster.node(0)));
+            browser.page().waitForTimeout((double) LOAD_DURATION.toMillis());
             for (String view :
                     Stream.concat(Browser.VIEWS.stream(), Stream.of("login")).toList()) {
-                browser.open(Browser.pages(cluster.node(0)) + view);
+                browser.open(Browser.baseUrl(cluster.node(0)) + view);
                 if (view.equals("query")) {
-                    browser.run(QUERY);
+                    browser.runQuery(QUERY);
                     browser.awaitLoaded();
                 }
-                picture(browser, folder, view, "light");
-                browser.theme(ColorScheme.DARK);
-                picture(browser, folder, view, "dark");
-                browser.theme(ColorScheme.LIGHT);
-                browser.resize(Browser.PHONE);
-                picture(browser, folder, view, "phone");
-                browser.resize(Browser.WIDE);
+                takeScreenshot(browser, folder, view, "light");
+                browser.setColorScheme(ColorScheme.DARK);
+                takeScreenshot(browser, folder, view, "dark");
+                browser.setColorScheme(ColorScheme.LIGHT);
+                browser.resize(Browser.PHONE_WIDTH);
+                takeScreenshot(browser, folder, view, "phone");
+                browser.resize(Browser.DESKTOP_WIDTH);
             }
         } finally {
             clients.shutdownNow();
         }
     }
 
-    private static void picture(Browser browser, Path folder, String view, String kind) {
-        Path file = folder.resolve(view.replaceAll("\\W+", "-") + "-" + kind + ".png");
+    private static void takeScreenshot(Browser browser, Path folder, String view, String variant) {
+        Path file = folder.resolve(view.replaceAll("\\W+", "-") + "-" + variant + ".png");
         browser.page().screenshot(new Page.ScreenshotOptions().setPath(file));
     }
 
-    private static void fill(TestCluster cluster) throws SQLException {
+    private static void createShop(TestCluster cluster) throws SQLException {
         try (Connection connection = cluster.node(0).connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE shop");
@@ -101,17 +102,17 @@ class Screenshots {
     }
 
     /** Places orders and reads customers until the thread is interrupted. */
-    private static void use(TestCluster cluster, int node) {
+    private static void generateLoad(TestCluster cluster, int node) {
         try (Connection connection = cluster.node(node).connect("shop");
                 PreparedStatement order =
                         connection.prepareStatement("INSERT INTO orders (customer_id, total) VALUES (?, ?)");
-                Statement look = connection.createStatement()) {
+                Statement select = connection.createStatement()) {
             for (int i = 1; !Thread.interrupted(); i++) {
                 order.setInt(1, 1 + i % CUSTOMERS);
                 order.setInt(2, 5 + i * 7 % 200);
                 order.execute();
                 for (int read = 0; read < 5; read++) {
-                    look.executeQuery("SELECT name, city FROM customers WHERE id = " + (1 + i * 13 % CUSTOMERS))
+                    select.executeQuery("SELECT name, city FROM customers WHERE id = " + (1 + i * 13 % CUSTOMERS))
                             .close();
                 }
                 LockSupport.parkNanos(Duration.ofMillis(100).toNanos());

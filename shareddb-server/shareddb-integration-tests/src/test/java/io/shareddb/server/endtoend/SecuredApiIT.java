@@ -38,15 +38,15 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.MARIADB)
 class SecuredApiIT {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String[] ROOT = {"Authorization", ApiClient.AUTHORIZATION};
 
-    private final int port = FreePorts.block(4);
+    private final int port = FreePorts.allocate(4);
 
     @TempDir
     Path directory;
 
-    private SharedDbNode start(String secret, String previous) throws IOException {
+    private SharedDbNode start(String secret, String previousSecret) throws IOException {
         return SharedDbNode.builder()
                 .dataDirectory(directory)
                 .password(TestCluster.DEFAULT_PASSWORD)
@@ -54,15 +54,15 @@ class SecuredApiIT {
                 .set(Setting.CLUSTER_SIZE, "1")
                 .set(Setting.METRICS_LOGIN, "true")
                 .set(Setting.CLUSTER_SECRET, secret)
-                .set(Setting.CLUSTER_SECRET_PREVIOUS, previous)
+                .set(Setting.CLUSTER_SECRET_PREVIOUS, previousSecret)
                 .start();
     }
 
     @Test
-    void secretsAuditLogAndLogoutsOutliveRestartsAndTheClusterSecret() throws Exception {
+    void secretsAuditLogAndLogoutsSurviveRestartsAndSecretRotation() throws Exception {
         String[] cookie;
         try (SharedDbNode node = start("the first secret", "")) {
-            node.awaitReady(LIMIT);
+            node.awaitReady(TIMEOUT);
             assertThat(send("GET", "/metrics", "", "Accept", "*/*").statusCode())
                     .isEqualTo(401);
             assertThat(send("GET", "/metrics", "", ROOT).statusCode()).isEqualTo(200);
@@ -70,44 +70,46 @@ class SecuredApiIT {
             cookie = logIn();
             assertThat(send("GET", "/v1/login", "", cookie).statusCode()).isEqualTo(200);
             send("DELETE", "/v1/login", "", cookie);
-            Poll.until("the logout is stored", LIMIT, () -> value("SELECT COUNT(*) FROM shareddb.logouts")
+            Poll.until("the logout is stored", TIMEOUT, () -> queryValue("SELECT COUNT(*) FROM shareddb.logouts")
                     .equals("1"));
-            Poll.until("the login is audited", LIMIT, () -> send("GET", "/v1/audit", "", ROOT)
+            Poll.until("the login is audited", TIMEOUT, () -> send("GET", "/v1/audit", "", ROOT)
                     .body()
                     .contains("POST /v1/login"));
         }
         try (SharedDbNode node = start("the second secret", "the first secret")) {
-            node.awaitReady(LIMIT);
+            node.awaitReady(TIMEOUT);
             assertThat(send("GET", "/v1/login", "", cookie).statusCode()).isEqualTo(401);
-            Poll.until("everything is encrypted again", LIMIT, () -> send("GET", "/v1/events", "", ROOT)
+            Poll.until("everything is encrypted again", TIMEOUT, () -> send("GET", "/v1/events", "", ROOT)
                     .body()
                     .contains("encrypted with the current CLUSTER_SECRET"));
         }
         try (SharedDbNode node = start("the second secret", "")) {
-            node.awaitReady(LIMIT);
+            node.awaitReady(TIMEOUT);
             assertThat(send("GET", "/v1/secrets/key", "", ROOT).body()).contains("kept");
             assertThat(send("POST", "/v1/audit/verify", "", ROOT).statusCode()).isEqualTo(200);
         }
     }
 
     @Test
-    void probesAndHealthTellWhenNobodyCanLogIn() throws Exception {
+    void probesAndHealthReportThatNoAccountCanLogIn() throws Exception {
         try (SharedDbNode node = start("the first secret", "")) {
-            node.awaitReady(LIMIT);
-            String[] local = {
+            node.awaitReady(TIMEOUT);
+            String[] localToken = {
                 "Authorization",
                 "Bearer "
                         + Files.readString(new NodeLayout(directory).apiToken()).strip()
             };
-            String accounts = value("SELECT GROUP_CONCAT('root@', QUOTE(Host)) FROM mysql.user WHERE User = 'root'");
-            send("POST", "/v1/query", "{\"write\":true,\"sql\":\"DROP USER " + accounts + "\"}", local);
+            String accounts =
+                    queryValue("SELECT GROUP_CONCAT('root@', QUOTE(Host)) FROM mysql.user WHERE User = 'root'");
+            send("POST", "/v1/query", "{\"write\":true,\"sql\":\"DROP USER " + accounts + "\"}", localToken);
 
             Poll.until(
                     "it is not ready",
-                    LIMIT,
-                    () -> send("GET", "/readyz", "", local).statusCode() == 503);
-            assertThat(send("GET", "/livez", "", local).statusCode()).isEqualTo(200);
-            assertThat(send("GET", "/v1/cluster", "", local).body()).contains("\"level\":\"error\"", "reset-password");
+                    TIMEOUT,
+                    () -> send("GET", "/readyz", "", localToken).statusCode() == 503);
+            assertThat(send("GET", "/livez", "", localToken).statusCode()).isEqualTo(200);
+            assertThat(send("GET", "/v1/cluster", "", localToken).body())
+                    .contains("\"level\":\"error\"", "reset-password");
         }
     }
 
@@ -127,9 +129,9 @@ class SecuredApiIT {
         };
     }
 
-    private String value(String sql) throws SQLException {
+    private String queryValue(String sql) throws SQLException {
         try (Connection connection = DriverManager.getConnection(
-                        "jdbc:mysql://127.0.0.1:" + port + ExternalServer.OPTIONS,
+                        "jdbc:mysql://127.0.0.1:" + port + ExternalServer.URL_SUFFIX,
                         "root",
                         TestCluster.DEFAULT_PASSWORD);
                 Statement statement = connection.createStatement()) {
@@ -141,7 +143,7 @@ class SecuredApiIT {
         return ApiContract.send(
                 client(),
                 HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + (port + 1) + path))
-                        .timeout(LIMIT)
+                        .timeout(TIMEOUT)
                         .header("Content-Type", "application/json")
                         .headers(headers)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))

@@ -20,16 +20,16 @@ import java.util.Optional;
  * differences while clients write.
  */
 record SelfCheckScenario(TestCluster cluster) {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     void run() throws Exception {
-        fill();
+        createTables();
         int leader = cluster.leader().index();
         try (RowWriters writers = RowWriters.start(cluster, "checked", 2)) {
-            writers.awaitAcknowledged(20, LIMIT);
+            writers.awaitAcknowledged(20, TIMEOUT);
             JsonNode clean = check(false);
             assertThat(clean.path("outcome").asText()).as("%s", clean).isEqualTo("equal");
-            threeOpinionsAreNotRepaired();
+            differenceWithoutAMajorityIsNotRepaired();
             differencesAreShownDownToTheRow(leader);
             writers.stop();
         }
@@ -37,13 +37,13 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(repaired.path("outcome").asText()).as("%s", repaired).isEqualTo("repaired");
         assertThat(repaired.path("repaired")).extracting(JsonNode::asText).containsExactly("node" + (leader + 1));
         assertThat(cluster.leader().index()).isNotEqualTo(leader);
-        Poll.until("the warning is gone", LIMIT, () -> !health().contains("self-check"));
+        Poll.until("the warning is gone", TIMEOUT, () -> !health().contains("self-check"));
         assertThat(api().send("POST", "/v1/check/steps", "{}").status()).isEqualTo(404);
         schemaChangeInARoutineIsChecked();
         scheduleStartsACheck();
     }
 
-    private void fill() throws SQLException {
+    private void createTables() throws SQLException {
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE checked");
@@ -63,7 +63,7 @@ record SelfCheckScenario(TestCluster cluster) {
         cluster.awaitHealthy();
     }
 
-    private void threeOpinionsAreNotRepaired() throws Exception {
+    private void differenceWithoutAMajorityIsNotRepaired() throws Exception {
         for (TestNode node : cluster.nodes()) {
             tamper(node.index(), "UPDATE plain SET v = " + node.index());
         }
@@ -87,14 +87,14 @@ record SelfCheckScenario(TestCluster cluster) {
                 "ALTER TABLE tied DROP FOREIGN KEY tie",
                 "ALTER TABLE tied ADD CONSTRAINT tie FOREIGN KEY (id) REFERENCES shape (id)",
                 "CREATE TABLE stray (id INT PRIMARY KEY)");
-        Launcher.Outcome printed = Launcher.run(cluster.follower(), "cluster", "check", "--wait");
-        assertThat(printed.exitCode()).as(printed.output()).isEqualTo(ExitCodes.CHECK_FAILED);
-        assertThat(printed.output()).contains("Differences in 6 objects on node" + (node + 1) + ".", "name=null");
+        Launcher.Outcome cliOutcome = Launcher.run(cluster.follower(), "cluster", "check", "--wait");
+        assertThat(cliOutcome.exitCode()).as(cliOutcome.output()).isEqualTo(ExitCodes.CHECK_FAILED);
+        assertThat(cliOutcome.output()).contains("Differences in 6 objects on node" + (node + 1) + ".", "name=null");
 
-        JsonNode found = api().get("/v1/check").json().path("differences");
-        assertThat(found)
-                .extracting(one ->
-                        one.path("name").asText() + ": " + one.path("aspect").asText())
+        JsonNode differences = api().get("/v1/check").json().path("differences");
+        assertThat(differences)
+                .extracting(difference -> difference.path("name").asText() + ": "
+                        + difference.path("aspect").asText())
                 .containsExactly(
                         "checked.goods: rows",
                         "checked.no key: rows",
@@ -102,13 +102,13 @@ record SelfCheckScenario(TestCluster cluster) {
                         "checked.stray: existence",
                         "checked.tally: definition",
                         "checked.tied: definition");
-        assertThat(found.at("/0/rows"))
+        assertThat(differences.at("/0/rows"))
                 .extracting(row -> row.at("/key/id").asInt())
                 .containsExactly(1, 2, 3);
-        assertThat(found.at("/0/rows/0/versions/" + node + "/values")).hasToString("{\"name\":null}");
-        assertThat(found.at("/0/rows/1/versions/" + node + "/count")).hasToString("0");
-        assertThat(found.at("/1/rows/0/versions/" + node + "/count")).hasToString("3");
-        Poll.until("the health warns", LIMIT, () -> health().contains("self-check"));
+        assertThat(differences.at("/0/rows/0/versions/" + node + "/values")).hasToString("{\"name\":null}");
+        assertThat(differences.at("/0/rows/1/versions/" + node + "/count")).hasToString("0");
+        assertThat(differences.at("/1/rows/0/versions/" + node + "/count")).hasToString("3");
+        Poll.until("the health warns", TIMEOUT, () -> health().contains("self-check"));
     }
 
     private void scheduleStartsACheck() throws Exception {
@@ -120,7 +120,7 @@ record SelfCheckScenario(TestCluster cluster) {
                 .isEqualTo(200);
         Poll.until(
                 "a check has run by itself",
-                LIMIT,
+                TIMEOUT,
                 () -> api().get("/v1/check").json().path("outcome").asText().equals("equal"));
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':null,'CHECK_DDL_DELAY':null}")
                         .status())
@@ -133,7 +133,7 @@ record SelfCheckScenario(TestCluster cluster) {
      */
     private void schemaChangeInARoutineIsChecked() throws Exception {
         awaitAllHealthy();
-        TestNode former = cluster.leader();
+        TestNode formerLeader = cluster.leader();
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'off'}")
                         .status())
                 .isEqualTo(200);
@@ -142,7 +142,8 @@ record SelfCheckScenario(TestCluster cluster) {
                 "CREATE TABLE b LIKE a",
                 "INSERT INTO a VALUES (1)",
                 "INSERT INTO b VALUES (1)");
-        try (Connection direct = former.connectEngine(); // // As in an adopted database, no proxy rewrites the routine.
+        try (Connection direct =
+                        formerLeader.connectEngine(); // // As in an adopted database, no proxy rewrites the routine.
                 Statement statement = direct.createStatement()) {
             statement.execute("USE checked");
             statement.execute("""
@@ -159,12 +160,12 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'1s'}")
                         .status())
                 .isEqualTo(200);
-        Poll.until("the health warns", LIMIT, () -> health().contains("self-check"));
+        Poll.until("the health warns", TIMEOUT, () -> health().contains("self-check"));
         JsonNode report = api().get("/v1/check").json();
         assertThat(report.path("differences"))
-                .extracting(one -> one.path("name").asText())
+                .extracting(difference -> difference.path("name").asText())
                 .containsExactly("checked.a", "checked.c");
-        assertThat(report.path("summary").asText()).contains(former.name());
+        assertThat(report.path("summary").asText()).contains(formerLeader.name());
         execute("DROP TABLE a, c");
     }
 
@@ -181,9 +182,9 @@ record SelfCheckScenario(TestCluster cluster) {
     void tamper(int node, String... statements) throws Exception {
         try (Connection connection = cluster.node(node).connectEngine();
                 Statement statement = connection.createStatement()) {
-            boolean locked = EngineUnderTest.isMySql()
+            boolean superReadOnly = EngineUnderTest.isMySql()
                     && Engines.column(statement, "SELECT @@super_read_only").contains("1");
-            if (locked) {
+            if (superReadOnly) {
                 statement.execute("SET GLOBAL super_read_only = 0");
             }
             statement.execute("SET sql_log_bin = 0");
@@ -191,7 +192,7 @@ record SelfCheckScenario(TestCluster cluster) {
             for (String sql : statements) {
                 statement.execute(sql);
             }
-            if (locked) {
+            if (superReadOnly) {
                 statement.execute("SET GLOBAL super_read_only = 1");
             }
         }
@@ -200,20 +201,20 @@ record SelfCheckScenario(TestCluster cluster) {
     private void awaitAllHealthy() {
         Poll.until(
                 "the leader knows that all are healthy",
-                LIMIT,
+                TIMEOUT,
                 () -> api().send("POST", "/v1/check?dryRun=true", "{}").text().contains("3 nodes"));
     }
 
     /** Runs a self-check and returns its report. */
     JsonNode check(boolean repair) throws Exception {
         awaitAllHealthy();
-        ApiClient.Answer started = api().send("POST", "/v1/check", "{'repair':" + repair + "}");
+        ApiClient.Response started = api().send("POST", "/v1/check", "{'repair':" + repair + "}");
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
-        JsonNode ended = Poll.value(() -> "the check ends; " + cluster.describe(), LIMIT, () -> Optional.of(
+        JsonNode finished = Poll.value(() -> "the check ends; " + cluster.describe(), TIMEOUT, () -> Optional.of(
                         api().get(path).json())
                 .filter(operation -> operation.hasNonNull("endedAt")));
-        assertThat(ended.path("state").asText()).as("%s", ended).isEqualTo("done");
+        assertThat(finished.path("state").asText()).as("%s", finished).isEqualTo("done");
         return api().get("/v1/check").json();
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.testing.ExpectedLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnFaultCluster
 class SelfHealingIT {
-    private static final Duration HEALED = Duration.ofSeconds(90);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;
 
     private static TestCluster cluster;
@@ -38,22 +38,22 @@ class SelfHealingIT {
         cluster = shared;
     }
 
-    private interface Harm {
-        void to(int node) throws IOException;
+    private interface Damage {
+        void applyTo(int node) throws IOException;
     }
 
     /** Kills the nodes, damages their files, and restarts them. */
-    private static void harm(Harm harm, int... nodes) throws IOException {
+    private static void damageAndRestart(Damage damage, int... nodes) throws IOException {
         for (int node : nodes) {
             cluster.node(node).kill();
         }
         for (int node : nodes) {
-            harm.to(node);
+            damage.applyTo(node);
         }
         cluster.startNodes();
     }
 
-    private static String id(int node) {
+    private static String memberId(int node) {
         return cluster.node(node).status().path("memberId").asText();
     }
 
@@ -61,135 +61,138 @@ class SelfHealingIT {
         return cluster.node(node).reason();
     }
 
-    private static boolean serves(int node) {
+    private static boolean isServing(int node) {
         String state = cluster.node(node).state();
         return state.equals("FOLLOWING") || state.equals("LEADING");
     }
 
-    private static void awaitAnotherId(int node, String former) {
+    private static void awaitNewMemberId(int node, String former) {
         Poll.until(
                 () -> "it serves under another id; " + cluster.describe(),
-                HEALED,
-                () -> !id(node).equals(former)
-                        && serves(node)
+                RECOVERY_TIMEOUT,
+                () -> !memberId(node).equals(former)
+                        && isServing(node)
                         && cluster.node(node).status().path("votes").asBoolean());
         Poll.until(
                 "the former log is deleted",
-                HEALED,
-                () -> !Files.exists(cluster.node(node).layout().former()));
+                RECOVERY_TIMEOUT,
+                () -> !Files.exists(cluster.node(node).layout().retiredLog()));
     }
 
     /** Asserts that no acknowledged row is missing and that all engines hold the same data. */
-    private static void check(RowWriters writers) throws Exception {
-        writers.awaitAcknowledged(50, HEALED);
+    private static void assertRecovered(RowWriters writers) throws Exception {
+        writers.awaitAcknowledged(50, RECOVERY_TIMEOUT);
         writers.stopAndVerify();
     }
 
     @Test
     @ExpectedLog("is damaged at offset")
-    void nodeWhoseLogIsDamagedBeginsAnewUnderAnotherId() throws Exception {
+    void nodeWithADamagedLogRejoinsWithANewId() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "damaged", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(100, HEALED);
+            writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.follower().index();
-            String former = id(node);
-            harm(harmed -> DamagedFiles.flipInLog(cluster.node(harmed).layout()), node);
-            awaitAnotherId(node, former);
-            check(writers);
+            String former = memberId(node);
+            damageAndRestart(
+                    index -> DamagedFiles.flipBitInLog(cluster.node(index).layout()), node);
+            awaitNewMemberId(node, former);
+            assertRecovered(writers);
         }
     }
 
     @Test
     @ExpectedLog("file 'term' is missing")
-    void leaderWhoseLogIsGoneBeginsAnewUnderAnotherId() throws Exception {
+    void leaderThatLostItsLogRejoinsWithANewId() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "gone", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(100, HEALED);
+            writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.leader().index();
-            String former = id(node);
-            harm(harmed -> Trees.delete(cluster.node(harmed).layout().log()), node);
-            awaitAnotherId(node, former);
-            check(writers);
+            String former = memberId(node);
+            damageAndRestart(
+                    index -> FileTrees.delete(cluster.node(index).layout().log()), node);
+            awaitNewMemberId(node, former);
+            assertRecovered(writers);
         }
     }
 
     @Test
     @ExpectedLog("is damaged at offset")
-    void majorityWhoseLogsAreDamagedWaitsAndGoesOnWhenTheFilesAreBack() throws Exception {
+    void majorityWithDamagedLogsWaitsUntilTheFilesAreRestored() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "majority", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(100, HEALED);
+            writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             writers.stop();
             cluster.awaitHealthy();
             int[] nodes = {cluster.leader().index(), cluster.follower().index()};
             Path[] damaged = new Path[cluster.nodes().size()];
-            List<String> former = new ArrayList<>(List.of(id(nodes[0]), id(nodes[1])));
-            harm(
+            List<String> former = new ArrayList<>(List.of(memberId(nodes[0]), memberId(nodes[1])));
+            damageAndRestart(
                     node -> {
                         List<Path> segments =
                                 DamagedFiles.segments(cluster.node(node).layout());
                         Path newest = segments.get(segments.size() - 1);
-                        Files.copy(newest, saved(newest), StandardCopyOption.REPLACE_EXISTING);
+                        Files.copy(newest, backupPath(newest), StandardCopyOption.REPLACE_EXISTING);
                         damaged[node] =
-                                DamagedFiles.flipInLog(cluster.node(node).layout());
+                                DamagedFiles.flipBitInLog(cluster.node(node).layout());
                     },
                     nodes);
             for (int node : nodes) {
-                Poll.until(() -> "it says what is wrong; " + cluster.describe(), HEALED, () -> {
+                Poll.until(() -> "it says what is wrong; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
                     String reason = reason(node);
                     return cluster.node(node).state().equals("FAILED")
                             && reason.contains(damaged[node] + " is damaged at offset ")
                             && reason.contains("waiting for a leader");
                 });
             }
-            assertThat(List.of(id(nodes[0]), id(nodes[1]))).isEqualTo(former);
+            assertThat(List.of(memberId(nodes[0]), memberId(nodes[1]))).isEqualTo(former);
             for (TestNode node : cluster.nodes()) {
                 assertThat(node.httpStatus("/primary")).isNotEqualTo(200);
             }
             for (int node : nodes) {
                 Path file = damaged[node];
-                Files.copy(saved(file), file, StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(backupPath(file), file, StandardCopyOption.REPLACE_EXISTING);
                 Processes.kill(cluster.node(node).operatorPid());
             }
             for (int i = 0; i < nodes.length; i++) {
                 // // The nodes have recorded the damage, so they rejoin one after the other.
-                awaitAnotherId(nodes[i], former.get(i));
+                awaitNewMemberId(nodes[i], former.get(i));
             }
             writers.stopAndVerify();
         }
     }
 
-    private static Path saved(Path segment) {
+    private static Path backupPath(Path segment) {
         return segment.resolveSibling(segment.getFileName() + ".saved");
     }
 
     @Test
     @ExpectedLog("the engine failed to start")
-    void engineWhoseFilesAreDamagedIsFilledAgain() throws Exception {
+    void engineWithDamagedFilesIsReseeded() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "engine", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(100, HEALED);
+            writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.follower().index();
-            String former = id(node);
+            String former = memberId(node);
             Path log = cluster.node(node).layout().operatorLog();
-            int logged = Files.readString(log).length();
-            harm(harmed -> DamagedFiles.cutEngine(cluster.node(harmed).layout()), node);
-            Poll.until(() -> "it says so; " + cluster.describe(), HEALED, () -> reason(node)
+            int logLength = Files.readString(log).length();
+            damageAndRestart(
+                    index -> DamagedFiles.truncateTablespace(cluster.node(index).layout()), node);
+            Poll.until(() -> "it says so; " + cluster.describe(), RECOVERY_TIMEOUT, () -> reason(node)
                     .contains("the engine failed to start"));
-            Poll.until(() -> "it follows again; " + cluster.describe(), HEALED, () -> serves(node));
-            assertThat(id(node)).isEqualTo(former);
-            assertThat(Files.readString(log).substring(logged)).contains("loaded: form=FILES");
-            check(writers);
+            Poll.until(() -> "it follows again; " + cluster.describe(), RECOVERY_TIMEOUT, () -> isServing(node));
+            assertThat(memberId(node)).isEqualTo(former);
+            assertThat(Files.readString(log).substring(logLength)).contains("loaded: form=FILES");
+            assertRecovered(writers);
         }
     }
 
     @Test
-    void nodeThatWasAwayForTooLongBeginsAnew() throws Exception {
+    void nodeThatWasOfflineForTooLongRejoinsWithANewId() throws Exception {
         TestNode leader = cluster.leader();
-        TestNode away = cluster.follower();
-        String former = id(away.index());
-        long operator = away.operatorPid();
-        Processes.stop(operator);
+        TestNode suspended = cluster.follower();
+        String former = memberId(suspended.index());
+        long operator = suspended.operatorPid();
+        Processes.suspend(operator);
 
         try (Connection connection = leader.connect("");
                 Statement statement = connection.createStatement()) {
@@ -204,8 +207,8 @@ class SelfHealingIT {
             for (TestNode node : cluster.nodes()) {
                 Poll.until(
                         () -> "old segments are deleted; " + cluster.describe(),
-                        HEALED,
-                        () -> node == away
+                        RECOVERY_TIMEOUT,
+                        () -> node == suspended
                                 || DamagedFiles.segments(node.layout())
                                                 .get(0)
                                                 .getFileName()
@@ -215,7 +218,7 @@ class SelfHealingIT {
         } finally {
             Processes.resume(operator);
         }
-        awaitAnotherId(away.index(), former);
+        awaitNewMemberId(suspended.index(), former);
         cluster.assertEnginesEqual();
         leader.execute("DROP TABLE load_test.large"); // // Keeps the reseeds of later tests small.
     }

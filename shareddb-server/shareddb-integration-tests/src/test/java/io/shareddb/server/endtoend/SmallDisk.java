@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /** A small file system for tests of disk faults. Mounting requires privileges. Not thread-safe. */
 public final class SmallDisk implements AutoCloseable {
     private static final int MEGABYTE = 1 << 20;
-    private static final int LEFT_WHEN_BROKEN = 4096;
-    private static final Duration UNUSED = Duration.ofSeconds(20);
+    private static final int BROKEN_DEVICE_BYTES = 4096;
+    private static final Duration UNMOUNT_TIMEOUT = Duration.ofSeconds(20);
 
     private final Path path;
     private final Optional<Path> image;
@@ -35,7 +35,7 @@ public final class SmallDisk implements AutoCloseable {
      */
     static SmallDisk mount(Path path, int megabytes) throws IOException {
         Files.createDirectories(path);
-        assertThat(Processes.succeed(
+        assertThat(Processes.tryRun(
                         "mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "shareddb-test", path.toString()))
                 .as("may mount a file system")
                 .isTrue();
@@ -60,8 +60,8 @@ public final class SmallDisk implements AutoCloseable {
     private boolean format() throws IOException {
         String file = image.orElseThrow().toString();
         setLength((long) megabytes * MEGABYTE);
-        return Processes.succeed("mkfs.ext4", "-q", "-F", "-m", "0", file)
-                && Processes.succeed("mount", "-o", "loop", file, path.toString());
+        return Processes.tryRun("mkfs.ext4", "-q", "-F", "-m", "0", file)
+                && Processes.tryRun("mount", "-o", "loop", file, path.toString());
     }
 
     private void setLength(long bytes) throws IOException {
@@ -71,15 +71,15 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /** Unmounts any file system that a killed test run left mounted on {@code path}. */
-    public static void release(Path path) {
-        boolean unused = Files.isDirectory(path) && Processes.succeed("umount", path.toString());
+    public static void unmountLeftover(Path path) {
+        boolean unused = Files.isDirectory(path) && Processes.tryRun("umount", path.toString());
     }
 
     Path path() {
         return path;
     }
 
-    long free() throws IOException {
+    long freeBytes() throws IOException {
         return Files.getFileStore(path).getUsableSpace();
     }
 
@@ -87,19 +87,24 @@ public final class SmallDisk implements AutoCloseable {
     public void fill() throws IOException {
         boolean unused =
                 // Allocates most of the space in one step.
-                Processes.succeed("fallocate", "-l", String.valueOf(free() - MEGABYTE), filler().toString());
-        try (OutputStream out = Files.newOutputStream(filler(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            while (free() > 0) {
-                out.write(new byte[(int) Math.min(free(), MEGABYTE)]);
+                Processes.tryRun(
+                        "fallocate",
+                        "-l",
+                        String.valueOf(freeBytes() - MEGABYTE),
+                        fillerFile().toString());
+        try (OutputStream out =
+                Files.newOutputStream(fillerFile(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            while (freeBytes() > 0) {
+                out.write(new byte[(int) Math.min(freeBytes(), MEGABYTE)]);
             }
         } catch (IOException e) {
-            assertThat(free()).isLessThan(MEGABYTE); // The write is expected to fail once the disk is full.
+            assertThat(freeBytes()).isLessThan(MEGABYTE); // The write is expected to fail once the disk is full.
         }
     }
 
     /** Frees the space that {@link #fill} used. */
-    public void empty() throws IOException {
-        Files.deleteIfExists(filler());
+    public void removeFiller() throws IOException {
+        Files.deleteIfExists(fillerFile());
     }
 
     /**
@@ -108,14 +113,14 @@ public final class SmallDisk implements AutoCloseable {
      */
     public void fail() throws IOException {
         String device = device();
-        setLength(LEFT_WHEN_BROKEN);
-        assertThat(Processes.succeed("losetup", "--set-capacity", device)).isTrue();
+        setLength(BROKEN_DEVICE_BYTES);
+        assertThat(Processes.tryRun("losetup", "--set-capacity", device)).isTrue();
     }
 
     /** Discards everything that was not synced, with {@code EXT4_IOC_SHUTDOWN} and its flag {@code NOLOGFLUSH}. */
     public void cutPower() {
         String shutDown = "open(D, '<', $ARGV[0]) && ioctl(D, 0x8004587D, $flags = pack('I', 2)) or die $!";
-        assertThat(Processes.succeed("perl", "-e", shutDown, path.toString()))
+        assertThat(Processes.tryRun("perl", "-e", shutDown, path.toString()))
                 .as("shuts down %s", path)
                 .isTrue();
     }
@@ -123,14 +128,14 @@ public final class SmallDisk implements AutoCloseable {
     /** Mounts the file system again, as a boot does. No process may use it. */
     public void remount() {
         close();
-        assertThat(Processes.succeed("mount", "-o", "loop", image.orElseThrow().toString(), path.toString()))
+        assertThat(Processes.tryRun("mount", "-o", "loop", image.orElseThrow().toString(), path.toString()))
                 .isTrue();
     }
 
     private String device() throws IOException {
         try (Stream<String> mounts = Files.lines(Path.of("/proc/mounts"))) {
             return mounts.map(line -> line.split(" "))
-                    .filter(words -> words[1].equals(path.toString()))
+                    .filter(fields -> fields[1].equals(path.toString()))
                     .map(words -> words[0])
                     .reduce((earlier, last) -> last)
                     .orElseThrow();
@@ -144,13 +149,13 @@ public final class SmallDisk implements AutoCloseable {
         assertThat(format()).isTrue();
     }
 
-    private Path filler() {
+    private Path fillerFile() {
         return path.resolve("filler");
     }
 
     /** Unmounts the file system, waiting briefly for processes that still use it. */
     @Override
     public void close() {
-        Poll.until(path + " is no more mounted", UNUSED, () -> Processes.succeed("umount", path.toString()));
+        Poll.until(path + " is no more mounted", UNMOUNT_TIMEOUT, () -> Processes.tryRun("umount", path.toString()));
     }
 }

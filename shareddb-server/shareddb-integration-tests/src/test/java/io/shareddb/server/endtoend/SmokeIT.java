@@ -9,9 +9,9 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
@@ -52,8 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.SMOKE)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SmokeIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final int FAULTS = Order.DEFAULT + 1;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int FAULT_ORDER = Order.DEFAULT + 1;
 
     @TempDir
     static Path directory;
@@ -68,14 +68,14 @@ class SmokeIT {
         up = new UpProcess(cluster);
         // Applications may connect during startup, and the node must not log an error.
         for (TestNode node : cluster.nodes()) {
-            Poll.until(() -> node + " accepts a connection:\n" + up.output(), LIMIT, () -> {
-                assertThat(Processes.alive(up.pid()))
+            Poll.until(() -> node + " accepts a connection:\n" + up.output(), TIMEOUT, () -> {
+                assertThat(Processes.isAlive(up.pid()))
                         .as("up runs:\n%s", up.output())
                         .isTrue();
                 new Socket(InetAddress.getLoopbackAddress(), node.mysqlPort()).close();
                 return true;
             });
-            Poll.until(node + " accepts a login", LIMIT, () -> query(node, "SELECT 1")
+            Poll.until(node + " accepts a login", TIMEOUT, () -> query(node, "SELECT 1")
                     .equals(List.of("1")));
         }
         up.awaitReady();
@@ -91,9 +91,9 @@ class SmokeIT {
     }
 
     @AfterEach
-    void enginesAreEqual() {
+    void assertEnginesEqual() {
         try {
-            if (Processes.alive(up.pid())) {
+            if (Processes.isAlive(up.pid())) {
                 cluster.assertEnginesEqual();
             }
         } finally {
@@ -110,11 +110,11 @@ class SmokeIT {
                         Files.getPosixFilePermissions(cluster.directory().resolve("password"))))
                 .isEqualTo("rw-------");
 
-        assertThat(command("status"))
+        assertThat(runCli("status"))
                 .contains("LEADING", "FOLLOWING", "127.0.0.1:" + cluster.node(0).mysqlPort());
         JsonNode nodes = JsonMapper.builder()
                 .build()
-                .readTree(command("status", "-o", "json"))
+                .readTree(runCli("status", "-o", "json"))
                 .path("nodes");
         assertThat(nodes).hasSize(3).allSatisfy(node -> {
             assertThat(node.at("/engine/product").asText()).isEqualTo(EngineUnderTest.isMySql() ? "MySQL" : "MariaDB");
@@ -253,7 +253,7 @@ class SmokeIT {
         assertThat(api.getAs("Bearer " + token, "/v1/secrets/key").text()).contains("hidden");
         assertThat(api.getAs("Bearer " + token, "/v1/cluster").status()).isEqualTo(403);
         assertThat(api.getAs("Bearer wrong", "/v1/secrets/key").status()).isEqualTo(401);
-        Poll.until("the audit log has the change", LIMIT, () -> api.get("/v1/audit")
+        Poll.until("the audit log has the change", TIMEOUT, () -> api.get("/v1/audit")
                 .text()
                 .contains("PUT /v1/secrets/key"));
 
@@ -275,7 +275,7 @@ class SmokeIT {
                 ClientProgram.run(cluster, cluster.follower().index(), sql);
 
         assertThat(loaded.exitCode()).as(loaded.output()).isZero();
-        assertThat(state("saved")).containsExactlyElementsOf(expected);
+        assertThat(databaseState("saved")).containsExactlyElementsOf(expected);
     }
 
     @Test
@@ -284,13 +284,13 @@ class SmokeIT {
         BackupClient backups = new BackupClient(cluster.follower().uiPort());
         backups.run("/v1/backups", "");
         cluster.leader().execute("INSERT INTO restored.t VALUES (3, 'after the backup')");
-        String seq = seq();
-        List<String> expected = state("restored");
+        String seq = currentSeq();
+        List<String> expected = databaseState("restored");
         cluster.leader().execute("DELETE FROM restored.t", "DROP DATABASE restored");
 
         backups.rollBack(seq, "restored");
 
-        assertThat(state("restored")).containsExactlyElementsOf(expected);
+        assertThat(databaseState("restored")).containsExactlyElementsOf(expected);
     }
 
     @Test
@@ -301,17 +301,18 @@ class SmokeIT {
                 Statement statement = connection.createStatement()) {
             statement.execute("BEGIN");
             statement.execute("UPDATE t SET v = 'mistake'");
-            token = CutCommits.token(statement);
+            token = InterruptedCommits.token(statement);
             statement.execute("COMMIT");
         }
-        CutCommits.Told told = CutCommits.bySql(cluster, cluster.leader().index(), token);
-        assertThat(told.outcome()).isEqualTo("committed");
+        InterruptedCommits.ReportedOutcome result =
+                InterruptedCommits.queryOverSql(cluster, cluster.leader().index(), token);
+        assertThat(result.outcome()).isEqualTo("committed");
 
-        ApiClient.Answer undone =
-                new ApiClient(cluster.leader().uiPort()).send("POST", "/v1/transactions/" + told.seq() + "/undo", "{}");
+        ApiClient.Response undone = new ApiClient(cluster.leader().uiPort())
+                .send("POST", "/v1/transactions/" + result.seq() + "/undo", "{}");
 
         assertThat(undone.status()).as(undone.text()).isEqualTo(200);
-        assertThat(state("undone")).containsExactlyElementsOf(before);
+        assertThat(databaseState("undone")).containsExactlyElementsOf(before);
     }
 
     @Test
@@ -321,17 +322,17 @@ class SmokeIT {
         cluster.awaitHealthy();
 
         assertThat(new ApiClient(cluster.follower().uiPort())
-                        .get("/v1/changes?tables=streamed.t&from=" + seq())
+                        .get("/v1/changes?tables=streamed.t&from=" + currentSeq())
                         .text())
                 .contains("\"after\":{\"id\":4711,\"v\":\"new\"}");
         assertThat(new BinlogReader(cluster.follower().mysqlPort(), "root")
-                        .at("", 4)
+                        .atPosition("", 4)
                         .read())
                 .endsWith("streamed.t", "row 4711");
     }
 
     @Test
-    @Order(FAULTS)
+    @Order(FAULT_ORDER)
     void theSelfCheckFindsAndRepairsAPlantedRow() throws Exception {
         createTable("checked");
         TestNode follower = cluster.follower();
@@ -345,7 +346,7 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULTS)
+    @Order(FAULT_ORDER)
     void aCommitIsNotAcknowledgedWithoutAQuorum() throws Exception {
         createTable("quorum");
         TestNode leader = cluster.leader();
@@ -358,7 +359,7 @@ class SmokeIT {
             statement.execute("INSERT INTO t (id) VALUES (1)");
             FutureTask<Integer> insert =
                     new FutureTask<>(() -> statement.executeUpdate("INSERT INTO t (id) VALUES (2)"));
-            followers.forEach(Processes::stop);
+            followers.forEach(Processes::suspend);
             try {
                 new Thread(insert, "insert").start();
                 assertThatThrownBy(() -> insert.get(2, TimeUnit.SECONDS), "the commit waits for a follower")
@@ -366,40 +367,39 @@ class SmokeIT {
             } finally {
                 followers.forEach(Processes::resume);
             }
-            assertThat(insert).succeedsWithin(LIMIT).isEqualTo(1);
+            assertThat(insert).succeedsWithin(TIMEOUT).isEqualTo(1);
         }
     }
 
     @Test
-    @Order(FAULTS)
+    @Order(FAULT_ORDER)
     void aSwitchoverRefusesNoWrite() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "switchover", 3)) {
-            writers.awaitAcknowledged(100, LIMIT);
+            writers.awaitAcknowledged(100, TIMEOUT);
             TestNode successor = cluster.follower();
 
-            assertThat(command("cluster", "switchover", successor.name()))
-                    .contains(successor.name() + " is the leader");
+            assertThat(runCli("cluster", "switchover", successor.name())).contains(successor.name() + " is the leader");
 
-            writers.awaitAcknowledged(100, LIMIT);
+            writers.awaitAcknowledged(100, TIMEOUT);
             writers.stopAndVerify();
             assertThat(cluster.leader()).isSameAs(successor);
-            assertThat(writers.refusals()).as("%s", writers).isZero();
+            assertThat(writers.failureCount()).as("%s", writers).isZero();
         }
     }
 
     @Test
-    @Order(FAULTS)
+    @Order(FAULT_ORDER)
     void aKilledLeaderLosesNoAcknowledgedWriteAndIsRestarted() throws Exception {
         TestNode leader = cluster.leader();
         try (RowWriters writers = RowWriters.start(cluster, "failover", 6)) {
-            writers.awaitAcknowledged(200, LIMIT);
+            writers.awaitAcknowledged(200, TIMEOUT);
             long engine = leader.enginePid();
 
             Processes.kill(leader.operatorPid());
             Processes.kill(engine);
 
-            writers.awaitWriteAfter(System.nanoTime(), LIMIT);
-            writers.awaitAcknowledged(200, LIMIT);
+            writers.awaitWriteAfter(System.nanoTime(), TIMEOUT);
+            writers.awaitAcknowledged(200, TIMEOUT);
             writers.stopAndVerify();
         }
         assertThat(up.output())
@@ -407,7 +407,7 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULTS + 1)
+    @Order(FAULT_ORDER + 1)
     @ExpectedLog("was removed from the cluster")
     void aNodeJoinsAndIsRemoved() throws Exception {
         createShop("joined");
@@ -416,45 +416,45 @@ class SmokeIT {
             cluster.assertEnginesEqual();
             assertThat(query(fourth, "SELECT COUNT(*) FROM joined.t")).containsExactly("2");
 
-            assertThat(command("node", "remove", "--yes", "node4")).contains("node4 is removed");
+            assertThat(runCli("node", "remove", "--yes", "node4")).contains("node4 is removed");
             fourth.await("is removed", status -> status.path("reason").asText().contains("was removed"));
         } finally {
             fourth.stop();
-            Trees.delete(fourth.layout().directory()); // Otherwise the next run of up would start the node.
+            FileTrees.delete(fourth.layout().directory()); // Otherwise the next run of up would start the node.
         }
     }
 
     @Test
-    @Order(FAULTS + 2)
+    @Order(FAULT_ORDER + 2)
     void dataSurvivesAStopAndAStart() throws Exception {
         List<String> expected = createShop("kept");
-        List<Long> processes = processes();
+        List<Long> processes = runningPids();
 
         up.close();
-        assertThat(processes).noneMatch(Processes::alive);
+        assertThat(processes).noneMatch(Processes::isAlive);
         up = new UpProcess(cluster);
         up.awaitReady();
 
-        assertThat(state("kept")).containsExactlyElementsOf(expected);
+        assertThat(databaseState("kept")).containsExactlyElementsOf(expected);
         cluster.follower().execute("INSERT INTO kept.t (id) VALUES (3)");
     }
 
     @Test
-    @Order(FAULTS + 3)
+    @Order(FAULT_ORDER + 3)
     void nodesStopWhenUpIsKilled() {
-        List<Long> processes = processes();
+        List<Long> processes = runningPids();
 
         Processes.kill(up.pid());
 
-        Poll.until("operators and engines have ended", LIMIT, () -> processes.stream()
-                .noneMatch(Processes::alive));
+        Poll.until("operators and engines have ended", TIMEOUT, () -> processes.stream()
+                .noneMatch(Processes::isAlive));
     }
 
-    private static List<Long> processes() {
+    private static List<Long> runningPids() {
         List<Long> processes = cluster.nodes().stream()
                 .flatMap(node -> Stream.of(node.operatorPid(), node.enginePid()))
                 .toList();
-        assertThat(processes).allMatch(Processes::alive);
+        assertThat(processes).allMatch(Processes::isAlive);
         return processes;
     }
 
@@ -481,17 +481,17 @@ class SmokeIT {
                         "CREATE TRIGGER noted AFTER INSERT ON without_rows FOR EACH ROW DELETE FROM without_key",
                         "CREATE PROCEDURE total() SELECT COUNT(*) FROM t");
         cluster.awaitHealthy();
-        return state(database);
+        return databaseState(database);
     }
 
     /** Reads the database from the leader's engine. */
-    private static List<String> state(String database) throws SQLException {
+    private static List<String> databaseState(String database) throws SQLException {
         try (Connection connection = cluster.leader().connectEngine()) {
             return DatabaseState.of(connection, database);
         }
     }
 
-    private static String seq() throws SQLException {
+    private static String currentSeq() throws SQLException {
         return query(cluster.leader(), "SELECT @@shareddb_seq").get(0);
     }
 
@@ -502,7 +502,7 @@ class SmokeIT {
         }
     }
 
-    private static String command(String... arguments) throws IOException, InterruptedException {
+    private static String runCli(String... arguments) throws IOException, InterruptedException {
         Launcher.Outcome outcome = Launcher.run(cluster.follower(), arguments);
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
         return outcome.output();

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 @OnFeatureCluster
 class TransferIT {
     private static final Logger log = LoggerFactory.getLogger(TransferIT.class);
-    private static final Duration HEALED = Duration.ofSeconds(60);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
     private static final int WRITERS = 6;
     private static final int ROUNDS = Depth.rounds("shareddb.transfers", 3, 100);
 
@@ -38,7 +38,7 @@ class TransferIT {
         cluster = shared;
     }
 
-    private static Launcher.Outcome command(String... arguments) throws Exception {
+    private static Launcher.Outcome runCli(String... arguments) throws Exception {
         return Launcher.run(cluster.follower(), arguments);
     }
 
@@ -48,16 +48,16 @@ class TransferIT {
         List<Long> pauses = new ArrayList<>();
         RowWriters writers = RowWriters.start(cluster, "transferred", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(300, HEALED);
+            writers.awaitAcknowledged(300, RECOVERY_TIMEOUT);
             for (int round = 0; round < ROUNDS; round++) {
-                TestNode to = cluster.follower();
-                long since = System.nanoTime();
-                Launcher.Outcome outcome = command("cluster", "switchover", to.name());
+                TestNode successor = cluster.follower();
+                long startNanos = System.nanoTime();
+                Launcher.Outcome outcome = runCli("cluster", "switchover", successor.name());
                 assertThat(outcome.exitCode()).as(outcome.output()).isZero();
-                assertThat(outcome.output()).contains(to.name() + " is the leader");
+                assertThat(outcome.output()).contains(successor.name() + " is the leader");
                 writers.awaitAcknowledged(300, Duration.ofSeconds(30));
-                assertThat(cluster.leader().index()).isEqualTo(to.index());
-                pauses.add(writers.slowestSince(since).toMillis());
+                assertThat(cluster.leader().index()).isEqualTo(successor.index());
+                pauses.add(writers.maxLatencySince(startNanos).toMillis());
                 cluster.awaitReady();
             }
             writers.stop();
@@ -66,74 +66,75 @@ class TransferIT {
             cluster.assertEnginesEqual(); // Followers may briefly lag behind acknowledged writes.
             for (TestNode node : cluster.nodes()) {
                 try (Connection connection = node.connectEngine()) {
-                    writers.assertHonest(connection);
+                    writers.assertOutcomesMatch(connection);
                 }
             }
-            assertThat(writers.refusals()).as(writers.toString()).isZero();
+            assertThat(writers.failureCount()).as(writers.toString()).isZero();
         }
     }
 
     @Test
-    void leaderThatStopsInOrderCostsClientsOfOtherNodesNothingButAPause() throws Exception {
+    void gracefulLeaderShutdownOnlyPausesClientsOfOtherNodes() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "leader_stops", WRITERS);
         try (writers) {
-            writers.awaitAcknowledged(500, HEALED);
+            writers.awaitAcknowledged(500, RECOVERY_TIMEOUT);
             TestNode leader = cluster.leader();
             long before = leader.operatorPid();
-            long since = System.nanoTime();
+            long startNanos = System.nanoTime();
             Processes.terminate(before);
-            Poll.until("it is started again", HEALED, () -> leader.operatorPid() != before);
-            writers.awaitAcknowledged(300, HEALED);
+            Poll.until("it is started again", RECOVERY_TIMEOUT, () -> leader.operatorPid() != before);
+            writers.awaitAcknowledged(300, RECOVERY_TIMEOUT);
             writers.stop();
             log.info(
                     "leader stopped: pause {} ms; {}",
-                    writers.slowestSince(since).toMillis(),
+                    writers.maxLatencySince(startNanos).toMillis(),
                     writers);
-            assertThat(writers.refusalsElsewhere(leader.index())).isEmpty();
+            assertThat(writers.failuresOnOtherNodes(leader.index())).isEmpty();
             cluster.awaitReady();
             cluster.assertEnginesEqual();
             try (Connection connection = cluster.leader().connectEngine()) {
-                writers.assertHonest(connection);
+                writers.assertOutcomesMatch(connection);
             }
         }
     }
 
     @Test
-    void drainedNodeDoesNotLeadUntilThatIsTakenBack() throws Exception {
+    void drainedNodeDoesNotLeadUntilResumed() throws Exception {
         TestNode drained = cluster.leader();
         String name = drained.name();
-        assertThat(command("node", "drain", name).exitCode()).isZero();
+        assertThat(runCli("node", "drain", name).exitCode()).isZero();
         Poll.until(
                 () -> "another node leads; " + cluster.describe(),
-                HEALED,
+                RECOVERY_TIMEOUT,
                 () -> drained.httpStatus("/primary") == 503 && cluster.leader() != drained);
-        Poll.until("it says so", HEALED, () -> drained.state().equals("DRAINING"));
+        Poll.until("it says so", RECOVERY_TIMEOUT, () -> drained.state().equals("DRAINING"));
         assertThat(drained.httpStatus("/readyz")).isEqualTo(503);
-        assertThat(command("cluster", "switchover", name).exitCode()).isEqualTo(7);
-        assertThat(command("node", "resume", name).exitCode()).isZero();
+        assertThat(runCli("cluster", "switchover", name).exitCode()).isEqualTo(7);
+        assertThat(runCli("node", "resume", name).exitCode()).isZero();
         cluster.awaitHealthy();
-        assertThat(command("cluster", "switchover", name).exitCode()).isZero();
-        assertThat(command("cluster", "switchover", "nobody").output()).contains("node: nobody (expected: ");
+        assertThat(runCli("cluster", "switchover", name).exitCode()).isZero();
+        assertThat(runCli("cluster", "switchover", "nobody").output()).contains("node: nobody (expected: ");
     }
 
     @Test
-    void globalVariablesAreTheClustersAndSurviveRestartsAndChangesOfLeader() throws Exception {
+    void globalVariablesAreReplicatedAndSurviveRestartsAndSwitchovers() throws Exception {
         try (Connection connection = cluster.follower().connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE IF NOT EXISTS variables");
             statement.execute("CREATE PROCEDURE variables.p() SET GLOBAL sort_buffer_size = 400000");
             statement.execute("SET GLOBAL max_connect_errors = 123, GLOBAL sql_mode = 'ANSI_QUOTES'");
-            assertThat(value(connection, "SELECT @@GLOBAL.max_connect_errors")).isEqualTo("123");
+            assertThat(queryValue(connection, "SELECT @@GLOBAL.max_connect_errors"))
+                    .isEqualTo("123");
             statement.execute("CALL variables.p()");
         }
-        awaitEverywhere("123 ANSI_QUOTES 400000");
+        awaitGlobalsOnAllEngines("123 ANSI_QUOTES 400000");
         TestNode restarted = cluster.follower();
         restarted.killEngine();
-        Poll.until("its engine runs again", HEALED, () -> !everywhere().contains("down"));
+        Poll.until("its engine runs again", RECOVERY_TIMEOUT, () -> !globalsOnAllEngines()
+                .contains("down"));
         cluster.awaitHealthy();
-        assertThat(command("cluster", "switchover", restarted.name()).exitCode())
-                .isZero();
-        awaitEverywhere("123 ANSI_QUOTES 400000");
+        assertThat(runCli("cluster", "switchover", restarted.name()).exitCode()).isZero();
+        awaitGlobalsOnAllEngines("123 ANSI_QUOTES 400000");
         try (Connection connection = cluster.follower().connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute(
@@ -156,7 +157,7 @@ class TransferIT {
             statement.execute("ALTER EVENT jobs.x DISABLE");
             statement.execute("ALTER EVENT jobs.x RENAME TO jobs.d");
         }
-        assertThat(command("cluster", "switchover", next.name()).exitCode()).isZero();
+        assertThat(runCli("cluster", "switchover", next.name()).exitCode()).isZero();
         cluster.awaitHealthy();
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connect("");
@@ -168,17 +169,17 @@ class TransferIT {
         }
     }
 
-    private static void awaitEverywhere(String values) {
-        Poll.until(() -> values + " everywhere: " + everywhere(), HEALED, () -> everywhere()
+    private static void awaitGlobalsOnAllEngines(String values) {
+        Poll.until(() -> values + " everywhere: " + globalsOnAllEngines(), RECOVERY_TIMEOUT, () -> globalsOnAllEngines()
                 .equals(List.of(values, values, values)));
     }
 
-    private static List<String> everywhere() {
+    private static List<String> globalsOnAllEngines() {
         List<String> values = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connectEngine()) {
                 values.add(
-                        value(
+                        queryValue(
                                 connection,
                                 "SELECT CONCAT_WS(' ', @@GLOBAL.max_connect_errors, @@GLOBAL.sql_mode, @@GLOBAL.sort_buffer_size)"));
             } catch (SQLException e) {
@@ -188,7 +189,7 @@ class TransferIT {
         return values;
     }
 
-    private static String value(Connection connection, String sql) throws SQLException {
+    private static String queryValue(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(sql)) {
             assertThat(result.next()).isTrue();
@@ -197,7 +198,7 @@ class TransferIT {
     }
 
     @Test
-    void sessionsThatHoldNothingGoOn() throws Exception {
+    void unpinnedSessionsSurviveASwitchover() throws Exception {
         TestNode node = cluster.follower();
         node.execute("CREATE DATABASE IF NOT EXISTS reused", "CREATE TABLE reused.t (id INT PRIMARY KEY)");
         // Leaves connections that have committed in the pools of the leader's event loops.
@@ -214,16 +215,17 @@ class TransferIT {
                     "HELP 'nothing'")) {
                 Connection connection = node.connect("");
                 sessions.add(connection);
-                for (String one : sql.split("; ", -1)) {
+                for (String singleStatement : sql.split("; ", -1)) {
                     try (Statement statement = connection.createStatement()) {
-                        statement.execute(one);
+                        statement.execute(singleStatement);
                     }
                 }
             }
-            TestNode to = cluster.follower();
-            assertThat(command("cluster", "switchover", to.name()).exitCode()).isZero();
+            TestNode successor = cluster.follower();
+            assertThat(runCli("cluster", "switchover", successor.name()).exitCode())
+                    .isZero();
             for (Connection connection : sessions) {
-                assertThat(value(connection, "SELECT 1")).isEqualTo("1");
+                assertThat(queryValue(connection, "SELECT 1")).isEqualTo("1");
             }
         } finally {
             for (Connection connection : sessions) {

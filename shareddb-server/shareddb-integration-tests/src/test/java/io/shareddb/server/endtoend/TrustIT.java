@@ -16,19 +16,19 @@ class TrustIT {
     private static final String ADVICE = "is CLUSTER_SECRET the same on all nodes?";
 
     @Test
-    void aNodeWithAnotherSecretIsRefusedAndBothLogsSayWhy(TestCluster cluster) throws Exception {
-        TestNode stranger =
+    void nodeWithWrongSecretIsRejectedAndBothSidesLogTheReason(TestCluster cluster) throws Exception {
+        TestNode untrustedNode =
                 cluster.addNode().set(Setting.CLUSTER_SECRET, "another one").start();
         for (TestNode node : cluster.nodes()) {
             Poll.until(
                     "both logs say why",
                     Duration.ofSeconds(60),
-                    () -> says(
-                                    stranger.layout().operatorLog(),
+                    () -> hasLineContaining(
+                                    untrustedNode.layout().operatorLog(),
                                     "127.0.0.1:" + node.apiPort(),
                                     "its certificate (CN=" + node.name() + " of CN=shareddb authority",
                                     ADVICE)
-                            && says(
+                            && hasLineContaining(
                                     node.layout().operatorLog(),
                                     node.name() + " has no connection with a peer at 127.0.0.1:",
                                     "it rejects this node's certificate",
@@ -37,7 +37,7 @@ class TrustIT {
     }
 
     /** Returns whether a line of {@code file} contains all of {@code parts}. */
-    private static boolean says(Path file, String... parts) throws Exception {
+    private static boolean hasLineContaining(Path file, String... parts) throws Exception {
         return Files.readAllLines(file).stream()
                 .anyMatch(line -> List.of(parts).stream().allMatch(line::contains));
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.junit.internal.Trees;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.sql.Connection;
@@ -43,18 +43,18 @@ class TruthfulHealthIT {
     }
 
     @Test
-    void leaderWhoseEngineFilesAreDeletedRebuildsItsEngine() throws Exception {
+    void leaderReseedsAfterItsEngineFilesAreDeleted() throws Exception {
         TestNode leader = cluster.leader();
         leader.execute("INSERT INTO " + table + " VALUES (1)");
         long engine = leader.enginePid();
-        Trees.delete(leader.layout().data());
+        FileTrees.delete(leader.layout().data());
         Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
         cluster.awaitHealthy();
         cluster.leader().execute("INSERT INTO " + table + " VALUES (2)");
     }
 
     @Test
-    void startingNodeRefusesConnectionsUntilItServes() throws Exception {
+    void startingNodeRefusesConnectionsUntilReady() throws Exception {
         TestNode follower = cluster.follower();
         follower.kill();
         follower.start();

@@ -28,16 +28,16 @@ import org.slf4j.LoggerFactory;
 @Tag(Tags.MARIADB)
 class TutorialIT {
     private static final Logger log = LoggerFactory.getLogger(TutorialIT.class);
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\n(.*?)\\n```(?:\\s+```text\\n(.*?)\\n```)?");
     private static final List<String> PAGES =
             List.of("README.md", "docs/tutorial/first-cluster.md", "docs/tutorial/undo-a-mistake.md");
 
     /** Carries the variables from one block to the next, as one terminal would. */
-    private static final String SHELL =
+    private static final String SHELL_TEMPLATE =
             "set -aeo pipefail; [ ! -f variables ] || . ./variables\n%s\nexport -p >variables";
 
-    private final int firstPort = FreePorts.block(9);
+    private final int firstPort = FreePorts.allocate(9);
 
     @TempDir
     private Path directory;
@@ -49,39 +49,40 @@ class TutorialIT {
                 directory.resolve("shareddb"),
                 "#!/bin/sh\nexec '" + Launcher.REPOSITORY.resolve("shareddb") + "' \"$@\"\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
-        Path printed = directory.resolve("up.out");
+        Path upOutput = directory.resolve("up.out");
         Process up = start(
                 "exec ./shareddb up --admin-port %d --client-port %d --cluster-port %d"
                         .formatted(firstPort, firstPort + 3, firstPort + 6),
-                printed);
+                upOutput);
         try {
-            Poll.until(() -> "up is ready", LIMIT, () -> {
-                assertThat(up.isAlive()).as(Files.readString(printed)).isTrue();
-                return Files.readString(printed).contains("reset-password");
+            Poll.until(() -> "up is ready", TIMEOUT, () -> {
+                assertThat(up.isAlive()).as(Files.readString(upOutput)).isTrue();
+                return Files.readString(upOutput).contains("reset-password");
             });
             for (String page : PAGES) {
-                follow(Files.readString(Launcher.REPOSITORY.resolve(page)));
+                runPage(Files.readString(Launcher.REPOSITORY.resolve(page)));
             }
         } finally {
             List<ProcessHandle> nodes = up.descendants().toList();
             up.destroy();
-            if (!up.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!up.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 up.destroyForcibly();
                 nodes.forEach(ProcessHandle::destroyForcibly);
             }
         }
     }
 
-    private void follow(String page) throws Exception {
+    private void runPage(String page) throws Exception {
         Matcher block = BLOCK.matcher(page);
         int blocks = 0;
         for (; block.find(); blocks++) {
             String commands = withTestPorts(block.group(1));
-            Pattern expected = expectation(Objects.requireNonNullElse(block.group(2), ""));
+            Pattern expected = outputPattern(Objects.requireNonNullElse(block.group(2), ""));
             // The tutorial tells readers to repeat this command.
             if (commands.endsWith("./shareddb status") && block.group(2) != null) {
-                Poll.until(commands, LIMIT, () -> expected.matcher(run(commands).output())
-                        .find());
+                Poll.until(
+                        commands, TIMEOUT, () -> expected.matcher(run(commands).output())
+                                .find());
             } else if (!commands.equals("./shareddb up")) {
                 Launcher.Outcome outcome = run(commands);
                 assertThat(outcome.exitCode())
@@ -99,14 +100,14 @@ class TutorialIT {
                 .replaceAll(port -> ":" + (firstPort + Integer.parseInt(port.group(1)) - 8008));
     }
 
-    private static Pattern expectation(String sample) {
+    private static Pattern outputPattern(String sample) {
         return Pattern.compile(Pattern.quote(sample).replace("...", "\\E.*\\Q").replace("\n", "\\E\\R\\Q"));
     }
 
     private Launcher.Outcome run(String commands) throws Exception {
         Path output = directory.resolve("commands.out");
-        Process process = start(SHELL.formatted(commands), output);
-        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+        Process process = start(SHELL_TEMPLATE.formatted(commands), output);
+        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             throw new AssertionError("did not end: " + commands + "\n" + Files.readString(output));
         }

@@ -7,10 +7,10 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.junit.internal.Trees;
 import io.shareddb.node.config.Setting;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -29,13 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
  * back DDL, and no other node can supply a snapshot.
  */
 class UnloggedDefinitionIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
 
     @Test
-    void becomesPartOfTheHistory() throws Exception {
+    void unloggedDdlIsAddedToTheHistory() throws Exception {
 
         try (TestCluster cluster = oneNode().build()) {
             TestNode node = cluster.node(0).start();
@@ -46,7 +46,7 @@ class UnloggedDefinitionIT {
                 statement.execute("CREATE TABLE alone.early (a INT PRIMARY KEY)");
                 statement.execute("INSERT INTO alone.early VALUES (1)");
             }
-            killWithTableThatTheLogLacks(node, node::connectEngine, () -> {});
+            killDuringUnloggedDdl(node, node::connectEngine, () -> {});
 
             node.start();
             cluster.awaitHealthy();
@@ -57,7 +57,7 @@ class UnloggedDefinitionIT {
             }
 
             node.stop();
-            Trees.delete(node.layout().data()); // The node now restores its data from the log alone.
+            FileTrees.delete(node.layout().data()); // The node now restores its data from the log alone.
             node.start();
             cluster.awaitHealthy();
             try (Connection connection = node.connect("alone");
@@ -73,12 +73,12 @@ class UnloggedDefinitionIT {
      * changes.
      */
     @Test
-    void becomesPartOfTheHistoryOnEnginesThatOthersRun() throws Exception {
+    void unloggedDdlOfAnExternalEngineIsAddedToTheHistory() throws Exception {
 
-        int enginePort = FreePorts.block(1);
-        Path data = ExternalServer.template(EngineUnderTest.binaries(), directory.resolve("template"));
+        int enginePort = FreePorts.allocate(1);
+        Path data = ExternalServer.createTemplate(EngineUnderTest.binaries(), directory.resolve("template"));
 
-        List<String> options = ExternalServer.documented(EngineUnderTest.binaries());
+        List<String> options = ExternalServer.documentedOptions(EngineUnderTest.binaries());
         try (ExternalServer engine = new ExternalServer(
                         EngineUnderTest.binaries(), data, directory.resolve("engine"), enginePort, options);
                 TestCluster cluster = oneNode().build()) {
@@ -90,7 +90,7 @@ class UnloggedDefinitionIT {
                 statement.execute("CREATE DATABASE alone");
                 statement.execute("CREATE TABLE alone.early (a INT PRIMARY KEY)");
             }
-            killWithTableThatTheLogLacks(node, engine::connect, engine::kill);
+            killDuringUnloggedDdl(node, engine::connect, engine::kill);
             engine.start();
             node.start();
             cluster.awaitHealthy();
@@ -113,43 +113,45 @@ class UnloggedDefinitionIT {
                 .set(Setting.CLIENT_TLS, "off");
     }
 
-    private interface Connects {
+    private interface EngineConnectionSource {
         Connection connect() throws SQLException, InterruptedException;
     }
 
     /** Suspends the operator while the engine creates a table, and then kills both. */
-    private static void killWithTableThatTheLogLacks(TestNode node, Connects toEngine, Runnable killEngine)
-            throws Exception {
-        try (Connection creating = toEngine.connect();
-                Connection looking = toEngine.connect()) {
+    private static void killDuringUnloggedDdl(
+            TestNode node, EngineConnectionSource engineConnections, Runnable killEngine) throws Exception {
+        try (Connection ddlConnection = engineConnections.connect();
+                Connection monitorConnection = engineConnections.connect()) {
             long operator = node.operatorPid();
-            Processes.stop(operator);
-            CompletableFuture<Void> told = CompletableFuture.runAsync(() -> {
-                try (Statement statement = creating.createStatement()) {
+            Processes.suspend(operator);
+            CompletableFuture<Void> ddlResult = CompletableFuture.runAsync(() -> {
+                try (Statement statement = ddlConnection.createStatement()) {
                     statement.execute("CREATE TABLE alone.late (a INT PRIMARY KEY)");
                 } catch (SQLException e) {
                     throw new AssertionError(e);
                 }
             });
-            try (Statement statement = looking.createStatement()) {
-                Poll.until("the engine waits for the log", LIMIT, () -> waitsForAcknowledgement(statement));
+            try (Statement statement = monitorConnection.createStatement()) {
+                Poll.until("the engine waits for the log", TIMEOUT, () -> isWaitingForAcknowledgement(statement));
             }
             node.kill();
             killEngine.run();
-            assertThat(told.handle((unused, failure) -> failure != null).get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(ddlResult
+                            .handle((unused, failure) -> failure != null)
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("the client was not told that it is done")
                     .isTrue();
         }
     }
 
-    private static boolean waitsForAcknowledgement(Statement statement) throws SQLException {
+    private static boolean isWaitingForAcknowledgement(Statement statement) throws SQLException {
         try (ResultSet sessions = statement.executeQuery("SHOW PROCESSLIST")) {
-            boolean waits = false;
+            boolean waiting = false;
             while (sessions.next()) {
-                waits |= String.valueOf(sessions.getString("State")).contains("semi-sync ACK")
+                waiting |= String.valueOf(sessions.getString("State")).contains("semi-sync ACK")
                         && String.valueOf(sessions.getString("Info")).startsWith("CREATE TABLE");
             }
-            return waits;
+            return waiting;
         }
     }
 }

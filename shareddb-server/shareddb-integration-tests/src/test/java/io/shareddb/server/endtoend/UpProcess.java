@@ -17,7 +17,7 @@ import java.util.Map;
 
 /** A run of {@code ./shareddb up} on the directory and the ports of a test cluster. Not thread-safe. */
 final class UpProcess implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     /** Overrides the operators' flags, so that they compile less and report leaked buffers. */
     private static final Map<String, String> ENVIRONMENT = Map.of(
@@ -68,7 +68,7 @@ final class UpProcess implements AutoCloseable {
 
     /** Waits for the last line that the command prints after a start. */
     void awaitReady() {
-        Poll.until(() -> "up is ready:\n" + output() + cluster.describe(), LIMIT, () -> {
+        Poll.until(() -> "up is ready:\n" + output() + cluster.describe(), TIMEOUT, () -> {
             assertThat(process.isAlive()).as("up runs:\n%s", output()).isTrue();
             return output().contains("reset-password");
         });
@@ -81,7 +81,7 @@ final class UpProcess implements AutoCloseable {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroy();
         try {
-            Poll.until("up has stopped", LIMIT, () -> !process.isAlive());
+            Poll.until("up has stopped", TIMEOUT, () -> !process.isAlive());
         } catch (AssertionError e) {
             process.destroyForcibly();
             children.forEach(ProcessHandle::destroyForcibly);

@@ -38,11 +38,11 @@ record VariedTables(Random random, boolean mySql) {
             Map.entry("CHAR(70) CHARSET utf32", TEXT),
             Map.entry("BINARY(3)", "#"));
 
-    List<String> definitions() {
+    List<String> schemaStatements() {
         String columns = IntStream.range(0, COLUMNS.size())
                 .mapToObj(i -> "c" + i + " " + COLUMNS.get(i).getKey())
                 .collect(Collectors.joining(", "));
-        List<String> all = new ArrayList<>(List.of(
+        List<String> statements = new ArrayList<>(List.of(
                 "CREATE TABLE types (id INT AUTO_INCREMENT PRIMARY KEY, " + columns
                         + ", twice INT AS (c2 * 2) STORED, half INT AS (c2 DIV 2),"
                         + " changed TIMESTAMP(6) NULL ON UPDATE CURRENT_TIMESTAMP(6))",
@@ -58,19 +58,19 @@ record VariedTables(Random random, boolean mySql) {
                 "CREATE VIEW above AS SELECT * FROM inner_view",
                 "CREATE EVENT yearly ON SCHEDULE EVERY 1 YEAR STARTS '2037-01-01' DO DELETE FROM keyless"));
         if (!mySql) {
-            all.add("CREATE SEQUENCE numbers NOCACHE");
-            all.add("CREATE TABLE addresses (id UUID PRIMARY KEY, ip INET6, n INT DEFAULT NEXTVAL(numbers))");
-            all.add("CREATE TABLE versions (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING");
+            statements.add("CREATE SEQUENCE numbers NOCACHE");
+            statements.add("CREATE TABLE addresses (id UUID PRIMARY KEY, ip INET6, n INT DEFAULT NEXTVAL(numbers))");
+            statements.add("CREATE TABLE versions (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING");
         }
-        return all;
+        return statements;
     }
 
-    String changeOfRows() {
+    String randomDml() {
         int column = random.nextInt(COLUMNS.size());
         String values = IntStream.range(0, COLUMNS.size())
                 .mapToObj(i -> "c" + i + " = " + COLUMNS.get(i).getValue())
                 .collect(Collectors.joining(", "));
-        return oneOf(
+        return expandRandomTemplate(
                 "INSERT INTO types SET " + values,
                 "UPDATE types SET c" + column + " = IF(# < 9, NULL, "
                         + COLUMNS.get(column).getValue() + ") WHERE id % 3 = # % 3",
@@ -84,8 +84,8 @@ record VariedTables(Random random, boolean mySql) {
                 mySql ? "DO 0" : "INSERT INTO versions VALUES (# % 3, 0) ON DUPLICATE KEY UPDATE n = #");
     }
 
-    String changeOfDefinitions() {
-        return oneOf(
+    String randomDdl() {
+        return expandRandomTemplate(
                 "ALTER TABLE parents COMMENT '#'",
                 "ALTER TABLE children COMMENT '#'",
                 "TRUNCATE parts",
@@ -97,9 +97,9 @@ record VariedTables(Random random, boolean mySql) {
                 "ALTER EVENT yearly DO DELETE FROM keyless LIMIT #");
     }
 
-    private String oneOf(String... templates) {
+    private String expandRandomTemplate(String... templates) {
         return Pattern.compile("#")
                 .matcher(templates[random.nextInt(templates.length)])
-                .replaceAll(mark -> String.valueOf(random.nextInt(40)));
+                .replaceAll(placeholder -> String.valueOf(random.nextInt(40)));
     }
 }

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 @OnFeatureCluster
 @Tag(Tags.BROWSER)
 class WebUiIT {
-    private static final Duration HEALED = Duration.ofMinutes(3);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     /** Awkward or malicious values that applications and attackers may store. */
-    private static final List<String> HOSTILE = List.of(
+    private static final List<String> HOSTILE_VALUES = List.of(
             "<img src=x onerror=alert(1)>",
             "</td><script>alert(1)</script>",
             "\u202eright to left\u2067 and not back",
@@ -61,7 +61,7 @@ class WebUiIT {
                     "INSERT INTO shop.customers VALUES (1, 'Ada', 'Lyon', 12.5, 0x00ff),"
                             + " (2, 'Bram', NULL, 12345678901234567890.0123456789, NULL), (18446744073709551614, '', '', 0, '')");
         }
-        browser.logIn(address(0, ""));
+        browser.logIn(pageUrl(0, ""));
     }
 
     @AfterAll
@@ -72,15 +72,15 @@ class WebUiIT {
     }
 
     @BeforeEach
-    void healthy() {
+    void resetBrowserAndAwaitHealthy() {
         browser.page().navigate("about:blank"); // Discards dialogs, requests and streams of the previous test.
-        browser.resize(Browser.WIDE);
+        browser.resize(Browser.DESKTOP_WIDTH);
         cluster.awaitHealthy();
-        browser.complaints();
+        browser.problems();
     }
 
-    private static String address(int node, String view) {
-        return Browser.pages(cluster.node(node)) + view;
+    private static String pageUrl(int node, String view) {
+        return Browser.baseUrl(cluster.node(node)) + view;
     }
 
     private static Locator button(String name) {
@@ -110,7 +110,7 @@ class WebUiIT {
      * peers know it.
      */
     private static void openHealthyOverview(int node) {
-        browser.open(address(node, "overview"));
+        browser.open(pageUrl(node, "overview"));
         awaitText("3 of 3 nodes healthy");
     }
 
@@ -122,18 +122,19 @@ class WebUiIT {
     }
 
     @Test
-    void everyPageIsWholeAndForEverybodyInBothThemesAndOnAPhone() throws IOException {
+    void everyPageIsAccessibleInBothThemesAndFitsAPhone() throws IOException {
         List<String> problems = new ArrayList<>();
         for (String view : Browser.VIEWS) {
-            browser.open(address(0, view));
+            browser.open(pageUrl(0, view));
             for (ColorScheme theme : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
-                browser.theme(theme);
-                browser.barriers().forEach(barrier -> problems.add(view + " " + theme + ": " + barrier));
+                browser.setColorScheme(theme);
+                browser.accessibilityViolations()
+                        .forEach(violation -> problems.add(view + " " + theme + ": " + violation));
             }
-            browser.resize(Browser.PHONE);
-            browser.cutText().forEach(text -> problems.add(view + " on a phone cuts: " + text));
-            browser.resize(Browser.WIDE);
-            browser.complaints().forEach(complaint -> problems.add(view + ": " + complaint));
+            browser.resize(Browser.PHONE_WIDTH);
+            browser.clippedText().forEach(text -> problems.add(view + " on a phone cuts: " + text));
+            browser.resize(Browser.DESKTOP_WIDTH);
+            browser.problems().forEach(browserError -> problems.add(view + ": " + browserError));
         }
         assertThat(problems).isEmpty();
     }
@@ -141,19 +142,19 @@ class WebUiIT {
     @Test
     void aMistakeAfterABackupIsPreviewedAndRolledBackOnAllNodes() throws Exception {
         execute("CREATE TABLE prices (id INT PRIMARY KEY, cents INT)", "INSERT INTO prices VALUES (1, 700), (2, 80)");
-        browser.open(address(0, "backups"));
+        browser.open(pageUrl(0, "backups"));
         button("Create backup").click();
         browser.field("Name").fill("before-sale");
         confirm("Create backup");
         link("Restore before-sale").waitFor();
-        assertWholeAndAccessible();
+        assertAccessibleAndNotClipped();
 
         execute("INSERT INTO prices VALUES (3, 9)", "UPDATE prices SET cents = 0");
-        browser.open(address(0, "transactions?table=shop.prices&kind=update"));
+        browser.open(pageUrl(0, "transactions?table=shop.prices&kind=update"));
         browser.page().locator(".transaction-list a").first().click();
         link("Query before it").click();
         awaitText("This tab reads the data as of");
-        browser.run("SELECT SUM(cents) FROM shop.prices");
+        browser.runQuery("SELECT SUM(cents) FROM shop.prices");
         cell("789").waitFor();
         button("Back to now").click();
         button("Run").click();
@@ -163,18 +164,18 @@ class WebUiIT {
         link("Restore to before it").click();
         awaitText("Nothing has changed yet");
         assertThat(browser.page().locator("ins").allTextContents()).containsExactlyInAnyOrder("700", "80", "9");
-        assertWholeAndAccessible();
+        assertAccessibleAndNotClipped();
         assertPricesOnAllEngines("0", "0", "0");
         button("Restore …").click();
         typeNameAndConfirm("Restore");
         link("Undo …").waitFor();
         assertPricesOnAllEngines("700", "80", "9");
 
-        browser.open(address(0, "backups"));
+        browser.open(pageUrl(0, "backups"));
         button("Delete before-sale").click();
         typeNameAndConfirm("Delete");
         awaitText("before-sale was deleted");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.problems()).isEmpty();
     }
 
     private static Locator link(String name) {
@@ -190,14 +191,14 @@ class WebUiIT {
         confirm(action);
     }
 
-    private static void assertWholeAndAccessible() throws IOException {
+    private static void assertAccessibleAndNotClipped() throws IOException {
         browser.page()
                 .getByRole(AriaRole.DIALOG)
                 .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.DETACHED));
-        assertThat(browser.barriers()).isEmpty();
-        browser.resize(Browser.PHONE);
-        assertThat(browser.cutText()).isEmpty();
-        browser.resize(Browser.WIDE);
+        assertThat(browser.accessibilityViolations()).isEmpty();
+        browser.resize(Browser.PHONE_WIDTH);
+        assertThat(browser.clippedText()).isEmpty();
+        browser.resize(Browser.DESKTOP_WIDTH);
     }
 
     private static void assertPricesOnAllEngines(String... cents) throws Exception {
@@ -205,15 +206,17 @@ class WebUiIT {
             try (Connection connection = node.connectEngine();
                     Statement statement = connection.createStatement()) {
                 cluster.awaitHealthy();
-                Poll.until("node " + node.index() + " has the prices " + List.of(cents), HEALED, () -> Engines.column(
-                                statement, "SELECT cents FROM shop.prices ORDER BY id")
-                        .equals(List.of(cents)));
+                Poll.until(
+                        "node " + node.index() + " has the prices " + List.of(cents),
+                        RECOVERY_TIMEOUT,
+                        () -> Engines.column(statement, "SELECT cents FROM shop.prices ORDER BY id")
+                                .equals(List.of(cents)));
             }
         }
     }
 
     @Test
-    void thePictureFollowsALeaderThatDies() throws Exception {
+    void clusterDiagramShowsAFailover() throws Exception {
         TestNode leader = cluster.leader();
         openHealthyOverview((leader.index() + 1) % cluster.nodes().size());
         browser.page().locator("[data-box=leader]").getByText(leader.name()).waitFor();
@@ -231,7 +234,7 @@ class WebUiIT {
     }
 
     @Test
-    void whenThisNodeDiesThePageOffersTheOthers() throws Exception {
+    void pageLinksToOtherNodesWhenItsNodeDies() throws Exception {
         TestNode node = cluster.follower();
         openHealthyOverview(node.index());
         Processes.kill(node.operatorPid());
@@ -245,8 +248,8 @@ class WebUiIT {
     }
 
     @Test
-    void anEditedRowIsOnAllNodes() throws Exception {
-        browser.open(address(cluster.follower().index(), "data/shop/customers"));
+    void editedRowIsReplicatedToAllNodes() throws Exception {
+        browser.open(pageUrl(cluster.follower().index(), "data/shop/customers"));
         cell("Lyon").dblclick();
         browser.page().keyboard().type("Utrecht");
         browser.page().keyboard().press("Enter");
@@ -255,14 +258,14 @@ class WebUiIT {
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connect("shop");
                     Statement statement = connection.createStatement()) {
-                Poll.until("the new city on node" + (node.index() + 1), HEALED, () -> {
+                Poll.until("the new city on node" + (node.index() + 1), RECOVERY_TIMEOUT, () -> {
                     try (ResultSet row = statement.executeQuery("SELECT city FROM customers WHERE id = 1")) {
                         return row.next() && row.getString(1).equals("Utrecht");
                     }
                 });
             }
         }
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.problems()).isEmpty();
     }
 
     @Test
@@ -271,20 +274,20 @@ class WebUiIT {
                 "CREATE TABLE shop.visits (id INT PRIMARY KEY, place TEXT)",
                 "INSERT INTO shop.visits VALUES (1, 'Ghent'), (2, 'Porto')",
                 "UPDATE shop.visits SET place = 'Turin' WHERE id = 1");
-        browser.open(address(cluster.leader().index(), "data/shop/visits"));
+        browser.open(pageUrl(cluster.leader().index(), "data/shop/visits"));
         cell("Turin").click();
         button("History of selected row").click();
         browser.page().locator(".row-history del").getByText("Ghent").waitFor();
         assertThat(browser.page().textContent(".transaction-list"))
                 .contains("Turin", "root@127.0.0.1")
                 .doesNotContain("Porto");
-        assertThat(browser.barriers()).isEmpty();
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.accessibilityViolations()).isEmpty();
+        assertThat(browser.problems()).isEmpty();
     }
 
     @Test
     void valuesAreExactAndNullEmptyAndBytesDiffer() {
-        browser.open(address(0, "data/shop/customers"));
+        browser.open(pageUrl(0, "data/shop/customers"));
         for (String value :
                 List.of("18446744073709551614", "12345678901234567890.0123456789", "NULL", "empty", "2 bytes 0x00ff")) {
             cell(value).first().waitFor();
@@ -293,67 +296,68 @@ class WebUiIT {
 
     @Test
     void aResultNamesItsNodeAndTransaction() {
-        browser.open(address(0, "query"));
-        browser.run("SELECT ';'; SELECT 6 * 7 AS answer; -- the one at the cursor");
+        browser.open(pageUrl(0, "query"));
+        browser.runQuery("SELECT ';'; SELECT 6 * 7 AS answer; -- the one at the cursor");
         cell("42").waitFor();
         assertThat(browser.page().getByLabel("Result").first().textContent())
                 .containsPattern("Statement 2 of 2: 1 row in .* from node[123] .* at transaction \\d");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.problems()).isEmpty();
     }
 
     @Test
-    void textFromTheDatabaseHarmsNeitherPageNorLayout() throws Exception {
+    void hostileValuesAreEscapedAndKeepTheLayout() throws Exception {
         try (Connection connection = cluster.node(0).connect("shop");
                 Statement statement = connection.createStatement();
-                var insert = connection.prepareStatement("INSERT INTO hostile (`" + HOSTILE.get(0) + "`) VALUES (?)")) {
+                var insert = connection.prepareStatement(
+                        "INSERT INTO hostile (`" + HOSTILE_VALUES.get(0) + "`) VALUES (?)")) {
             statement.execute(
-                    "CREATE TABLE hostile (id INT PRIMARY KEY AUTO_INCREMENT, `" + HOSTILE.get(0) + "` TEXT)");
-            for (String text : HOSTILE) {
+                    "CREATE TABLE hostile (id INT PRIMARY KEY AUTO_INCREMENT, `" + HOSTILE_VALUES.get(0) + "` TEXT)");
+            for (String text : HOSTILE_VALUES) {
                 insert.setString(1, text);
                 insert.execute();
             }
         }
-        browser.open(address(0, "data/shop/hostile"));
-        cell(HOSTILE.get(1)).waitFor();
+        browser.open(pageUrl(0, "data/shop/hostile"));
+        cell(HOSTILE_VALUES.get(1)).waitFor();
         cell("‹U+202E›right to left‹U+2067› and not back").waitFor();
         cell("two↵lines").waitFor();
-        browser.resize(Browser.PHONE);
-        assertThat(browser.cutText()).isEmpty();
-        browser.resize(Browser.WIDE);
-        assertThat(browser.complaints()).isEmpty();
+        browser.resize(Browser.PHONE_WIDTH);
+        assertThat(browser.clippedText()).isEmpty();
+        browser.resize(Browser.DESKTOP_WIDTH);
+        assertThat(browser.problems()).isEmpty();
     }
 
     @Test
-    void namesErrorsAndStatementsHarmNeitherPageNorLayout() throws Exception {
-        String name = "`" + HOSTILE.get(0) + "\u202e?#" + "W".repeat(20) + "`";
+    void hostileNamesErrorsAndStatementsAreEscapedAndKeepTheLayout() throws Exception {
+        String name = "`" + HOSTILE_VALUES.get(0) + "\u202e?#" + "W".repeat(20) + "`";
         execute("CREATE DATABASE " + name, "CREATE TABLE " + name + "." + name + " (" + name + " INT PRIMARY KEY)");
-        browser.resize(Browser.PHONE);
-        browser.open(address(0, "data"));
+        browser.resize(Browser.PHONE_WIDTH);
+        browser.open(pageUrl(0, "data"));
         browser.field("Find table").fill("onerror");
         browser.page().click(".table-list a");
         awaitText("The table is empty");
-        assertThat(browser.cutText()).isEmpty();
+        assertThat(browser.clippedText()).isEmpty();
         try (Connection connection = cluster.node(0).connect("");
                 Statement statement = connection.createStatement()) {
-            statement.execute("SELECT '" + String.join("", HOSTILE) + "' AS hostile");
-            browser.open(address(0, "sessions"));
+            statement.execute("SELECT '" + String.join("", HOSTILE_VALUES) + "' AS hostile");
+            browser.open(pageUrl(0, "sessions"));
             browser.page().click(".sql-text:has-text('<script>')");
-            assertThat(browser.cutText()).isEmpty();
+            assertThat(browser.clippedText()).isEmpty();
         }
-        browser.open(address(0, "query"));
-        browser.run("SELECT `" + HOSTILE.get(0) + HOSTILE.get(3) + "`");
-        awaitText("Unknown column '" + HOSTILE.get(0));
-        assertThat(browser.cutText()).isEmpty();
-        assertThat(browser.complaints()).allMatch(complaint -> complaint.contains("status of 400"));
+        browser.open(pageUrl(0, "query"));
+        browser.runQuery("SELECT `" + HOSTILE_VALUES.get(0) + HOSTILE_VALUES.get(3) + "`");
+        awaitText("Unknown column '" + HOSTILE_VALUES.get(0));
+        assertThat(browser.clippedText()).isEmpty();
+        assertThat(browser.problems()).allMatch(browserError -> browserError.contains("status of 400"));
     }
 
     @Test
     void aTableIsCreatedFilledAndEmptiedByClicking() {
-        browser.open(address(0, "query"));
-        browser.run("CREATE TABLE shop.notes (id INT PRIMARY KEY AUTO_INCREMENT, note TEXT)");
+        browser.open(pageUrl(0, "query"));
+        browser.runQuery("CREATE TABLE shop.notes (id INT PRIMARY KEY AUTO_INCREMENT, note TEXT)");
         button("Run it as a write").click();
         awaitText("0 rows changed");
-        browser.open(address(0, "data/shop/notes"));
+        browser.open(pageUrl(0, "data/shop/notes"));
         button("Insert row").click();
         browser.field("note").fill("buy milk");
         confirm("Insert");
@@ -368,8 +372,8 @@ class WebUiIT {
     }
 
     @Test
-    void aFilterIsChosenFromLeftToRightAndHasAnAddressAndACommand() {
-        browser.open(address(0, "data/shop/customers"));
+    void filterSurvivesAReloadAndIsShownAsACommand() {
+        browser.open(pageUrl(0, "data/shop/customers"));
         browser.field("Column").selectOption("name");
         browser.field("Operator").selectOption("starts");
         browser.field("Value").fill("Br");
@@ -382,11 +386,11 @@ class WebUiIT {
     }
 
     @Test
-    void aLongValueIsFetchedAndEditedAsAWhole() throws SQLException {
+    void longValueIsFetchedInFullForEditing() throws SQLException {
         execute(
                 "CREATE TABLE letters (id BINARY(2) PRIMARY KEY, body TEXT)",
                 "INSERT INTO letters VALUES (0xfbff, REPEAT('x', 9000))");
-        browser.open(address(0, "data/shop/letters"));
+        browser.open(pageUrl(0, "data/shop/letters"));
         browser.page().dblclick("[role=gridcell]:has-text('9.0 kB')");
         Locator body = browser.page().locator("dialog textarea");
         assertThat(body.inputValue()).hasSize(9000);
@@ -398,16 +402,16 @@ class WebUiIT {
     }
 
     @Test
-    void aLinkBringsItsQueryWithDatabaseAndParameters() {
-        browser.open(address(0, "%E0%A")); // A truncated percent-encoding.
+    void queryLinkCarriesSqlDatabaseAndParameters() {
+        browser.open(pageUrl(0, "%E0%A")); // A truncated percent-encoding.
         awaitText("Page not found");
-        browser.open(address(0, "query"));
-        browser.open(address(0, "query?database=shop&:id=2&sql=SELECT+name+FROM+customers+WHERE+id+%3D+:id"));
+        browser.open(pageUrl(0, "query"));
+        browser.open(pageUrl(0, "query?database=shop&:id=2&sql=SELECT+name+FROM+customers+WHERE+id+%3D+:id"));
         button("Run").click();
         cell("Bram").waitFor();
         button("Explain").click();
         cell("SIMPLE").waitFor();
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.problems()).isEmpty();
     }
 
     @Test
@@ -415,7 +419,7 @@ class WebUiIT {
         int follower = cluster.follower().index();
         String name = "node" + (follower + 1);
         cluster.nodes().forEach(node -> openHealthyOverview(node.index()));
-        browser.open(address((follower + 1) % cluster.nodes().size(), "nodes/" + name));
+        browser.open(pageUrl((follower + 1) % cluster.nodes().size(), "nodes/" + name));
         button("Make leader").click();
         button("Switch over").click();
         browser.page().locator(".page-header .badge").getByText("Leader").waitFor();
@@ -424,19 +428,19 @@ class WebUiIT {
         String other = "node" + ((follower + 1) % cluster.nodes().size() + 1);
         cluster.awaitHealthy();
         openHealthyOverview(follower);
-        browser.open(address(follower, "nodes/" + other));
+        browser.open(pageUrl(follower, "nodes/" + other));
         button("Drain").click();
         confirm("Drain");
         browser.page().locator(".page-header .badge").getByText("Drained").waitFor();
         button("Resume").click();
         confirm("Resume");
         browser.page().locator(".page-header .badge").getByText("Follower").waitFor();
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.problems()).isEmpty();
     }
 
     @Test
     void theFirstPageIsSmall() {
-        browser.open(address(0, "overview"));
+        browser.open(pageUrl(0, "overview"));
         browser.page().context().newCDPSession(browser.page()).send("Network.clearBrowserCache");
         browser.page().reload();
         browser.awaitLoaded();

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
  */
 class WitnessIT {
 
-    private static boolean leads(JsonNode own) {
-        return own.path("state").asText().equals("LEADING");
+    private static boolean isLeading(JsonNode status) {
+        return status.path("state").asText().equals("LEADING");
     }
 
-    private static boolean follows(JsonNode own) {
-        return own.path("state").asText().equals("FOLLOWING");
+    private static boolean isFollowing(JsonNode status) {
+        return status.path("state").asText().equals("FOLLOWING");
     }
 
     private static void insert(TestNode node, int from, int count) throws SQLException {
@@ -48,7 +48,7 @@ class WitnessIT {
     }
 
     @Test
-    void eitherOfTwoNodesMayBeLostWhereAWitnessVotes() throws Exception {
+    void clusterWithAWitnessSurvivesTheLossOfEitherNode() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .mode(NodeMode.PROCESS)
                 .set(Setting.LEADER_TIMEOUT, "1s")
@@ -57,16 +57,17 @@ class WitnessIT {
                 .build()) {
             cluster.node(2).set(Setting.NODE_KIND, "witness").set(Setting.ENGINE_CACHE, "/nonexistent");
             cluster.startNodes();
-            loseEachNode(cluster.node(0), cluster.node(1), cluster.node(2));
+            killEachNodeInTurn(cluster.node(0), cluster.node(1), cluster.node(2));
         }
     }
 
-    private static void loseEachNode(TestNode one, TestNode two, TestNode witness) throws Exception {
-        witness.await("follows", own -> follows(own) && own.path("votes").asBoolean());
+    private static void killEachNodeInTurn(TestNode firstNode, TestNode secondNode, TestNode witness) throws Exception {
+        witness.await(
+                "follows", status -> isFollowing(status) && status.path("votes").asBoolean());
         assertThat(witness.status().path("role").asText()).isEqualTo("witness");
         assertThat(witness.status().path("kind").asText()).isEqualTo("witness");
-        one.await("leads or follows", own -> leads(own) || follows(own));
-        two.await("leads or follows", own -> leads(own) || follows(own));
+        firstNode.await("leads or follows", own -> isLeading(own) || isFollowing(own));
+        secondNode.await("leads or follows", own -> isLeading(own) || isFollowing(own));
         try (Connection connection = witness.connect("");
                 Statement statement = connection.createStatement()) { // The witness forwards all statements.
             statement.execute("CREATE DATABASE pair");
@@ -78,28 +79,29 @@ class WitnessIT {
                 .as("an engine's files")
                 .isFalse();
 
-        TestNode leader = leads(one.status()) ? one : two;
-        TestNode other = leader == one ? two : one;
+        TestNode leader = isLeading(firstNode.status()) ? firstNode : secondNode;
+        TestNode other = leader == firstNode ? secondNode : firstNode;
         leader.kill();
-        other.await("leads", WitnessIT::leads);
+        other.await("leads", WitnessIT::isLeading);
         insert(witness, 50, 50);
         assertRows(other, 100);
 
         // Only the witness and the leader receive the next writes, and then that leader is killed.
         leader.start();
-        leader.await("follows", own -> follows(own) && own.path("appliedSeq").asLong() >= 102);
+        leader.await(
+                "follows", own -> isFollowing(own) && own.path("appliedSeq").asLong() >= 102);
         leader.kill();
         insert(other, 100, 100);
         other.kill();
         leader.start();
-        leader.await("leads", WitnessIT::leads);
+        leader.await("leads", WitnessIT::isLeading);
         assertThat(witness.status().path("state").asText()).isEqualTo("FOLLOWING");
         assertRows(leader, 200);
         assertRows(witness, 200);
         insert(witness, 200, 10);
 
         other.start();
-        other.await("follows", own -> follows(own) && own.path("appliedSeq").asLong() >= 212);
+        other.await("follows", own -> isFollowing(own) && own.path("appliedSeq").asLong() >= 212);
         try (Connection first = leader.connectEngine();
                 Connection second = other.connectEngine()) {
             assertThat(Engines.content(first))

@@ -57,25 +57,27 @@ class SharedDbTestIT {
     @SharedDbTest(nodes = 2)
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     static class Step1Untidy {
-        private final TestDatabase ofClass;
+        private final TestDatabase classDatabase;
 
-        Step1Untidy(TestCluster cluster, TestDatabase ofClass) {
+        Step1Untidy(TestCluster cluster, TestDatabase classDatabase) {
             clusters.add(cluster);
-            this.ofClass = ofClass;
+            this.classDatabase = classDatabase;
         }
 
         @Nested
         class Inner {
             @Test
-            void leavesAccountsADatabaseATransactionAndANode(TestCluster cluster, TestDatabase own) throws Exception {
-                assertThat(own.name()).isNotEqualTo(ofClass.name());
+            void leavesAccountsADatabaseATransactionAndANode(TestCluster cluster, TestDatabase methodDatabase)
+                    throws Exception {
+                assertThat(methodDatabase.name()).isNotEqualTo(classDatabase.name());
                 cluster.leader()
                         .execute(
                                 "CREATE USER leftover",
                                 "CREATE ROLE forgotten",
                                 "CREATE DATABASE leftover",
-                                "CREATE TABLE " + own.name() + ".t (id INT PRIMARY KEY)");
-                Statement forgotten = cluster.follower().connect(own.name()).createStatement();
+                                "CREATE TABLE " + methodDatabase.name() + ".t (id INT PRIMARY KEY)");
+                Statement forgotten =
+                        cluster.follower().connect(methodDatabase.name()).createStatement();
                 forgotten.execute("BEGIN");
                 forgotten.execute("INSERT INTO t VALUES (1)");
                 cluster.addNode().start();

@@ -9,10 +9,10 @@ import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.sql.ClientCharset;
-import io.shareddb.engine.mysql.sql.DefinitionText;
+import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.FormatDescriptionEvent;
@@ -83,17 +83,17 @@ enum FuzzTarget {
             boolean escapes = sql.length() % 2 == 0;
             Object unused = List.of(
                     StatementClassifier.classify(sql, escapes),
-                    ReadOnlyRules.allow(sql, escapes),
+                    ReadOnlyRules.isAllowed(sql, escapes),
                     StatementDigest.of(sql, escapes),
                     SessionReferences.withConnectionId(sql, escapes, 7),
                     SessionReferences.withLockOwners(sql, escapes, Map.of(1L, 7L)),
                     SessionReferences.withProcessList(sql, escapes, "(x)"),
-                    SessionReferences.kills(sql, escapes),
+                    SessionReferences.findKills(sql, escapes),
                     TransactionDecoder.withoutCredentials(sql),
                     StatementClassifier.classifyLong(sql, escapes, true),
-                    POLICY.refuse(sql, escapes));
+                    POLICY.findRefusal(sql, escapes));
             try {
-                unused = List.of(DefinitionText.of(sql, escapes), DefinitionText.hasOpenAlter(sql, escapes));
+                unused = List.of(DdlParser.parse(sql, escapes), DdlParser.hasNondeterministicAlter(sql, escapes));
             } catch (TextTooLargeException refused) {
                 assertThat(refused).message().isNotBlank();
             }
@@ -127,7 +127,7 @@ enum FuzzTarget {
         @Override
         void parse(ByteBuf in) {
             SqlScript script = new SqlScript(new ByteArrayInputStream(ByteBufUtil.getBytes(in)));
-            script.charset(ClientCharset.of(in.readableBytes() % 2 == 0 ? "utf8mb4" : "sjis"));
+            script.setCharset(ClientCharset.of(in.readableBytes() % 2 == 0 ? "utf8mb4" : "sjis"));
             try (Spool statement = new Spool(Path.of(System.getProperty("java.io.tmpdir")))) {
                 while (script.next(statement)) {
                     statement.clear();
@@ -144,7 +144,7 @@ enum FuzzTarget {
     /** The fixed allowance, which covers one decompressed column. */
     private static final long FIXED_BYTES = 8 << 20;
 
-    private static final StatementPolicy POLICY = new MariaDbFamily().statements();
+    private static final StatementPolicy POLICY = new MariaDbFlavor().statements();
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     abstract void parse(ByteBuf in);
@@ -161,14 +161,14 @@ enum FuzzTarget {
      */
     void check(byte[] input, long overheadPerByte) {
         long limit = FIXED_BYTES + (BYTES_PER_INPUT_BYTE + overheadPerByte) * input.length;
-        if (allocation(input) > limit) { // Measures again, because the first run may have loaded classes.
-            assertThat(allocation(input))
+        if (measureAllocatedBytes(input) > limit) { // Measures again, because the first run may have loaded classes.
+            assertThat(measureAllocatedBytes(input))
                     .as("bytes allocated for %d", input.length)
                     .isLessThanOrEqualTo(limit);
         }
     }
 
-    private long allocation(byte[] input) {
+    private long measureAllocatedBytes(byte[] input) {
         long before = THREADS.getCurrentThreadAllocatedBytes();
         try {
             parse(Unpooled.wrappedBuffer(input));

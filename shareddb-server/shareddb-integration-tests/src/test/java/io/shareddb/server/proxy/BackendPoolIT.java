@@ -46,11 +46,18 @@ class BackendPoolIT {
     /** Starts the proxies with one event loop, so that each client uses the same pool as the previous client. */
     @BeforeEach
     void start() throws Exception {
-        ProxyConfig any = TestProxy.config().withPatience(Duration.ofSeconds(10), Duration.ofSeconds(5));
+        ProxyConfig defaults = TestProxy.config().withInactivityTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(5));
         ProxyConfig config = new ProxyConfig(
-                any.host(), any.port(), any.clients(), 1, any.consistency(), any.limits(), any.times(), any.tls());
-        leader = TestProxy.leading(engine, config);
-        follower = TestProxy.following(leader, engine, config);
+                defaults.host(),
+                defaults.port(),
+                defaults.clients(),
+                1,
+                defaults.consistency(),
+                defaults.limits(),
+                defaults.timeouts(),
+                defaults.tls());
+        leader = TestProxy.startLeader(engine, config);
+        follower = TestProxy.startFollower(leader, engine, config);
     }
 
     @AfterEach
@@ -59,37 +66,37 @@ class BackendPoolIT {
         leader.close();
     }
 
-    private static long reused(TestProxy proxy) {
+    private static long reuseCount(TestProxy proxy) {
         return proxy.proxy.metrics().counters().reused();
     }
 
     /** Waits until all sessions are closed. The proxy releases a backend shortly after its client disconnects. */
-    private static void awaitGone(TestProxy proxy) {
-        TestProxy.eventually(() -> proxy.proxy.sessions() == 0);
+    private static void awaitNoSessions(TestProxy proxy) {
+        TestProxy.eventually(() -> proxy.proxy.sessionCount() == 0);
     }
 
     @Test
-    void aClientForEachPageCostsTheEngineNoLogins() throws Exception {
+    void shortLivedClientsReuseBackendConnections() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
-            long logins = Long.parseLong(connections());
+            long logins = Long.parseLong(totalConnections());
             for (int page = 0; page < PAGES; page++) {
                 try (Connection connection = proxy.connect();
                         Statement statement = connection.createStatement()) {
                     statement.executeUpdate("INSERT INTO t (name) VALUES ('" + page + "')");
-                    assertThat(ProxyEngine.value(connection, "SELECT name FROM t ORDER BY id DESC LIMIT 1"))
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT name FROM t ORDER BY id DESC LIMIT 1"))
                             .isEqualTo(String.valueOf(page));
                 }
-                awaitGone(proxy);
+                awaitNoSessions(proxy);
             }
-            assertThat(reused(proxy)).isGreaterThanOrEqualTo(PAGES - 5);
-            assertThat(Long.parseLong(connections()) - logins)
-                    .as("logins, with %s and %s at the leader", reused(proxy), reused(leader))
+            assertThat(reuseCount(proxy)).isGreaterThanOrEqualTo(PAGES - 5);
+            assertThat(Long.parseLong(totalConnections()) - logins)
+                    .as("logins, with %s and %s at the leader", reuseCount(proxy), reuseCount(leader))
                     .isLessThan(PAGES / 2);
         }
     }
 
-    private static String connections() throws SQLException {
-        try (Connection operator = engine.operator();
+    private static String totalConnections() throws SQLException {
+        try (Connection operator = engine.connectAsOperator();
                 Statement statement = operator.createStatement();
                 var row = statement.executeQuery("SHOW GLOBAL STATUS LIKE 'Connections'")) {
             assertThat(row.next()).isTrue();
@@ -98,18 +105,18 @@ class BackendPoolIT {
     }
 
     @Test
-    void nobodyFindsWhatAnotherSessionHasSet() throws Exception {
-        String question =
+    void sessionStateDoesNotLeakToTheNextClient() throws Exception {
+        String template =
                 "SELECT CONCAT_WS(' ', @@time_zone, @@sql_mode, @@character_set_client, @@collation_connection,"
                         + " @@character_set_results, @@max_execution_time, @@group_concat_max_len, DATABASE(), LAST_INSERT_ID())";
-        String asked = engine.isMariaDb() ? question.replace("max_execution_time", "max_statement_time") : question;
+        String sql = engine.isMariaDb() ? template.replace("max_execution_time", "max_statement_time") : template;
         for (TestProxy proxy : List.of(leader, follower)) {
             String before;
             try (Connection connection = proxy.connect()) {
-                before = ProxyEngine.value(connection, asked);
+                before = ProxyEngine.queryValue(connection, sql);
             }
-            awaitGone(proxy);
-            long reused = reused(proxy);
+            awaitNoSessions(proxy);
+            long reusesBefore = reuseCount(proxy);
             try (Connection connection = proxy.connect();
                     Statement statement = connection.createStatement();
                     PreparedStatement prepared = connection.prepareStatement("SELECT ?")) {
@@ -119,17 +126,17 @@ class BackendPoolIT {
                 prepared.setInt(1, 1);
                 prepared.executeQuery().close();
             }
-            awaitGone(proxy);
+            awaitNoSessions(proxy);
             try (Connection connection = proxy.connect()) {
-                assertThat(ProxyEngine.value(connection, asked)).isEqualTo(before);
+                assertThat(ProxyEngine.queryValue(connection, sql)).isEqualTo(before);
             }
-            awaitGone(proxy);
-            assertThat(reused(proxy)).as("it was the same connection").isGreaterThan(reused);
+            awaitNoSessions(proxy);
+            assertThat(reuseCount(proxy)).as("it was the same connection").isGreaterThan(reusesBefore);
         }
     }
 
     @Test
-    void whatAResetCannotUndoEndsTheConnection() throws Exception {
+    void backendWithUnresettableStateIsClosed() throws Exception {
         for (String state : List.of(
                 "SET @a = 1",
                 "BEGIN",
@@ -142,44 +149,45 @@ class BackendPoolIT {
                     Statement statement = connection.createStatement()) {
                 statement.execute(state);
             }
-            awaitGone(leader);
-            long reused = reused(leader);
-            TestProxy.eventually(() -> engine.clients() == 0);
+            awaitNoSessions(leader);
+            long reusesBefore = reuseCount(leader);
+            TestProxy.eventually(() -> engine.clientCount() == 0);
             try (Connection connection = leader.connect()) {
-                ProxyEngine.value(connection, "SELECT COUNT(*) FROM t");
+                ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t");
             }
-            awaitGone(leader);
-            assertThat(reused(leader)).as(state).isEqualTo(reused);
-            leader.cluster.leading(leader.cluster.role().epoch() + 1); // A new epoch closes the pooled connections.
-            TestProxy.eventually(() -> engine.clients() == 0);
+            awaitNoSessions(leader);
+            assertThat(reuseCount(leader)).as(state).isEqualTo(reusesBefore);
+            leader.cluster.becomeLeader(
+                    leader.cluster.role().epoch() + 1); // A new epoch closes the pooled connections.
+            TestProxy.eventually(() -> engine.clientCount() == 0);
         }
     }
 
     @Test
-    void globalSettingsAreThoseOfTheMoment() throws Exception {
+    void reusedBackendSeesCurrentGlobalVariables() throws Exception {
         String name = "div_precision_increment";
-        String before = engine.value("SELECT @@global." + name);
+        String before = engine.queryValue("SELECT @@global." + name);
         try (Connection connection = leader.connect()) {
-            assertThat(ProxyEngine.value(connection, "SELECT @@" + name)).isEqualTo(before);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@" + name)).isEqualTo(before);
         }
-        awaitGone(leader);
-        long reused = reused(leader);
+        awaitNoSessions(leader);
+        long reusesBefore = reuseCount(leader);
         engine.execute("SET GLOBAL " + name + " = 9");
         try (Connection connection = leader.connect()) {
-            assertThat(ProxyEngine.value(connection, "SELECT @@" + name)).isEqualTo("9");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@" + name)).isEqualTo("9");
         } finally {
             engine.execute("SET GLOBAL " + name + " = " + before);
         }
-        assertThat(reused(leader)).isGreaterThan(reused);
+        assertThat(reuseCount(leader)).isGreaterThan(reusesBefore);
     }
 
     @Test
-    void aDatabaseThatIsGoneIsSaidToBe() throws Exception {
+    void loginToADroppedDatabaseFails() throws Exception {
         engine.execute("SET sql_log_bin = 0", "CREATE DATABASE gone");
         try (Connection connection = TestProxy.connectTo(leader.port(), "gone", ProxyEngine.CLIENT, "")) {
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("gone");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("gone");
         }
-        awaitGone(leader);
+        awaitNoSessions(leader);
         engine.execute("SET sql_log_bin = 0", "DROP DATABASE gone");
         assertThatThrownBy(() -> TestProxy.connectTo(leader.port(), "gone", ProxyEngine.CLIENT, ""))
                 .isInstanceOfSatisfying(
@@ -187,12 +195,12 @@ class BackendPoolIT {
     }
 
     @Test
-    void clientsOfAnotherKindGetConnectionsOfTheirOwn() throws Exception {
+    void clientsWithDifferentCapabilitiesDoNotShareBackends() throws Exception {
         try (Connection connection = leader.connect("&useAffectedRows=true")) {
-            ProxyEngine.value(connection, "SELECT 1");
+            ProxyEngine.queryValue(connection, "SELECT 1");
         }
-        awaitGone(leader);
-        long reused = reused(leader);
+        awaitNoSessions(leader);
+        long reusesBefore = reuseCount(leader);
         try (Connection connection = leader.connect("&useAffectedRows=false");
                 Statement statement = connection.createStatement()) {
             statement.execute("INSERT INTO t (id, name) VALUES (900, 'same')");
@@ -201,19 +209,19 @@ class BackendPoolIT {
                     .isEqualTo(1);
             statement.execute("DELETE FROM t WHERE id = 900");
         }
-        assertThat(reused(leader)).isEqualTo(reused);
+        assertThat(reuseCount(leader)).isEqualTo(reusesBefore);
     }
 
     @Test
-    void engineThatWasStartedAnewIsLoggedInTo() throws Exception {
+    void proxyReconnectsAfterAnEngineRestart() throws Exception {
         try (Connection connection = leader.connect()) {
-            ProxyEngine.value(connection, "SELECT 1");
+            ProxyEngine.queryValue(connection, "SELECT 1");
         }
-        awaitGone(leader);
+        awaitNoSessions(leader);
         engine.kill();
         engine.start();
         try (Connection connection = leader.connect()) {
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("test");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("test");
         }
     }
 }

@@ -7,7 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.mysql.auth.Whitelist;
+import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -38,11 +38,11 @@ class BadInputIT {
     @BeforeAll
     static void start() throws Exception {
         engine = ProxyEngine.started(directory);
-        proxy = TestProxy.leading(
+        proxy = TestProxy.startLeader(
                 engine,
                 TestProxy.config()
                         .withTimeouts(Duration.ofSeconds(3), Duration.ofMinutes(10))
-                        .withPatience(TestProxy.config().times().slowReader(), Duration.ofSeconds(1))
+                        .withInactivityTimeouts(TestProxy.config().timeouts().slowReader(), Duration.ofSeconds(1))
                         .withMaxPayloadBytes(32 << 20));
         bystander = proxy.connect();
     }
@@ -50,10 +50,10 @@ class BadInputIT {
     @AfterAll
     static void stop() throws Exception {
         try {
-            assertThat(ProxyEngine.value(bystander, "SELECT 1")).isEqualTo("1");
+            assertThat(ProxyEngine.queryValue(bystander, "SELECT 1")).isEqualTo("1");
             bystander.close();
-            TestProxy.eventually(() -> proxy.proxy.sessions() == 0);
-            TestProxy.eventually(() -> engine.clients() == 0);
+            TestProxy.eventually(() -> proxy.proxy.sessionCount() == 0);
+            TestProxy.eventually(() -> engine.clientCount() == 0);
         } finally {
             proxy.close();
             engine.close();
@@ -61,48 +61,48 @@ class BadInputIT {
     }
 
     @Test
-    void garbageInsteadOfALogin() throws Exception {
+    void garbageLoginNeverReachesTheEngine() throws Exception {
         Random random = new Random(7);
         for (int i = 0; i < 50; i++) {
             try (RawClient client = new RawClient(proxy.port())) {
                 byte[] garbage = new byte[1 + random.nextInt(500)];
                 random.nextBytes(garbage);
-                client.packet();
+                client.readPacket();
                 client.write(garbage);
                 client.socket.shutdownOutput();
-                while (client.packet() != null) {
+                while (client.readPacket() != null) {
                     // Discards any error packet.
                 }
             }
         }
-        assertThat(engine.clients()).isLessThanOrEqualTo(1); // Only the bystander has reached the engine.
+        assertThat(engine.clientCount()).isLessThanOrEqualTo(1); // Only the bystander has reached the engine.
     }
 
     @Test
-    void silenceInsteadOfALogin() throws Exception {
+    void incompleteLoginTimesOut() throws Exception {
         try (RawClient client = new RawClient(proxy.port())) {
-            client.packet();
+            client.readPacket();
             client.write(new byte[] {40, 0});
             client.expectError(1159);
-            client.expectHangUp();
+            client.expectDisconnect();
         }
     }
 
     @Test
-    void wrongSequenceNumber() throws Exception {
+    void wrongSequenceNumberClosesTheConnection() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             client.send(3, new byte[] {CommandCode.PING});
             client.expectError(1156);
-            client.expectHangUp();
+            client.expectDisconnect();
         }
     }
 
     @Test
-    void anEmptyCommand() throws Exception {
+    void emptyCommandClosesTheConnection() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             client.send(0, new byte[0]);
             client.expectError(1835);
-            client.expectHangUp();
+            client.expectDisconnect();
         }
     }
 
@@ -123,12 +123,12 @@ class BadInputIT {
                 client.expectError(1235);
             }
             client.send(0, new byte[] {CommandCode.PING});
-            assertThat(client.answer()).startsWith(0);
+            assertThat(client.expectPacket()).startsWith(0);
         }
     }
 
     @Test
-    void anOversizedCommandIsRefusedBeforeItsBytesAreWaitedFor() throws Exception {
+    void oversizedCommandIsRejectedBeforeItsBodyArrives() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             byte[] part = new byte[0xffffff];
             part[0] = CommandCode.QUERY;
@@ -136,13 +136,13 @@ class BadInputIT {
             client.send(0, part);
             client.send(1, part);
             client.write(new byte[] {-1, -1, -1, 2});
-            byte[] last = client.packet();
+            byte[] last = client.readPacket();
             assertThat(last == null || (last[0] & 0xff) == ErrPacket.HEADER).isTrue();
         }
     }
 
     @Test
-    void commandsWithTruncatedBodies() throws Exception {
+    void truncatedCommandsAreTolerated() throws Exception {
         for (int command = 0; command < 256; command++) {
             if (command == CommandCode.QUIT) {
                 continue;
@@ -151,7 +151,7 @@ class BadInputIT {
                 client.socket.setSoTimeout(300);
                 client.send(0, new byte[] {(byte) command});
                 try {
-                    client.packet();
+                    client.readPacket();
                 } catch (java.net.SocketTimeoutException e) {
                     // Some commands have no response.
                 }
@@ -160,36 +160,36 @@ class BadInputIT {
     }
 
     @Test
-    void aTruncatedChangeOfUser() throws Exception {
+    void truncatedChangeUserClosesTheConnection() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             client.send(0, new byte[] {CommandCode.CHANGE_USER, 'r'});
             client.expectError(1835);
-            client.expectHangUp();
+            client.expectDisconnect();
         }
     }
 
     @Test
-    void halfACommandAndThenNothing() throws Exception {
+    void disconnectInTheMiddleOfACommandLeaksNoBackend() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             client.write(new byte[] {50, 0, 0, 0, CommandCode.QUERY, 'S', 'E'});
         }
-        TestProxy.eventually(() -> engine.clients() <= 1); // Only the bystander's backend may remain.
+        TestProxy.eventually(() -> engine.clientCount() <= 1); // Only the bystander's backend may remain.
     }
 
     @Test
-    void garbageInTheMiddleOfALongCommand() throws Exception {
+    void garbageInALongCommandClosesTheConnection() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             byte[] part = new byte[0xffffff];
             part[0] = CommandCode.QUERY;
             client.send(0, part);
             client.write(new byte[] {1, 0, 0, 77, 1});
             client.expectError(1835);
-            client.expectHangUp();
+            client.expectDisconnect();
         }
     }
 
     @Test
-    void manyCommandsAtOnceAreAnsweredInOrder() throws Exception {
+    void pipelinedCommandsAreAnsweredInOrder() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             var commands = Unpooled.buffer();
             for (int i = 0; i < 2000; i++) {
@@ -197,34 +197,34 @@ class BadInputIT {
             }
             client.write(ByteBufUtil.getBytes(commands));
             for (int i = 0; i < 2000; i++) {
-                assertThat(client.answer()).startsWith(0);
+                assertThat(client.expectPacket()).startsWith(0);
             }
         }
     }
 
     @Test
-    void addressesAndNumbersAreLimited() throws Exception {
-        try (TestProxy strict = new TestProxy(ProxyConfig.of("127.0.0.1", 0, Whitelist.parse("10.0.0.0/8")))) {
-            strict.cluster.engine(engine.local());
-            strict.cluster.leading(1);
+    void allowListAndConnectionLimitAreEnforced() throws Exception {
+        try (TestProxy strict = new TestProxy(ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("10.0.0.0/8")))) {
+            strict.cluster.engine(engine.localEngine());
+            strict.cluster.becomeLeader(1);
             assertThat(loginError(strict)).isEqualTo(1130);
         }
         try (TestProxy small = new TestProxy(TestProxy.config().withMaxConnections(2))) {
-            small.cluster.engine(engine.local());
-            small.cluster.leading(1);
+            small.cluster.engine(engine.localEngine());
+            small.cluster.becomeLeader(1);
             try (Connection one = small.connect();
                     Connection two = small.connect()) {
                 assertThat(loginError(small)).isEqualTo(1040);
                 assertThat(one.isValid(1) && two.isValid(1)).isTrue();
             }
-            TestProxy.eventually(() -> small.proxy.sessions() == 0);
+            TestProxy.eventually(() -> small.proxy.sessionCount() == 0);
             small.connect().close();
         }
     }
 
-    private static int loginError(TestProxy to) {
+    private static int loginError(TestProxy target) {
         try (Connection connection = DriverManager.getConnection(
-                "jdbc:mysql://127.0.0.1:" + to.port() + "/?sslMode=DISABLED",
+                "jdbc:mysql://127.0.0.1:" + target.port() + "/?sslMode=DISABLED",
                 ProxyEngine.CLIENT.user(),
                 ProxyEngine.CLIENT.password())) {
             return connection.isValid(1) ? 0 : -1;
@@ -234,51 +234,51 @@ class BadInputIT {
     }
 
     @Test
-    void aThousandConnectionsLeaveNothingBehind() throws Exception {
+    void aThousandConnectionsLeakNoResources() throws Exception {
         int threadsBefore = Thread.activeCount();
         for (int round = 0; round < 20; round++) {
-            List<AutoCloseable> open = new ArrayList<>();
+            List<AutoCloseable> clients = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
                 Connection connection = proxy.connect();
-                open.add(connection);
-                ProxyEngine.value(connection, "SELECT " + i);
+                clients.add(connection);
+                ProxyEngine.queryValue(connection, "SELECT " + i);
             }
             for (int i = 0; i < 45; i++) {
                 RawClient client = RawClient.loggedIn(proxy.port());
-                open.add(client);
+                clients.add(client);
                 client.send(0, "\u0003SELECT 1".getBytes(StandardCharsets.US_ASCII));
-                assertThat(client.answer()).isNotEmpty();
+                assertThat(client.expectPacket()).isNotEmpty();
             }
-            for (AutoCloseable client : open) {
+            for (AutoCloseable client : clients) {
                 client.close();
             }
         }
-        TestProxy.eventually(() -> engine.clients() <= 1 && proxy.proxy.sessions() == 1);
+        TestProxy.eventually(() -> engine.clientCount() <= 1 && proxy.proxy.sessionCount() == 1);
         assertThat(Thread.activeCount()).isLessThanOrEqualTo(threadsBefore + 2);
     }
 
     @Test
-    void anIdleClientIsHungUpOn() throws Exception {
-        try (TestProxy impatient =
+    void idleClientIsDisconnected() throws Exception {
+        try (TestProxy shortTimeoutProxy =
                 new TestProxy(TestProxy.config().withTimeouts(Duration.ofSeconds(5), Duration.ofMillis(300)))) {
-            impatient.cluster.engine(engine.local());
-            impatient.cluster.leading(1);
-            try (Connection idle = impatient.connect()) {
-                TestProxy.eventually(() -> impatient.proxy.sessions() == 0);
+            shortTimeoutProxy.cluster.engine(engine.localEngine());
+            shortTimeoutProxy.cluster.becomeLeader(1);
+            try (Connection idle = shortTimeoutProxy.connect()) {
+                TestProxy.eventually(() -> shortTimeoutProxy.proxy.sessionCount() == 0);
                 assertThat(idle.isValid(1)).isFalse();
             }
         }
     }
 
     @Test
-    void malformedCommandBehindAnotherOneGetsItsError() throws Exception {
+    void malformedPipelinedCommandGetsAnError() throws Exception {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             client.write(new byte[] {
                 5, 0, 0, 0, CommandCode.QUERY, 'D', 'O', ' ', '1', 2, 0, 0, 0, CommandCode.CHANGE_USER, 'x'
             });
-            assertThat(client.answer()).startsWith(0);
+            assertThat(client.expectPacket()).startsWith(0);
             client.expectError(1835);
-            client.expectHangUp();
+            client.expectDisconnect();
         }
     }
 }

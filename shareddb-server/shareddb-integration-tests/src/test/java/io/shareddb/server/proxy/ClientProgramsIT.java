@@ -50,9 +50,9 @@ class ClientProgramsIT {
         engine.execute(
                 "CREATE USER programs@'%' IDENTIFIED BY 'it''s a \"secret\"'",
                 "GRANT ALL ON *.* TO programs@'%' WITH GRANT OPTION");
-        engine.sequences(2_000, 3_000);
-        leader = TestProxy.leading(engine, TestProxy.config(), Accounts.single(ACCOUNT));
-        follower = TestProxy.following(
+        engine.createSequenceTables(2_000, 3_000);
+        leader = TestProxy.startLeader(engine, TestProxy.config(), Accounts.single(ACCOUNT));
+        follower = TestProxy.startFollower(
                 leader, engine, TestProxy.config().with(Consistency.EVENTUAL), Accounts.single(ACCOUNT));
     }
 
@@ -69,7 +69,9 @@ class ClientProgramsIT {
 
     private static String run(List<String> command) throws IOException, InterruptedException {
         Programs.Result result = Programs.execute(directory, "", command);
-        assertThat(result.exit()).as("%s:\n%s", command.get(0), result.output()).isZero();
+        assertThat(result.exitCode())
+                .as("%s:\n%s", command.get(0), result.output())
+                .isZero();
         return result.output();
     }
 
@@ -77,59 +79,61 @@ class ClientProgramsIT {
      * Runs a script against the engine and both proxies, and compares the output. Port, user and password are appended
      * to the script's arguments.
      */
-    private static void saysTheSameEverywhere(String... command) throws IOException, InterruptedException {
+    private static void assertSameOutputEverywhere(String... command) throws IOException, InterruptedException {
         List<String> outputs = new ArrayList<>();
         for (int port : ports()) {
-            List<String> whole = new ArrayList<>(List.of(command));
-            whole.addAll(List.of(String.valueOf(port), ACCOUNT.user(), ACCOUNT.password()));
-            outputs.add(run(whole));
+            List<String> fullCommand = new ArrayList<>(List.of(command));
+            fullCommand.addAll(List.of(String.valueOf(port), ACCOUNT.user(), ACCOUNT.password()));
+            outputs.add(run(fullCommand));
         }
         assertThat(outputs.get(0)).endsWith("done\n");
         assertThat(outputs.get(1)).as("leader").isEqualTo(outputs.get(0));
         assertThat(outputs.get(2)).as("follower").isEqualTo(outputs.get(0));
     }
 
-    private static List<String> login(String program, int port, String... more) {
+    private static List<String> commandLine(String program, int port, String... extraArguments) {
         List<String> command = new ArrayList<>(List.of(
                 program,
                 "--host=127.0.0.1",
                 "--port=" + port,
                 "--user=" + ACCOUNT.user(),
                 "--password=" + ACCOUNT.password()));
-        command.addAll(List.of(more));
+        command.addAll(List.of(extraArguments));
         return command;
     }
 
-    private static String content(String table, String column) throws SQLException {
-        return engine.value("SELECT CONCAT(COUNT(*), ' ', SUM(CRC32(CONCAT(id, s, " + column + ")))) FROM " + table);
+    private static String checksum(String table, String column) throws SQLException {
+        return engine.queryValue(
+                "SELECT CONCAT(COUNT(*), ' ', SUM(CRC32(CONCAT(id, s, " + column + ")))) FROM " + table);
     }
 
     @Test
     @Tag(Tags.COMPAT)
-    void pyMySql() throws Exception {
+    void pyMySqlOutputMatchesTheEngine() throws Exception {
         Programs.require("/usr/bin/python3", "-c", "import pymysql");
-        saysTheSameEverywhere("/usr/bin/python3", SCRIPTS.resolve("session.py").toString());
+        assertSameOutputEverywhere(
+                "/usr/bin/python3", SCRIPTS.resolve("session.py").toString());
     }
 
     @Test
     @Tag(Tags.COMPAT)
-    void mysqliAndPdo() throws Exception {
+    void mysqliAndPdoOutputMatchesTheEngine() throws Exception {
         Programs.require("php", "-r", "exit(class_exists('mysqli') && extension_loaded('pdo_mysql') ? 0 : 1);");
-        saysTheSameEverywhere("php", SCRIPTS.resolve("session.php").toString());
+        assertSameOutputEverywhere("php", SCRIPTS.resolve("session.php").toString());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"mysql", "MariaDB"})
     @Tag(Tags.COMPAT)
-    void perlDbi(String driver) throws Exception {
+    void perlDbiOutputMatchesTheEngine(String driver) throws Exception {
         Programs.require("perl", "-MDBD::" + driver, "-e", "1");
-        saysTheSameEverywhere("perl", SCRIPTS.resolve("session.pl").toString(), driver);
+        assertSameOutputEverywhere("perl", SCRIPTS.resolve("session.pl").toString(), driver);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"disable", "auto"})
     @Tag(Tags.COMPAT)
-    void sysbench(String prepares) throws Exception {
+    void sysbenchRunsThroughEitherNode(String prepareMode) throws Exception {
         Programs.require("sysbench", "--version");
         for (TestProxy node : List.of(leader, follower)) {
             List<String> command = new ArrayList<>(List.of(
@@ -140,7 +144,7 @@ class ClientProgramsIT {
                     "--mysql-user=" + ACCOUNT.user(),
                     "--mysql-password=" + ACCOUNT.password(),
                     "--mysql-db=test",
-                    "--db-ps-mode=" + prepares,
+                    "--db-ps-mode=" + prepareMode,
                     "--tables=2",
                     "--table-size=500",
                     "--threads=4",
@@ -148,9 +152,9 @@ class ClientProgramsIT {
                     "--events=200",
                     "oltp_read_write"));
             for (String step : List.of("prepare", "run", "cleanup")) {
-                List<String> whole = new ArrayList<>(command);
-                whole.add(step);
-                assertThat(run(whole)).doesNotContain("FATAL");
+                List<String> fullCommand = new ArrayList<>(command);
+                fullCommand.add(step);
+                assertThat(run(fullCommand)).doesNotContain("FATAL");
             }
         }
     }
@@ -167,10 +171,10 @@ class ClientProgramsIT {
                 "CREATE OR REPLACE DEFINER = programs@'%' VIEW test.dumped_view AS SELECT s FROM test.dumped",
                 "CREATE DEFINER = programs@'%' TRIGGER test.dumped_trigger BEFORE INSERT ON test.dumped FOR EACH ROW SET NEW.s = CONCAT(NEW.s, '!')",
                 "CREATE DEFINER = programs@'%' PROCEDURE test.dumped_procedure() SELECT 1");
-        String before = content("test.dumped", "HEX(b)");
+        String before = checksum("test.dumped", "HEX(b)");
         List<String> dumps = new ArrayList<>();
         for (int port : ports()) {
-            dumps.add(run(login(
+            dumps.add(run(commandLine(
                     "mariadb-dump",
                     port,
                     "--routines",
@@ -185,15 +189,16 @@ class ClientProgramsIT {
         assertThat(dumps.get(1)).isEqualTo(dumps.get(0));
         assertThat(dumps.get(2)).isEqualTo(dumps.get(0));
         engine.execute("DROP TABLE test.dumped", "DROP VIEW test.dumped_view");
-        Programs.Result loaded = Programs.execute(directory, dumps.get(2), login("mariadb", follower.port(), "test"));
-        assertThat(loaded.exit()).as(loaded.output()).isZero();
-        assertThat(content("test.dumped", "HEX(b)")).isEqualTo(before);
-        assertThat(engine.value("SELECT COUNT(*) FROM test.dumped_view")).isEqualTo("2000");
+        Programs.Result loaded =
+                Programs.execute(directory, dumps.get(2), commandLine("mariadb", follower.port(), "test"));
+        assertThat(loaded.exitCode()).as(loaded.output()).isZero();
+        assertThat(checksum("test.dumped", "HEX(b)")).isEqualTo(before);
+        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.dumped_view")).isEqualTo("2000");
     }
 
     @Test
     @Tag(Tags.COMPAT)
-    void mydumperAndMyloader() throws Exception {
+    void mydumperOutputIsRestoredByMyloader() throws Exception {
         Programs.require("mydumper", "--version");
         Programs.require("myloader", "--version");
         engine.execute(
@@ -201,19 +206,20 @@ class ClientProgramsIT {
                 "DROP TABLE IF EXISTS many.t",
                 "CREATE TABLE many.t (id INT PRIMARY KEY, s VARCHAR(20))",
                 "INSERT INTO many.t SELECT seq, CONCAT('row ', seq) FROM test.seq_1_to_3000");
-        String before = content("many.t", "s");
+        String before = checksum("many.t", "s");
         for (TestProxy node : List.of(leader, follower)) {
             String dump = Files.createTempDirectory(directory, "mydumper").toString();
-            run(login("mydumper", node.port(), "--database=many", "--outputdir=" + dump, "--threads=2", "--rows=1000"));
+            run(commandLine(
+                    "mydumper", node.port(), "--database=many", "--outputdir=" + dump, "--threads=2", "--rows=1000"));
             engine.execute("DROP TABLE many.t");
-            run(login("myloader", node.port(), "--database=many", "--directory=" + dump, "--threads=2"));
-            assertThat(content("many.t", "s")).isEqualTo(before);
+            run(commandLine("myloader", node.port(), "--database=many", "--directory=" + dump, "--threads=2"));
+            assertThat(checksum("many.t", "s")).isEqualTo(before);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"jdbc:mysql", "jdbc:mariadb"})
-    void aPoolOfConnections(String scheme) throws Exception {
+    void hikariPoolWorksThroughEitherNode(String scheme) throws Exception {
         engine.execute(
                 "DROP TABLE IF EXISTS test.pooled",
                 "CREATE TABLE test.pooled (id INT PRIMARY KEY AUTO_INCREMENT, a INT)");
@@ -236,7 +242,7 @@ class ClientProgramsIT {
                         assertThat(connection.isValid(1)).isTrue();
                         assertThat(connection.getTransactionIsolation())
                                 .isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
-                        assertThat(ProxyEngine.value(
+                        assertThat(ProxyEngine.queryValue(
                                         connection, "SELECT CONCAT(@@time_zone, DATABASE(), @@autocommit + 0)"))
                                 .isEqualTo("+01:00test1");
                         connection.setReadOnly(i % 2 == 0);
@@ -250,7 +256,7 @@ class ClientProgramsIT {
                                 assertThat(keys.next()).isTrue();
                             }
                         } else {
-                            ProxyEngine.value(connection, "SELECT COUNT(*) FROM test.pooled");
+                            ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM test.pooled");
                         }
                         if (i == 3) {
                             connection.rollback();
@@ -261,6 +267,6 @@ class ClientProgramsIT {
                 }
             }
         }
-        assertThat(engine.value("SELECT COUNT(*) FROM test.pooled")).isEqualTo("4");
+        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.pooled")).isEqualTo("4");
     }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ClusterAccountsIT {
     private static final Credentials ROOT = ProxyEngine.CLIENT;
     private static final Credentials ADMIN = new Credentials("admin", "a password");
-    private static final long LIMIT_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
 
     private static TestCluster cluster;
 
@@ -50,8 +50,8 @@ class ClusterAccountsIT {
                 "GRANT ALL ON *.* TO admin@'%' WITH GRANT OPTION");
     }
 
-    private static void execute(int port, Credentials as, String... statements) throws SQLException {
-        try (Connection connection = TestProxy.connect(port, as, "");
+    private static void execute(int port, Credentials account, String... statements) throws SQLException {
+        try (Connection connection = TestProxy.connect(port, account, "");
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -59,9 +59,9 @@ class ClusterAccountsIT {
         }
     }
 
-    private static boolean logsIn(int port, Credentials as) {
+    private static boolean canLogIn(int port, Credentials account) {
         try {
-            execute(port, as, "SELECT 1");
+            execute(port, account, "SELECT 1");
             return true;
         } catch (SQLException e) {
             assertThat(e.getErrorCode()).as(e.getMessage()).isEqualTo(1045);
@@ -73,18 +73,20 @@ class ClusterAccountsIT {
      * Waits until logins on all nodes have the expected result. An account change takes effect on a follower once it is
      * replicated.
      */
-    private static void awaitLogin(Credentials as, boolean expected) throws InterruptedException {
+    private static void awaitLogin(Credentials account, boolean expected) throws InterruptedException {
         for (int port : ports()) {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-            while (logsIn(port, as) != expected) {
-                assertThat(System.nanoTime()).as(as.user() + " at port " + port).isLessThan(end);
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+            while (canLogIn(port, account) != expected) {
+                assertThat(System.nanoTime())
+                        .as(account.user() + " at port " + port)
+                        .isLessThan(deadlineNanos);
                 TimeUnit.MILLISECONDS.sleep(20);
             }
         }
     }
 
     @Test
-    void aNewPasswordCountsOnAllNodesWhereverItWasSet() throws Exception {
+    void passwordChangeThroughAnyNodeAppliesToAllNodes() throws Exception {
         Credentials changed = new Credentials(ROOT.user(), "another password");
         for (int port :
                 new int[] {cluster.leader().mysqlPort(), cluster.follower().mysqlPort()}) {
@@ -97,7 +99,7 @@ class ClusterAccountsIT {
     }
 
     @Test
-    void withoutRemoteRootOthersGoOnAndTheMachinesAdministratorGetsInAgain() throws Exception {
+    void droppingRemoteRootKeepsOtherAccountsAndAPasswordResetRestoresIt() throws Exception {
         String table = mySql ? "mysql.user" : "mysql.global_priv";
         execute(
                 cluster.follower().mysqlPort(),
@@ -110,20 +112,20 @@ class ClusterAccountsIT {
         awaitLogin(ADMIN, true);
 
         PasswordInbox inbox = new PasswordInbox(cluster.node(0).layout());
-        inbox.ask(new PasswordRequest("root", "%", ROOT.password()));
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-        Optional<PasswordInbox.Answer> answer = inbox.answer();
+        inbox.submit(new PasswordRequest("root", "%", ROOT.password()));
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        Optional<PasswordInbox.ResetResponse> answer = inbox.pollResponse();
         while (answer.isEmpty()) {
-            assertThat(System.nanoTime()).isLessThan(end);
+            assertThat(System.nanoTime()).isLessThan(deadlineNanos);
             TimeUnit.MILLISECONDS.sleep(20);
-            answer = inbox.answer();
+            answer = inbox.pollResponse();
         }
-        assertThat(answer).contains(new PasswordInbox.Answer(null, true));
+        assertThat(answer).contains(new PasswordInbox.ResetResponse(null, true));
         awaitLogin(ROOT, true);
     }
 
     @Test
-    void rightsThatWereTakenAwayCountForTheNextLogin() throws Exception {
+    void revokedPrivilegesApplyToTheNextLogin() throws Exception {
         execute(
                 cluster.leader().mysqlPort(),
                 ROOT,
@@ -145,13 +147,13 @@ class ClusterAccountsIT {
     }
 
     @Test
-    void aGlobalVariableCountsForTheNextLoginOnEveryNode() throws Exception {
-        for (int at : ports()) {
-            execute(at, ROOT, "SET GLOBAL group_concat_max_len = " + at);
+    void globalVariableAppliesToTheNextLoginOnEveryNode() throws Exception {
+        for (int setterPort : ports()) {
+            execute(setterPort, ROOT, "SET GLOBAL group_concat_max_len = " + setterPort);
             for (int port : ports()) {
                 try (Connection connection = TestProxy.connect(port, ROOT, "")) {
-                    assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len"))
-                            .isEqualTo(Integer.toString(at));
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT @@group_concat_max_len"))
+                            .isEqualTo(Integer.toString(setterPort));
                 }
             }
         }
@@ -159,7 +161,7 @@ class ClusterAccountsIT {
     }
 
     @Test
-    void initConnectCountsForEveryLogin() throws Exception {
+    void initConnectAppliesToEveryLogin() throws Exception {
         Credentials plain = new Credentials("plain", "its password");
         execute(
                 cluster.leader().mysqlPort(),
@@ -172,7 +174,7 @@ class ClusterAccountsIT {
             for (int port : ports()) {
                 for (int login = 0; login < 6; login++) { // Later logins could get pooled connections.
                     try (Connection connection = TestProxy.connect(port, plain, "")) {
-                        assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len"))
+                        assertThat(ProxyEngine.queryValue(connection, "SELECT @@group_concat_max_len"))
                                 .isEqualTo("77");
                     }
                 }
@@ -186,32 +188,33 @@ class ClusterAccountsIT {
     void followersShowTheLeadersStrictMode() throws Exception {
         try (Connection connection = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "");
                 Statement statement = connection.createStatement()) {
-            assertThat(ProxyEngine.value(connection, "SELECT @@innodb_strict_mode"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@innodb_strict_mode"))
                     .isEqualTo("1");
             statement.execute("SET innodb_strict_mode = DEFAULT");
-            assertThat(ProxyEngine.value(connection, "SELECT @@innodb_strict_mode"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@innodb_strict_mode"))
                     .isEqualTo("1");
         }
     }
 
     @Test
-    void theGlobalWaitTimeoutEndsIdleSessionsOnEveryNode() throws Exception {
+    void globalWaitTimeoutClosesIdleSessionsOnEveryNode() throws Exception {
         try (Connection older = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
                 Statement statement = older.createStatement()) {
             for (int port : ports()) {
                 statement.execute("SET GLOBAL wait_timeout = 2");
                 try (Connection idle = TestProxy.connect(port, ROOT, "")) {
-                    String listed = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = "
-                            + ProxyEngine.value(idle, "SELECT CONNECTION_ID()");
+                    String countQuery = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = "
+                            + ProxyEngine.queryValue(idle, "SELECT CONNECTION_ID()");
                     statement.execute("SET GLOBAL wait_timeout = DEFAULT");
-                    TestProxy.eventually(() -> ProxyEngine.value(older, listed).equals("0"));
+                    TestProxy.eventually(
+                            () -> ProxyEngine.queryValue(older, countQuery).equals("0"));
                 }
             }
         }
     }
 
     @Test
-    void aSessionGoesOnWhenAnotherOneHasDroppedItsDatabase() throws Exception {
+    void sessionSurvivesWhenAnotherSessionDropsItsDatabase() throws Exception {
         for (int port : ports()) {
             execute(port, ROOT, "CREATE DATABASE IF NOT EXISTS passing");
             try (Connection connection = TestProxy.connect(port, ROOT, "");
@@ -237,27 +240,28 @@ class ClusterAccountsIT {
     }
 
     @Test
-    void anAccountThatRequiresTlsLogsInWithItAndNotWithout() throws Exception {
-        Credentials careful = new Credentials("careful", "careful");
+    void accountThatRequiresTlsLogsInOnlyWithTls() throws Exception {
+        Credentials tlsAccount = new Credentials("careful", "careful");
         execute(
                 cluster.leader().mysqlPort(),
                 ROOT,
                 "CREATE TABLE secured (port INT PRIMARY KEY)",
                 "CREATE USER careful@'%' IDENTIFIED BY 'careful'",
                 "GRANT ALL ON test.* TO careful@'%'");
-        awaitLogin(careful, true);
+        awaitLogin(tlsAccount, true);
         execute(cluster.leader().mysqlPort(), ROOT, "ALTER USER careful@'%' REQUIRE SSL");
-        awaitLogin(careful, false);
+        awaitLogin(tlsAccount, false);
         for (int port : ports()) {
-            try (Connection connection = TestProxy.connect(port, careful, "&sslMode=REQUIRED");
+            try (Connection connection = TestProxy.connect(port, tlsAccount, "&sslMode=REQUIRED");
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO secured VALUES (" + port + ")");
-                assertThat(ProxyEngine.value(connection, "SELECT CURRENT_USER() FROM secured WHERE port = " + port))
+                assertThat(ProxyEngine.queryValue(
+                                connection, "SELECT CURRENT_USER() FROM secured WHERE port = " + port))
                         .isEqualTo("careful@%");
-                assertThat(ProxyEngine.value(connection, "SELECT REPEAT('x', 1000000)"))
+                assertThat(ProxyEngine.queryValue(connection, "SELECT REPEAT('x', 1000000)"))
                         .hasSize(1_000_000);
             }
-            assertThat(logsIn(port, careful))
+            assertThat(canLogIn(port, tlsAccount))
                     .as("with the connections that were given back")
                     .isFalse();
         }
@@ -268,15 +272,15 @@ class ClusterAccountsIT {
     void threadsConnectedCountsTheClientsOfAllNodes() throws Exception {
         try (Connection one = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
                 Connection other = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "")) {
-            String listed = "SELECT COUNT(*) AS Value FROM information_schema.processlist";
+            String countQuery = "SELECT COUNT(*) AS Value FROM information_schema.processlist";
             String like = "SHOW GLOBAL STATUS LIKE 'Threads_connected'";
             String where = "SHOW STATUS WHERE `variable_name` = 'Threads_connected'";
-            TestProxy.eventually(() -> status(one, like) == status(one, listed));
-            TestProxy.eventually(() -> status(other, where) == status(other, listed));
+            TestProxy.eventually(() -> queryIntValue(one, like) == queryIntValue(one, countQuery));
+            TestProxy.eventually(() -> queryIntValue(other, where) == queryIntValue(other, countQuery));
         }
     }
 
-    private static int status(Connection connection, String sql) throws SQLException {
+    private static int queryIntValue(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             rows.next();
@@ -286,8 +290,8 @@ class ClusterAccountsIT {
 
     /** Loads a dump in the format of {@code mariadb-dump --all-databases} and {@code mysqldump --all-databases}. */
     @Test
-    void aDumpOfAnotherServerBringsItsAccountsAndLeavesTheClustersOwn() throws Exception {
-        String own = mySql ? "slave_worker_info" : "gtid_slave_pos";
+    void dumpOfAnotherServerImportsItsAccountsAndKeepsInternalAccounts() throws Exception {
+        String replicationTable = mySql ? "slave_worker_info" : "gtid_slave_pos";
         String accounts = mySql ? "user" : "global_priv";
         String secret = "the other server's";
         List<String> dump = new ArrayList<>(List.of("/*!40000 DROP DATABASE IF EXISTS `mysql`*/", "USE mysql"));
@@ -297,8 +301,8 @@ class ClusterAccountsIT {
                 "CREATE USER other@'%' IDENTIFIED BY 'the other server''s'",
                 "GRANT SELECT ON *.* TO other@'%'");
         try (Connection source = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "")) {
-            dump.addAll(dump(source, accounts, "User NOT IN ('admin', 'shareddb_operator')"));
-            dump.addAll(dump(source, own, "FALSE"));
+            dump.addAll(dumpTable(source, accounts, "User NOT IN ('admin', 'shareddb_operator')"));
+            dump.addAll(dumpTable(source, replicationTable, "FALSE"));
         }
         execute(cluster.leader().mysqlPort(), ROOT, "DROP USER other@'%'");
         dump.add("/*! FLUSH PRIVILEGES */");
@@ -326,7 +330,7 @@ class ClusterAccountsIT {
         awaitLogin(ADMIN, true);
     }
 
-    private static List<String> dump(Connection source, String table, String condition) throws SQLException {
+    private static List<String> dumpTable(Connection source, String table, String condition) throws SQLException {
         List<String> dump = new ArrayList<>(List.of("DROP TABLE IF EXISTS `" + table + "`"));
         try (Statement query = source.createStatement()) {
             try (ResultSet rows = query.executeQuery("SHOW CREATE TABLE mysql." + table)) {
@@ -369,8 +373,8 @@ class ClusterAccountsIT {
     }
 
     @Test
-    void aRoleForTheCurrentUserGoesToTheSameAccountOnEveryEngine() throws Exception {
-        String holders = mySql
+    void grantToCurrentUserTargetsTheSameAccountOnEveryEngine() throws Exception {
+        String granteesQuery = mySql
                 ? "SELECT IFNULL(GROUP_CONCAT(TO_USER), '-') FROM mysql.role_edges WHERE FROM_USER = 'importer'"
                 : "SELECT IFNULL(GROUP_CONCAT(User), '-') FROM mysql.roles_mapping"
                         + " WHERE Role = 'importer' AND User <> 'admin'";
@@ -386,10 +390,10 @@ class ClusterAccountsIT {
                 "GRANT importer TO CURRENT_USER()",
                 "CREATE ROLE marker");
         awaitOnEngines("SELECT GROUP_CONCAT(User) FROM mysql.user WHERE User IN ('', 'marker')", "marker");
-        awaitOnEngines(holders, "root");
+        awaitOnEngines(granteesQuery, "root");
 
         execute(cluster.leader().mysqlPort(), ROOT, "REVOKE importer FROM CURRENT_USER");
-        awaitOnEngines(holders, "-");
+        awaitOnEngines(granteesQuery, "-");
         execute(cluster.leader().mysqlPort(), ROOT, "DROP ROLE importer, marker");
     }
 
@@ -398,7 +402,7 @@ class ClusterAccountsIT {
      * password of one node.
      */
     @Test
-    void operatorsRestoreTheirAccountsWhenTheseGetOtherContent() throws Exception {
+    void operatorsRestoreTheirOverwrittenAccounts() throws Exception {
         String table = mySql ? "mysql.user" : "mysql.global_priv";
         String limit = mySql ? "max_questions = 999999" : "Priv = JSON_SET(Priv, '$.max_questions', 999999)";
         execute(

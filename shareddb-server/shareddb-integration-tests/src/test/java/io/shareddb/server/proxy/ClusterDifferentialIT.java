@@ -3,8 +3,8 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
-import io.shareddb.server.proxy.Comparison.Mode;
-import io.shareddb.server.proxy.Comparison.Server;
+import io.shareddb.server.proxy.ResponseComparison.Mode;
+import io.shareddb.server.proxy.ResponseComparison.Server;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
@@ -25,35 +25,36 @@ import org.slf4j.LoggerFactory;
 @Tag(Tags.RANDOM)
 class ClusterDifferentialIT {
     private static final Logger log = LoggerFactory.getLogger(ClusterDifferentialIT.class);
-    private static final int DIFFERENCES_SHOWN = 25;
-    private static final List<String> PART = List.of("routines", "metadata", "json", "transactions", "temporary");
+    private static final int MAX_REPORTED_DIFFERENCES = 25;
+    private static final List<String> DEFAULT_CORPORA =
+            List.of("routines", "metadata", "json", "transactions", "temporary");
 
     @TempDir
     static Path directory;
 
     @Test
-    void everyNodeAnswersAsAnEngineOnItsOwn(TestCluster cluster) throws Exception {
-        boolean everything = Depth.current() == Depth.SOAK;
+    void everyNodeRespondsLikeAStandaloneEngine(TestCluster cluster) throws Exception {
+        boolean fullRun = Depth.current() == Depth.SOAK;
         long seed = Seed.of(20261128);
         try (ProxyEngine engine = ProxyEngine.started(directory.resolve("alone"));
-                Comparison comparison = new Comparison(
+                ResponseComparison comparison = new ResponseComparison(
                         List.of(),
                         List.of(
                                 new Server("engine", engine.port()),
                                 new Server("leader", cluster.leader().mysqlPort()),
                                 new Server("follower", cluster.follower().mysqlPort())))) {
-            for (Mode mode : everything ? Mode.values() : new Mode[] {Mode.TEXT, Mode.OLD_PREPARED}) {
-                for (Corpus part : Corpus.parts(seed, mode.prepares())) {
-                    if (everything || PART.contains(part.name())) {
-                        comparison.run(mode, part);
+            for (Mode mode : fullRun ? Mode.values() : new Mode[] {Mode.TEXT, Mode.OLD_PREPARED}) {
+                for (Corpus corpus : Corpus.all(seed, mode.usesPreparedStatements())) {
+                    if (fullRun || DEFAULT_CORPORA.contains(corpus.name())) {
+                        comparison.run(mode, corpus);
                         cluster.assertEnginesEqual();
                     }
                 }
             }
             List<String> differences = comparison.differences();
-            int statements = comparison.statements();
+            int statements = comparison.statementCount();
             log.info("seed={} statements={} differences={}", seed, statements, differences.size());
-            assertThat(differences.stream().limit(DIFFERENCES_SHOWN).toList())
+            assertThat(differences.stream().limit(MAX_REPORTED_DIFFERENCES).toList())
                     .as("%d differences in %d statements, seed %d", differences.size(), statements, seed)
                     .isEmpty();
         }

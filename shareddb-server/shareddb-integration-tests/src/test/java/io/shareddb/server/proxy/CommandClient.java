@@ -40,21 +40,21 @@ final class CommandClient implements AutoCloseable {
     private final long id;
     private final Nonce nonce;
 
-    private CommandClient(Socket socket, Capabilities wanted, Map<String, String> attributes) throws IOException {
+    private CommandClient(Socket socket, Capabilities requested, Map<String, String> attributes) throws IOException {
         this.socket = socket;
         this.in = new DataInputStream(socket.getInputStream());
-        Greeting greeting = Greeting.read(packet().buffer());
-        this.capabilities = wanted.and(greeting.capabilities());
+        Greeting greeting = Greeting.read(readPacket().buffer());
+        this.capabilities = requested.and(greeting.capabilities());
         this.id = greeting.threadId();
         this.nonce = greeting.nonce();
-        ClientExchange exchange = exchange(String.valueOf(greeting.authMethod()), greeting.nonce());
+        ClientExchange exchange = newExchange(String.valueOf(greeting.authMethod()), greeting.nonce());
         ByteBuf login = Unpooled.buffer();
         new LoginPacket(
                         capabilities,
                         1 << 24,
                         45,
                         ProxyEngine.CLIENT.user(),
-                        exchange.answer(),
+                        exchange.initialResponse(),
                         "test",
                         exchange.method(),
                         attributes,
@@ -69,7 +69,7 @@ final class CommandClient implements AutoCloseable {
         return id;
     }
 
-    private static ClientExchange exchange(String method, Nonce nonce) {
+    private static ClientExchange newExchange(String method, Nonce nonce) {
         LoginSecret password = new LoginSecret.Password(ProxyEngine.CLIENT.password());
         return ClientExchange.of(method, password, nonce, false, true)
                 .orElseThrow(() -> new IllegalStateException("unknown method " + method));
@@ -89,25 +89,25 @@ final class CommandClient implements AutoCloseable {
      *
      * @return whether the server accepted that response
      */
-    boolean changeUserWithAnswer() throws IOException {
-        tell(
+    boolean changeUserWithAuthResponse() throws IOException {
+        sendCommand(
                 CommandCode.CHANGE_USER,
-                changeOf(
+                changeUserBody(
                         45,
                         NativePassword.NAME,
-                        exchange(NativePassword.NAME, nonce).answer()));
-        return packet().body().at(0) == OkPacket.HEADER;
+                        newExchange(NativePassword.NAME, nonce).initialResponse()));
+        return readPacket().body().unsignedByteAt(0) == OkPacket.HEADER;
     }
 
-    private String changeUser(int collation, String method, Bytes answer) throws IOException {
-        tell(CommandCode.CHANGE_USER, changeOf(collation, method, answer));
-        return finishLogin(exchange(method, Nonce.random(new SecureRandom())));
+    private String changeUser(int collation, String method, Bytes response) throws IOException {
+        sendCommand(CommandCode.CHANGE_USER, changeUserBody(collation, method, response));
+        return finishLogin(newExchange(method, Nonce.random(new SecureRandom())));
     }
 
-    private static byte[] changeOf(int collation, String method, Bytes answer) {
+    private static byte[] changeUserBody(int collation, String method, Bytes response) {
         ByteBuf body = Unpooled.buffer();
         Fields.writeTerminatedString(body, ProxyEngine.CLIENT.user());
-        body.writeByte(answer.length()).writeBytes(answer.toByteArray());
+        body.writeByte(response.length()).writeBytes(response.toByteArray());
         Fields.writeTerminatedString(body, "test");
         body.writeShortLE(collation);
         Fields.writeTerminatedString(body, method);
@@ -117,25 +117,25 @@ final class CommandClient implements AutoCloseable {
     private String finishLogin(ClientExchange first) throws IOException {
         ClientExchange exchange = first;
         while (true) {
-            Received verdict = packet();
-            Optional<Bytes> answer = Optional.empty();
-            switch (verdict.body().at(0)) {
+            ReceivedPacket reply = readPacket();
+            Optional<Bytes> response = Optional.empty();
+            switch (reply.body().unsignedByteAt(0)) {
                 case OkPacket.HEADER -> {
                     return exchange.method();
                 }
                 case AuthSwitchRequest.HEADER -> {
-                    AuthSwitchRequest request = AuthSwitchRequest.read(verdict.buffer());
+                    AuthSwitchRequest request = AuthSwitchRequest.read(reply.buffer());
                     Nonce nonce = new Nonce(request.data().slice(0, Nonce.LENGTH));
-                    exchange = exchange(request.method(), nonce);
-                    answer = Optional.of(exchange.answer());
+                    exchange = newExchange(request.method(), nonce);
+                    response = Optional.of(exchange.initialResponse());
                 }
                 case AuthMoreData.HEADER ->
-                    answer = exchange.onMoreData(
-                            AuthMoreData.read(verdict.buffer()).data());
-                default -> throw new IOException("login refused: " + verdict);
+                    response = exchange.onMoreData(
+                            AuthMoreData.read(reply.buffer()).data());
+                default -> throw new IOException("login refused: " + reply);
             }
-            if (answer.isPresent()) {
-                send(verdict.sequence() + 1, answer.get().toByteArray());
+            if (response.isPresent()) {
+                send(reply.sequence() + 1, response.get().toByteArray());
             }
         }
     }
@@ -145,7 +145,7 @@ final class CommandClient implements AutoCloseable {
      *
      * @param body the packet without its header
      */
-    record Received(int sequence, Bytes body) {
+    record ReceivedPacket(int sequence, Bytes body) {
         ByteBuf buffer() {
             return body.toByteBuf();
         }
@@ -157,15 +157,15 @@ final class CommandClient implements AutoCloseable {
     }
 
     /**
-     * Logs in with the client account and the database {@code test}. Uses those {@code wanted} capabilities that the
+     * Logs in with the client account and the database {@code test}. Uses those {@code requested} capabilities that the
      * server offers.
      */
-    static CommandClient connect(int port, Capabilities wanted, Map<String, String> attributes) throws IOException {
+    static CommandClient connect(int port, Capabilities requested, Map<String, String> attributes) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(20_000);
         return new CommandClient(
                 socket,
-                wanted.with(
+                requested.with(
                         Capability.PROTOCOL_41,
                         Capability.SECURE_CONNECTION,
                         Capability.PLUGIN_AUTH,
@@ -181,7 +181,7 @@ final class CommandClient implements AutoCloseable {
     }
 
     /** Sends a command without reading a response. */
-    void tell(int command, byte[] arguments) throws IOException {
+    void sendCommand(int command, byte[] arguments) throws IOException {
         byte[] body = new byte[arguments.length + 1];
         body[0] = (byte) command;
         System.arraycopy(arguments, 0, body, 1, arguments.length);
@@ -189,30 +189,30 @@ final class CommandClient implements AutoCloseable {
     }
 
     /** Sends a command and reads its complete response. */
-    List<Received> ask(int command, byte[] arguments) throws IOException {
-        tell(command, arguments);
+    List<ReceivedPacket> request(int command, byte[] arguments) throws IOException {
+        sendCommand(command, arguments);
         ResponseTracker tracker = new ResponseTracker(capabilities);
         tracker.begin(command);
-        List<Received> answer = new ArrayList<>();
+        List<ReceivedPacket> response = new ArrayList<>();
         while (!tracker.isComplete()) {
-            Received received = packet();
-            answer.add(received);
+            ReceivedPacket received = readPacket();
+            response.add(received);
             try {
                 if (tracker.accept(received.buffer()) == ResponsePart.ERROR) {
                     break;
                 }
             } catch (MalformedPacketException e) {
-                throw new IOException("answer to command " + command + ": " + answer, e);
+                throw new IOException("answer to command " + command + ": " + response, e);
             }
         }
-        return answer;
+        return response;
     }
 
-    List<Received> ask(int command, String text) throws IOException {
-        return ask(command, text.getBytes(StandardCharsets.UTF_8));
+    List<ReceivedPacket> request(int command, String text) throws IOException {
+        return request(command, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    List<Received> query(String sql) throws IOException {
+    List<ReceivedPacket> query(String sql) throws IOException {
         return query(sql, QueryAttributes.NONE);
     }
 
@@ -221,10 +221,10 @@ final class CommandClient implements AutoCloseable {
      *
      * @param attributes sent only if query attributes were negotiated
      */
-    List<Received> query(String sql, QueryAttributes attributes) throws IOException {
+    List<ReceivedPacket> query(String sql, QueryAttributes attributes) throws IOException {
         ByteBuf body = Unpooled.buffer();
         new ComQuery(SqlText.of(sql), attributes, sendsAttributes()).write(body);
-        return ask(CommandCode.QUERY, ByteBufUtil.getBytes(body.skipBytes(1)));
+        return request(CommandCode.QUERY, ByteBufUtil.getBytes(body.skipBytes(1)));
     }
 
     /**
@@ -235,10 +235,10 @@ final class CommandClient implements AutoCloseable {
         return capabilities.has(Capability.QUERY_ATTRIBUTES);
     }
 
-    private Received packet() throws IOException {
+    private ReceivedPacket readPacket() throws IOException {
         int length = in.readUnsignedByte() | in.readUnsignedByte() << 8 | in.readUnsignedByte() << 16;
         int sequence = in.readUnsignedByte();
-        return new Received(sequence, Bytes.of(in.readNBytes(length)));
+        return new ReceivedPacket(sequence, Bytes.of(in.readNBytes(length)));
     }
 
     @Override

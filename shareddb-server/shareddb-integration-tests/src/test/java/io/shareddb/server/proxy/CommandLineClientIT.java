@@ -20,26 +20,26 @@ class CommandLineClientIT {
     @TempDir
     static Path directory;
 
-    private static ProxyEngine engine;
-    private static ProxyEngine other;
+    private static ProxyEngine leaderEngine;
+    private static ProxyEngine followerEngine;
     private static TestProxy leader;
     private static TestProxy follower;
 
     @BeforeAll
     static void start() throws Exception {
         Programs.require("mariadb", "--version");
-        engine = ProxyEngine.started(directory.resolve("leader"));
-        other = ProxyEngine.started(directory.resolve("other"));
-        leader = TestProxy.leading(engine);
-        follower = TestProxy.following(leader, other);
+        leaderEngine = ProxyEngine.started(directory.resolve("leader"));
+        followerEngine = ProxyEngine.started(directory.resolve("other"));
+        leader = TestProxy.startLeader(leaderEngine);
+        follower = TestProxy.startFollower(leader, followerEngine);
     }
 
     @AfterAll
     static void stop() {
-        for (AutoCloseable part : new AutoCloseable[] {follower, leader, engine, other}) {
-            if (part != null) {
+        for (AutoCloseable resource : new AutoCloseable[] {follower, leader, leaderEngine, followerEngine}) {
+            if (resource != null) {
                 try {
-                    part.close();
+                    resource.close();
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }
@@ -75,10 +75,10 @@ class CommandLineClientIT {
     }
 
     @Test
-    void aScriptOnEitherNode() throws Exception {
+    void scriptRunsOnEitherNode() throws Exception {
         Path rows = Files.writeString(directory.resolve("rows.txt"), "1\tone\n2\ttwo\n");
         String returning = "INSERT INTO t (a) VALUES ('returned')"
-                + (engine.isMariaDb() ? " RETURNING a" : "; SELECT a FROM t WHERE id = LAST_INSERT_ID()");
+                + (leaderEngine.isMariaDb() ? " RETURNING a" : "; SELECT a FROM t WHERE id = LAST_INSERT_ID()");
         for (TestProxy proxy : new TestProxy[] {leader, follower}) {
             String output = run(proxy, """
                     DROP TABLE IF EXISTS t;
@@ -109,7 +109,7 @@ class CommandLineClientIT {
     }
 
     @Test
-    void aLargeRowThroughTheFollower() throws Exception {
+    void largeRowPassesThroughTheFollower() throws Exception {
         String large = "x".repeat(18 << 20);
         String output = run(
                 follower,

@@ -11,7 +11,7 @@ import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
-import io.shareddb.server.proxy.CommandClient.Received;
+import io.shareddb.server.proxy.CommandClient.ReceivedPacket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CommandsIT {
     /** The capability sets of different kinds of clients. */
     @SuppressWarnings("ImmutableEnumChecker") // Capabilities is a record that holds only a number.
-    private enum Agreed {
+    private enum ClientProfile {
         OLD(Capabilities.NONE),
         DEPRECATE_EOF(Capabilities.of(Capability.DEPRECATE_EOF)),
         ATTRIBUTES(Capabilities.of(Capability.DEPRECATE_EOF, Capability.QUERY_ATTRIBUTES)),
@@ -43,18 +43,18 @@ class CommandsIT {
 
         final Capabilities capabilities;
 
-        Agreed(Capabilities more) {
-            Capabilities all = more.with(
+        ClientProfile(Capabilities extra) {
+            Capabilities all = extra.with(
                     Capability.LONG_FLAG,
                     Capability.TRANSACTIONS,
                     Capability.MULTI_RESULTS,
                     Capability.PS_MULTI_RESULTS,
                     Capability.LOCAL_FILES);
-            capabilities = more.has(Capability.MARIADB_EXTENDED_METADATA) ? all : all.with(Capability.LONG_PASSWORD);
+            capabilities = extra.has(Capability.MARIADB_EXTENDED_METADATA) ? all : all.with(Capability.LONG_PASSWORD);
         }
     }
 
-    private static final Pattern EOF_BEHIND_DEFINITIONS =
+    private static final Pattern EOF_AFTER_DEFINITIONS =
             Pattern.compile("(:03646566[0-9a-f]*, )(\\d+:fe0000)[0-9a-f]{4}");
 
     private static final Pattern EOF = Pattern.compile("(\\d+:fe0000)[0-9a-f]{4}\\b");
@@ -67,7 +67,7 @@ class CommandsIT {
     @BeforeAll
     static void start() throws Exception {
         nodes = TwoNodes.start(directory, TestProxy.config());
-        nodes.define(
+        nodes.executeOnBothEngines(
                 "CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a VARCHAR(100) DEFAULT 'some', b BLOB, c DATETIME)",
                 "INSERT INTO test.t (a, b, c) VALUES ('one', 'x', '2000-01-01'), ('two', NULL, NULL), ('three', 'z', NULL)",
                 "CREATE PROCEDURE test.p(IN i INT, OUT o INT) BEGIN SELECT i; SET o = i + 1; SELECT a FROM t ORDER BY id; END");
@@ -78,108 +78,118 @@ class CommandsIT {
         nodes.close();
     }
 
-    private static CommandClient connect(int port, Agreed agreed) throws Exception {
-        return CommandClient.connect(port, agreed.capabilities, Map.of());
+    private static CommandClient connect(int port, ClientProfile profile) throws Exception {
+        return CommandClient.connect(port, profile.capabilities, Map.of());
     }
 
     private static byte[] bytes(String hex) {
         return ByteBufUtil.decodeHexDump(hex.replace(" ", ""));
     }
 
-    private static byte[] statement(long id, String hex) {
+    private static byte[] statementBody(long id, String hex) {
         ByteBuf out = Unpooled.buffer().writeIntLE((int) id).writeBytes(bytes(hex));
         return ByteBufUtil.getBytes(out);
     }
 
-    private static long statementId(List<Received> prepared) {
+    private static long statementId(List<ReceivedPacket> prepared) {
         return prepared.get(0).buffer().getUnsignedIntLE(1);
     }
 
     /** Formats the response without its statement id, which differs between servers. */
-    private static String withoutId(List<Received> prepared) {
+    private static String withoutId(List<ReceivedPacket> prepared) {
         String id = String.format(Locale.ROOT, "%08x", Integer.reverseBytes((int) statementId(prepared)));
         return prepared.toString().replaceFirst("1:00" + id, "1:00 id ");
     }
 
     /** Sends all commands in turn and returns a transcript of the responses. */
-    private static List<String> conversation(int port, Agreed agreed) throws Exception {
-        List<String> seen = new ArrayList<>();
-        try (CommandClient client = connect(port, agreed)) {
-            seen.add("ping " + client.ask(CommandCode.PING, ""));
-            seen.add("fields " + client.ask(CommandCode.FIELD_LIST, "t\0%"));
-            seen.add("no fields " + client.ask(CommandCode.FIELD_LIST, "nothing\0"));
-            seen.add("statistics " + client.ask(CommandCode.STATISTICS, "").size());
-            seen.add("processes "
-                    + (client.ask(CommandCode.PROCESS_INFO, "").get(0).buffer().getUnsignedByte(0)
+    private static List<String> runAllCommands(int port, ClientProfile profile) throws Exception {
+        List<String> transcript = new ArrayList<>();
+        try (CommandClient client = connect(port, profile)) {
+            transcript.add("ping " + client.request(CommandCode.PING, ""));
+            transcript.add("fields " + client.request(CommandCode.FIELD_LIST, "t\0%"));
+            transcript.add("no fields " + client.request(CommandCode.FIELD_LIST, "nothing\0"));
+            transcript.add(
+                    "statistics " + client.request(CommandCode.STATISTICS, "").size());
+            transcript.add("processes "
+                    + (client.request(CommandCode.PROCESS_INFO, "")
+                                    .get(0)
+                                    .buffer()
+                                    .getUnsignedByte(0)
                             == ErrPacket.HEADER));
-            seen.add("refresh " + client.ask(CommandCode.REFRESH, bytes("10")));
-            seen.add("several are off " + client.query("SELECT 1; SELECT 2"));
-            seen.add("on " + client.ask(CommandCode.SET_OPTION, bytes("0000")));
-            seen.add("several " + client.query("SELECT 1; SELECT a FROM t WHERE id = 9; DO 1; SELECT 'x', NULL, 3.5"));
-            seen.add("stops " + client.query("SELECT 1; SELECT nonsense; SELECT 2"));
-            seen.add("off " + client.ask(CommandCode.SET_OPTION, bytes("0100")));
-            seen.add("off again " + client.query("SELECT 1; SELECT 2"));
-            seen.add("use " + client.ask(CommandCode.INIT_DB, "mysql") + client.query("SELECT DATABASE()"));
-            seen.add("no use " + client.ask(CommandCode.INIT_DB, "nowhere") + client.ask(CommandCode.INIT_DB, "test"));
-            seen.add("procedure " + client.query("CALL p(7, @o)") + client.query("SELECT @o"));
-            seen.add("empty " + client.query("SELECT * FROM t WHERE id < 0"));
-            seen.add("transaction " + client.query("BEGIN") + client.query("UPDATE t SET a = 'x'")
+            transcript.add("refresh " + client.request(CommandCode.REFRESH, bytes("10")));
+            transcript.add("several are off " + client.query("SELECT 1; SELECT 2"));
+            transcript.add("on " + client.request(CommandCode.SET_OPTION, bytes("0000")));
+            transcript.add(
+                    "several " + client.query("SELECT 1; SELECT a FROM t WHERE id = 9; DO 1; SELECT 'x', NULL, 3.5"));
+            transcript.add("stops " + client.query("SELECT 1; SELECT nonsense; SELECT 2"));
+            transcript.add("off " + client.request(CommandCode.SET_OPTION, bytes("0100")));
+            transcript.add("off again " + client.query("SELECT 1; SELECT 2"));
+            transcript.add("use " + client.request(CommandCode.INIT_DB, "mysql") + client.query("SELECT DATABASE()"));
+            transcript.add("no use " + client.request(CommandCode.INIT_DB, "nowhere")
+                    + client.request(CommandCode.INIT_DB, "test"));
+            transcript.add("procedure " + client.query("CALL p(7, @o)") + client.query("SELECT @o"));
+            transcript.add("empty " + client.query("SELECT * FROM t WHERE id < 0"));
+            transcript.add("transaction " + client.query("BEGIN") + client.query("UPDATE t SET a = 'x'")
                     + client.query("SELECT * FROM t") + client.query("ROLLBACK"));
-            prepared(client, seen);
-            seen.add("reset " + client.ask(CommandCode.RESET_CONNECTION, "") + client.query("SELECT @o, DATABASE()"));
+            runPreparedStatementCommands(client, transcript);
+            transcript.add("reset " + client.request(CommandCode.RESET_CONNECTION, "")
+                    + client.query("SELECT @o, DATABASE()"));
         }
-        return seen;
+        return transcript;
     }
 
-    private static void prepared(CommandClient client, List<String> seen) throws Exception {
-        List<Received> select =
-                client.ask(CommandCode.STMT_PREPARE, "SELECT id, a, b, c FROM t WHERE id > ? AND a <> ?");
+    private static void runPreparedStatementCommands(CommandClient client, List<String> transcript) throws Exception {
+        List<ReceivedPacket> select =
+                client.request(CommandCode.STMT_PREPARE, "SELECT id, a, b, c FROM t WHERE id > ? AND a <> ?");
         long id = statementId(select);
-        seen.add("prepare " + withoutId(select));
+        transcript.add("prepare " + withoutId(select));
         String count = client.sendsAttributes() ? "02" : "";
         String name = client.sendsAttributes() ? "00" : "";
         String types = "01 0300" + name + "fd00" + name; // The types are INT and VAR_STRING.
         // No parameter is NULL. The values are 0 and "two".
         String values = count + "00" + types + "00000000 03 74776f";
-        seen.add("execute " + client.ask(CommandCode.STMT_EXECUTE, statement(id, "00 01000000" + values)));
-        seen.add("again "
-                + client.ask(
-                        CommandCode.STMT_EXECUTE, statement(id, "00 01000000" + count + "00 00 01000000 03 74776f")));
-        seen.add("cursor " + client.ask(CommandCode.STMT_EXECUTE, statement(id, "01 01000000" + values)));
-        seen.add("fetch " + client.ask(CommandCode.STMT_FETCH, statement(id, "01000000")));
-        seen.add("rest " + client.ask(CommandCode.STMT_FETCH, statement(id, "05000000")));
-        client.tell(CommandCode.STMT_SEND_LONG_DATA, statement(id, "0100 7477"));
-        client.tell(CommandCode.STMT_SEND_LONG_DATA, statement(id, "0100 6f"));
-        seen.add("long data "
-                + client.ask(
-                        CommandCode.STMT_EXECUTE, statement(id, "00 01000000" + count + "00" + types + "00000000")));
-        seen.add("reset " + client.ask(CommandCode.STMT_RESET, statement(id, "")));
-        client.tell(CommandCode.STMT_CLOSE, statement(id, ""));
-        List<Received> call = client.ask(CommandCode.STMT_PREPARE, "CALL p(?, ?)");
-        long procedure = statementId(call);
-        seen.add("prepare call " + withoutId(call));
-        seen.add("out parameters "
-                + client.ask(
+        transcript.add(
+                "execute " + client.request(CommandCode.STMT_EXECUTE, statementBody(id, "00 01000000" + values)));
+        transcript.add("again "
+                + client.request(
                         CommandCode.STMT_EXECUTE,
-                        statement(
+                        statementBody(id, "00 01000000" + count + "00 00 01000000 03 74776f")));
+        transcript.add("cursor " + client.request(CommandCode.STMT_EXECUTE, statementBody(id, "01 01000000" + values)));
+        transcript.add("fetch " + client.request(CommandCode.STMT_FETCH, statementBody(id, "01000000")));
+        transcript.add("rest " + client.request(CommandCode.STMT_FETCH, statementBody(id, "05000000")));
+        client.sendCommand(CommandCode.STMT_SEND_LONG_DATA, statementBody(id, "0100 7477"));
+        client.sendCommand(CommandCode.STMT_SEND_LONG_DATA, statementBody(id, "0100 6f"));
+        transcript.add("long data "
+                + client.request(
+                        CommandCode.STMT_EXECUTE,
+                        statementBody(id, "00 01000000" + count + "00" + types + "00000000")));
+        transcript.add("reset " + client.request(CommandCode.STMT_RESET, statementBody(id, "")));
+        client.sendCommand(CommandCode.STMT_CLOSE, statementBody(id, ""));
+        List<ReceivedPacket> call = client.request(CommandCode.STMT_PREPARE, "CALL p(?, ?)");
+        long procedure = statementId(call);
+        transcript.add("prepare call " + withoutId(call));
+        transcript.add("out parameters "
+                + client.request(
+                        CommandCode.STMT_EXECUTE,
+                        statementBody(
                                 procedure, "00 01000000" + count + "02 01 0300" + name + "0300" + name + "05000000")));
-        List<Received> plain = client.ask(CommandCode.STMT_PREPARE, "DO 1");
-        seen.add("nothing to bind "
-                + client.ask(CommandCode.STMT_EXECUTE, statement(statementId(plain), "00 01000000")));
-        seen.add("prepare nothing " + withoutId(plain));
-        seen.add("wrong " + client.ask(CommandCode.STMT_PREPARE, "SELECT nonsense"));
+        List<ReceivedPacket> plain = client.request(CommandCode.STMT_PREPARE, "DO 1");
+        transcript.add("nothing to bind "
+                + client.request(CommandCode.STMT_EXECUTE, statementBody(statementId(plain), "00 01000000")));
+        transcript.add("prepare nothing " + withoutId(plain));
+        transcript.add("wrong " + client.request(CommandCode.STMT_PREPARE, "SELECT nonsense"));
     }
 
     @ParameterizedTest
     @EnumSource
-    void answersAreTheEngines(Agreed agreed) throws Exception {
-        List<String> expected = known(conversation(nodes.leaderEngine.port(), agreed));
+    void responsesEqualThoseOfTheEngine(ClientProfile profile) throws Exception {
+        List<String> expected = maskUnknownFlags(runAllCommands(nodes.leaderEngine.port(), profile));
         for (TestProxy proxy : nodes.proxies()) {
-            List<String> found = known(conversation(proxy.port(), agreed));
+            List<String> actual = maskUnknownFlags(runAllCommands(proxy.port(), profile));
             for (int i = 0; i < expected.size(); i++) {
-                assertThat(found.get(i)).isEqualTo(expected.get(i));
+                assertThat(actual.get(i)).isEqualTo(expected.get(i));
             }
-            assertThat(found).hasSameSizeAs(expected);
+            assertThat(actual).hasSameSizeAs(expected);
         }
     }
 
@@ -188,65 +198,67 @@ class CommandsIT {
      * engine sends a result's flags only at the end of the result. For clients that expect this EOF, MySQL sends the
      * flags for OUT parameters in no other packet.
      */
-    private static List<String> known(List<String> conversation) {
+    private static List<String> maskUnknownFlags(List<String> conversation) {
         return conversation.stream()
-                .map(line -> EOF_BEHIND_DEFINITIONS.matcher(line).replaceAll("$1$2 status"))
+                .map(line -> EOF_AFTER_DEFINITIONS.matcher(line).replaceAll("$1$2 status"))
                 .map(line ->
                         line.startsWith("out parameters") ? EOF.matcher(line).replaceAll("$1 status") : line)
                 .toList();
     }
 
     @Test
-    void theOptionOfSeveralStatementsTiesTheSessionOnlyWhileItIsOn() throws Exception {
-        try (CommandClient client = connect(nodes.follower.port(), Agreed.OLD)) {
-            assertThat(tiedBy(client)).isEmpty();
-            client.ask(CommandCode.SET_OPTION, bytes("0000"));
-            assertThat(tiedBy(client)).isEqualTo("protocol_option");
-            client.ask(CommandCode.SET_OPTION, bytes("0100"));
-            assertThat(tiedBy(client)).isEmpty();
+    void multiStatementOptionPinsTheSessionOnlyWhileEnabled() throws Exception {
+        try (CommandClient client = connect(nodes.follower.port(), ClientProfile.OLD)) {
+            assertThat(pinReasons(client)).isEmpty();
+            client.request(CommandCode.SET_OPTION, bytes("0000"));
+            assertThat(pinReasons(client)).isEqualTo("protocol_option");
+            client.request(CommandCode.SET_OPTION, bytes("0100"));
+            assertThat(pinReasons(client)).isEmpty();
         }
     }
 
-    private static String tiedBy(CommandClient client) throws Exception {
-        for (Received row : client.query("SHOW SHAREDDB STATUS")) {
+    private static String pinReasons(CommandClient client) throws Exception {
+        for (ReceivedPacket row : client.query("SHOW SHAREDDB STATUS")) {
             String text = row.buffer().toString(StandardCharsets.ISO_8859_1);
-            int at = text.indexOf("session_tied_by");
-            if (at == 1) {
-                return text.substring(at + "session_tied_by".length() + 1);
+            int offset = text.indexOf("session_tied_by");
+            if (offset == 1) {
+                return text.substring(offset + "session_tied_by".length() + 1);
             }
         }
         throw new AssertionError("no row for it");
     }
 
     @Test
-    void commandsThatGoPastTheLogAreRefusedByName() throws Exception {
+    void commandsThatBypassTheLogAreRejectedByName() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), Agreed.DEPRECATE_EOF)) {
+            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 // The binlog commands are supported, but these packets lack a body.
                 for (int command : new int[] {0x12, 0x15, 0x1e}) {
-                    assertThat(error(client.ask(command, "")).number()).isEqualTo(1835);
+                    assertThat(error(client.request(command, "")).number()).isEqualTo(1835);
                 }
                 for (int command : new int[] {0x08, 0x0d, 0x13, 0x14, 0x20, 0x21}) {
-                    assertThat(error(client.ask(command, "")).number()).isEqualTo(1235);
+                    assertThat(error(client.request(command, "")).number()).isEqualTo(1235);
                 }
-                assertThat(error(client.ask(CommandCode.REFRESH, bytes("80"))).message())
+                assertThat(error(client.request(CommandCode.REFRESH, bytes("80")))
+                                .message())
                         .startsWith("COM_REFRESH of binlog or replica is not supported by Shared DB");
                 for (int command : new int[] {0x00, 0x05, 0x06, 0x0b, 0x0f, 0x10, 0x1d, 0x7f, 0xfd, 0xfe}) {
-                    assertThat(error(client.ask(command, "")).number()).isEqualTo(1047);
+                    assertThat(error(client.request(command, "")).number()).isEqualTo(1047);
                 }
-                assertThat(client.ask(CommandCode.PING, "").get(0).body().at(0)).isZero();
+                assertThat(client.request(CommandCode.PING, "").get(0).body().unsignedByteAt(0))
+                        .isZero();
             }
         }
     }
 
-    private static ErrPacket error(List<Received> answer) {
-        return ErrPacket.read(answer.get(answer.size() - 1).buffer());
+    private static ErrPacket error(List<ReceivedPacket> response) {
+        return ErrPacket.read(response.get(response.size() - 1).buffer());
     }
 
     @Test
-    void aChangeOfUserAsksForAMethodThatTheClientKnows() throws Exception {
+    void changeUserRequestsAMethodThatTheClientSupports() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), Agreed.DEPRECATE_EOF)) {
+            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 for (String method : List.of(CachingSha2Password.NAME, NativePassword.NAME)) {
                     assertThat(client.changeUser(45, method)).isEqualTo(method);
                 }
@@ -255,23 +267,23 @@ class CommandsIT {
     }
 
     @Test
-    void aChangeOfUserMayBringTheAnswerToTheGreeting() throws Exception {
+    void changeUserAcceptsAResponseToTheGreetingNonce() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), Agreed.DEPRECATE_EOF)) {
-                assertThat(client.changeUserWithAnswer()).isTrue();
-                assertThat(client.changeUserWithAnswer()).isTrue();
+            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
+                assertThat(client.changeUserWithAuthResponse()).isTrue();
+                assertThat(client.changeUserWithAuthResponse()).isTrue();
             }
         }
     }
 
     @Test
-    void aChangeOfUserMayChooseAnyCollation() throws Exception {
-        String chosen =
+    void changeUserAcceptsAnyCollation() throws Exception {
+        String collationSource =
                 "information_schema.collations WHERE collation_name LIKE 'utf8mb4%' AND id > 255 ORDER BY id LIMIT 1";
-        int id = Integer.parseInt(nodes.leaderEngine.value("SELECT id FROM " + chosen));
-        String name = nodes.leaderEngine.value("SELECT collation_name FROM " + chosen);
+        int id = Integer.parseInt(nodes.leaderEngine.queryValue("SELECT id FROM " + collationSource));
+        String name = nodes.leaderEngine.queryValue("SELECT collation_name FROM " + collationSource);
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), Agreed.DEPRECATE_EOF)) {
+            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
                 client.changeUser(id, NativePassword.NAME);
                 assertThat(client.query("SELECT @@collation_connection").toString())
                         .contains(ByteBufUtil.hexDump(name.getBytes(StandardCharsets.US_ASCII)));
@@ -284,11 +296,11 @@ class CommandsIT {
     @Test
     void aSessionMayKillItself() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = connect(proxy.port(), Agreed.DEPRECATE_EOF)) {
-                List<Received> interrupted = client.query("KILL QUERY CONNECTION_ID()");
+            try (CommandClient client = connect(proxy.port(), ClientProfile.DEPRECATE_EOF)) {
+                List<ReceivedPacket> interrupted = client.query("KILL QUERY CONNECTION_ID()");
                 assertThat(error(interrupted).number()).isEqualTo(1317);
                 assertThat(interrupted.get(0).sequence()).isEqualTo(1);
-                List<Received> killed = client.query("KILL CONNECTION_ID();");
+                List<ReceivedPacket> killed = client.query("KILL CONNECTION_ID();");
                 assertThat(error(killed).number()).isEqualTo(1927);
                 assertThat(killed.get(0).sequence()).isEqualTo(1);
             }
@@ -296,8 +308,8 @@ class CommandsIT {
     }
 
     @Test
-    void theEngineKnowsWhatTheClientSaysOfItself() throws Exception {
-        Capabilities capabilities = Agreed.DEPRECATE_EOF.capabilities.with(Capability.CONNECT_ATTRS);
+    void connectionAttributesReachTheEngine() throws Exception {
+        Capabilities capabilities = ClientProfile.DEPRECATE_EOF.capabilities.with(Capability.CONNECT_ATTRS);
         Map<String, String> attributes = Map.of("program_name", "the test", "shareddb_account", "nobody");
         for (TestProxy proxy : nodes.proxies()) {
             try (CommandClient client = CommandClient.connect(proxy.port(), capabilities, attributes)) {
@@ -310,7 +322,9 @@ class CommandsIT {
                         .toList()
                         .toString();
                 assertThat(rows).doesNotContain("shareddb_account");
-                if (!nodes.leaderEngine.value("SELECT @@performance_schema").equals("0")) {
+                if (!nodes.leaderEngine
+                        .queryValue("SELECT @@performance_schema")
+                        .equals("0")) {
                     assertThat(rows).contains("the test");
                 }
             }

@@ -3,7 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.node.tls.CertificateFiles;
-import io.shareddb.node.tls.ClientCertificate;
+import io.shareddb.node.tls.ServerCertificate;
 import io.shareddb.proxy.mysql.auth.ClientTls;
 import io.shareddb.testing.Tags;
 import java.nio.charset.StandardCharsets;
@@ -35,19 +35,19 @@ class CompressionIT {
     static Path directory;
 
     private static TwoNodes nodes;
-    private static ClientCertificate certificate;
+    private static ServerCertificate certificate;
 
     @BeforeAll
     static void start() throws Exception {
-        certificate = ClientCertificate.selfMade(
+        certificate = ServerCertificate.selfSigned(
                 new CertificateFiles(directory.resolve("own.crt"), directory.resolve("own.key")),
                 "node",
                 List.of("127.0.0.1"),
                 Optional.empty());
         nodes = TwoNodes.start(directory, TestProxy.config().with(ClientTls.of(certificate.context(), false)));
-        nodes.define("CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
+        nodes.executeOnBothEngines("CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
         for (ProxyEngine engine : List.of(nodes.leaderEngine, nodes.followerEngine)) {
-            engine.sequences(30_000, 200_000);
+            engine.createSequenceTables(30_000, 200_000);
         }
     }
 
@@ -65,7 +65,7 @@ class CompressionIT {
                 "jdbc:mysql://127.0.0.1:" + proxy.port() + "/test?useCompression=true&" + options, account);
     }
 
-    private static String status(Connection connection, String name) throws SQLException {
+    private static String statusValue(Connection connection, String name) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SHOW SHAREDDB STATUS")) {
             while (rows.next()) {
@@ -79,7 +79,7 @@ class CompressionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"DISABLED", "REQUIRED"})
-    void connectorJ(String tls) throws Exception {
+    void connectorJWorksWithCompression(String tls) throws Exception {
         Path file = directory.resolve("rows.txt");
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 50_000; i++) {
@@ -95,13 +95,13 @@ class CompressionIT {
                             "sslMode=" + tls
                                     + "&useServerPrepStmts=true&allowLoadLocalInfile=true&allowMultiQueries=true");
                     Statement statement = connection.createStatement()) {
-                assertThat(status(connection, "session_compression")).isEqualTo("zlib");
+                assertThat(statusValue(connection, "session_compression")).isEqualTo("zlib");
                 statement.executeUpdate("DELETE FROM t");
                 try (PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
                     for (String value : List.of("", "x", "x".repeat(100), "x".repeat(18 << 20), large)) {
                         insert.setString(1, value);
                         insert.executeUpdate();
-                        assertThat(ProxyEngine.value(connection, "SELECT a FROM t WHERE id = LAST_INSERT_ID()"))
+                        assertThat(ProxyEngine.queryValue(connection, "SELECT a FROM t WHERE id = LAST_INSERT_ID()"))
                                 .isEqualTo(value);
                     }
                 }
@@ -123,7 +123,7 @@ class CompressionIT {
         }
     }
 
-    private static String program(TestProxy proxy, String program, String input, String... options) throws Exception {
+    private static String runClient(TestProxy proxy, String program, String input, String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 program,
                 "--no-defaults",
@@ -150,7 +150,7 @@ class CompressionIT {
             SHOW SHAREDDB STATUS;
             """.formatted("large ".repeat(3_000_000));
 
-    private static void check(String output, String algorithm) {
+    private static void assertScriptOutput(String output, String algorithm) {
         List<String> lines =
                 output.lines().filter(line -> !line.contains("[Warning]")).toList();
         assertThat(lines.subList(0, 2)).containsExactly("18000000\tlarge", "5\tshort");
@@ -160,24 +160,25 @@ class CompressionIT {
     }
 
     @Test
-    void mariadbClient() throws Exception {
+    void mariadbClientWorksWithCompression() throws Exception {
         Programs.require("mariadb", "--version");
         for (TestProxy proxy : nodes.proxies()) {
-            check(program(proxy, "mariadb", SCRIPT, "--compress"), "zlib");
-            check(program(proxy, "mariadb", SCRIPT, "--compress", "--ssl"), "zlib");
+            assertScriptOutput(runClient(proxy, "mariadb", SCRIPT, "--compress"), "zlib");
+            assertScriptOutput(runClient(proxy, "mariadb", SCRIPT, "--compress", "--ssl"), "zlib");
         }
     }
 
     @Test
     @Tag(Tags.COMPAT)
-    void mysqlClient() throws Exception {
+    void mysqlClientWorksWithZlibAndZstd() throws Exception {
         String program = System.getProperty("shareddb.mysql.client", "mysql");
         Programs.require(program, "--version");
         for (TestProxy proxy : nodes.proxies()) {
-            check(program(proxy, program, SCRIPT, "--ssl-mode=DISABLED", "--compression-algorithms=zlib"), "zlib");
-            check(program(proxy, program, SCRIPT, "--compression-algorithms=zstd"), "zstd");
-            check(
-                    program(
+            assertScriptOutput(
+                    runClient(proxy, program, SCRIPT, "--ssl-mode=DISABLED", "--compression-algorithms=zlib"), "zlib");
+            assertScriptOutput(runClient(proxy, program, SCRIPT, "--compression-algorithms=zstd"), "zstd");
+            assertScriptOutput(
+                    runClient(
                             proxy,
                             program,
                             SCRIPT,
@@ -185,13 +186,13 @@ class CompressionIT {
                             "--compression-algorithms=zstd",
                             "--zstd-compression-level=22"),
                     "zstd");
-            check(program(proxy, program, SCRIPT, "--compression-algorithms=zstd,zlib"), "zlib");
+            assertScriptOutput(runClient(proxy, program, SCRIPT, "--compression-algorithms=zstd,zlib"), "zlib");
         }
     }
 
     @Test
     @Tag(Tags.COMPAT)
-    void phpAndPerl() throws Exception {
+    void phpAndPerlWorkWithCompression() throws Exception {
         Programs.require("perl", "-MDBD::MariaDB", "-e", "1");
         Programs.require("php", "-r", "exit(class_exists('mysqli') ? 0 : 1);");
         String password =

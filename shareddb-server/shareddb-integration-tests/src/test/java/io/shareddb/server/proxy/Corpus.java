@@ -12,7 +12,7 @@ import java.util.List;
  * @param textOnly whether the statements must be sent as text, because they prepare statements themselves or cannot be
  *     prepared
  */
-record Corpus(String name, boolean textOnly, List<WireSession.Sent> statements) {
+record Corpus(String name, boolean textOnly, List<WireSession.SqlRequest> statements) {
     private static final String FOLDER = "/differential/";
     private static final List<String> FILES = List.of(
             "types",
@@ -32,23 +32,23 @@ record Corpus(String name, boolean textOnly, List<WireSession.Sent> statements) 
     }
 
     /** Returns all corpora. The generated corpus differs between text mode and prepared mode. */
-    static List<Corpus> parts(long seed, boolean prepared) throws IOException {
-        List<Corpus> parts = new ArrayList<>();
+    static List<Corpus> all(long seed, boolean prepared) throws IOException {
+        List<Corpus> corpora = new ArrayList<>();
         for (String file : FILES) {
-            parts.add(file(file));
+            corpora.add(readFile(file));
         }
         if (!prepared) {
-            parts.add(file("several"));
+            corpora.add(readFile("several"));
         }
-        parts.add(new StatementGenerator(seed + (prepared ? 1 : 0), prepared).corpus());
-        return parts;
+        corpora.add(new StatementGenerator(seed + (prepared ? 1 : 0), prepared).corpus());
+        return corpora;
     }
 
     /**
      * Reads a file of statements. Each statement ends with a semicolon, or the current {@code DELIMITER}, at the end of
      * a line. Lines that begin with two dashes are comments.
      */
-    private static Corpus file(String name) throws IOException {
+    private static Corpus readFile(String name) throws IOException {
         String text;
         try (InputStream in = Corpus.class.getResourceAsStream(FOLDER + name + ".sql")) {
             if (in == null) {
@@ -56,7 +56,7 @@ record Corpus(String name, boolean textOnly, List<WireSession.Sent> statements) 
             }
             text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
-        List<WireSession.Sent> statements = new ArrayList<>();
+        List<WireSession.SqlRequest> statements = new ArrayList<>();
         StringBuilder statement = new StringBuilder();
         String delimiter = ";";
         for (String line : text.split("\n", -1)) {
@@ -66,7 +66,7 @@ record Corpus(String name, boolean textOnly, List<WireSession.Sent> statements) 
                 statement.append(statement.isEmpty() ? "" : "\n").append(line);
                 if (line.endsWith(delimiter)) {
                     statement.setLength(statement.length() - delimiter.length());
-                    statements.add(new WireSession.Sent(statement.toString(), null));
+                    statements.add(new WireSession.SqlRequest(statement.toString(), null));
                     statement.setLength(0);
                 }
             }

@@ -3,8 +3,8 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.proxy.mysql.sql.Consistency;
-import io.shareddb.server.proxy.Comparison.Mode;
-import io.shareddb.server.proxy.Comparison.Server;
+import io.shareddb.server.proxy.ResponseComparison.Mode;
+import io.shareddb.server.proxy.ResponseComparison.Server;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
@@ -26,41 +26,41 @@ import org.slf4j.LoggerFactory;
 @Tag(Tags.RANDOM)
 class DifferentialIT {
     private static final Logger log = LoggerFactory.getLogger(DifferentialIT.class);
-    private static final int LEAST_STATEMENTS = 5_000;
-    private static final int DIFFERENCES_SHOWN = 25;
+    private static final int MIN_STATEMENTS = 5_000;
+    private static final int MAX_REPORTED_DIFFERENCES = 25;
 
     @TempDir
     static Path directory;
 
     @Test
-    void everyNodeAnswersAsItsEngine() throws Exception {
+    void everyNodeRespondsLikeItsEngine() throws Exception {
         long seed = Seed.of(20261128);
         try (ProxyEngine engine = ProxyEngine.started(directory);
                 TestProxy leader = new TestProxy();
                 TestProxy follower = new TestProxy(TestProxy.config().with(Consistency.EVENTUAL));
-                Comparison comparison = new Comparison(
+                ResponseComparison comparison = new ResponseComparison(
                         List.of(),
                         List.of(
                                 new Server("engine", engine.port()),
                                 new Server("leader", leader.port()),
                                 new Server("follower", follower.port())))) {
-            leader.cluster.engine(engine.local());
-            leader.cluster.leading(1);
-            follower.cluster.engine(engine.local());
-            follower.cluster.following(1, FakeCluster.B, leader.port());
+            leader.cluster.engine(engine.localEngine());
+            leader.cluster.becomeLeader(1);
+            follower.cluster.engine(engine.localEngine());
+            follower.cluster.becomeFollower(1, FakeCluster.B, leader.port());
             for (Mode mode : Mode.values()) {
-                for (Corpus part : Corpus.parts(seed, mode.prepares())) {
-                    comparison.run(mode, part);
+                for (Corpus corpus : Corpus.all(seed, mode.usesPreparedStatements())) {
+                    comparison.run(mode, corpus);
                 }
             }
             List<String> differences = comparison.differences();
-            int statements = comparison.statements();
+            int statements = comparison.statementCount();
             log.info("seed={} statements={} differences={}", seed, statements, differences.size());
-            assertThat(differences.stream().limit(DIFFERENCES_SHOWN).toList())
+            assertThat(differences.stream().limit(MAX_REPORTED_DIFFERENCES).toList())
                     .as("%d differences in %d statements, seed %d", differences.size(), statements, seed)
                     .isEmpty();
-            assertThat(statements).isGreaterThanOrEqualTo(LEAST_STATEMENTS);
-            assertThat(follower.proxy.metrics().counters().localStatements()).isGreaterThan(LEAST_STATEMENTS);
+            assertThat(statements).isGreaterThanOrEqualTo(MIN_STATEMENTS);
+            assertThat(follower.proxy.metrics().counters().localStatements()).isGreaterThan(MIN_STATEMENTS);
         }
     }
 }

@@ -7,7 +7,7 @@ import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.Credentials;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
-import io.shareddb.proxy.mysql.auth.Whitelist;
+import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -53,17 +53,17 @@ class EngineAccountsIT {
 
     @BeforeEach
     void start() throws Exception {
-        make("alice", "%", ALICE.password());
+        createAccount("alice", "%", ALICE.password());
         engine.execute(
                 "SET sql_log_bin = 0",
                 "GRANT SELECT, INSERT ON test.* TO alice@'%'",
                 "DELETE FROM test.t",
                 "INSERT INTO test.t (name) VALUES ('first')");
-        accounts = new EngineAccounts(user -> true, () -> Optional.of(engine.accounts()), user -> List.of());
-        ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, Whitelist.parse("127.0.0.0/8"))
+        accounts = new EngineAccounts(user -> true, () -> Optional.of(engine.accountSource()), user -> List.of());
+        ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.0/8"))
                 .withWaits(Duration.ofSeconds(2), Duration.ofMillis(200));
-        leader = TestProxy.leading(engine, config, accounts);
-        follower = TestProxy.following(leader, engine, config, accounts);
+        leader = TestProxy.startLeader(engine, config, accounts);
+        follower = TestProxy.startFollower(leader, engine, config, accounts);
     }
 
     @AfterEach
@@ -76,7 +76,7 @@ class EngineAccountsIT {
         }
     }
 
-    private static void make(String user, String host, String password) throws SQLException {
+    private static void createAccount(String user, String host, String password) throws SQLException {
         engine.execute(
                 "SET sql_log_bin = 0",
                 "CREATE USER " + user + "@'" + host + "' IDENTIFIED BY '"
@@ -84,31 +84,31 @@ class EngineAccountsIT {
                 "GRANT SELECT ON test.* TO " + user + "@'" + host + "'");
     }
 
-    private List<TestProxy> both() {
+    private List<TestProxy> proxies() {
         return List.of(leader, follower);
     }
 
     private static String currentUser(Connection connection) throws SQLException {
-        return ProxyEngine.value(connection, "SELECT CURRENT_USER()");
+        return ProxyEngine.queryValue(connection, "SELECT CURRENT_USER()");
     }
 
     /** Returns the error number and message of a failed login. */
-    private static String refusal(int port, Credentials as, String options) {
-        SQLException refused = catchThrowableOfType(
-                SQLException.class, () -> TestProxy.connect(port, as, options).close());
+    private static String loginError(int port, Credentials account, String options) {
+        SQLException refused = catchThrowableOfType(SQLException.class, () -> TestProxy.connect(port, account, options)
+                .close());
         return refused.getErrorCode() + " " + refused.getMessage();
     }
 
     @Test
-    void everyAccountWorksWithItsOwnRights() throws Exception {
-        for (TestProxy proxy : both()) {
+    void everyAccountHasItsOwnPrivileges() throws Exception {
+        for (TestProxy proxy : proxies()) {
             try (Connection connection = TestProxy.connect(proxy.port(), ALICE, "");
                     Statement statement = connection.createStatement()) {
                 assertThat(currentUser(connection)).isEqualTo("alice@%");
-                assertThat(ProxyEngine.value(connection, "SELECT name FROM t LIMIT 1"))
+                assertThat(ProxyEngine.queryValue(connection, "SELECT name FROM t LIMIT 1"))
                         .isEqualTo("first");
                 statement.executeUpdate("INSERT INTO t (name) VALUES (CURRENT_USER())");
-                assertThat(engine.value("SELECT name FROM test.t ORDER BY id DESC LIMIT 1"))
+                assertThat(engine.queryValue("SELECT name FROM test.t ORDER BY id DESC LIMIT 1"))
                         .isEqualTo("alice@%");
                 assertThat(catchThrowableOfType(SQLException.class, () -> statement.executeUpdate("DELETE FROM t"))
                                 .getErrorCode())
@@ -123,31 +123,31 @@ class EngineAccountsIT {
     }
 
     @Test
-    void refusalsAreTheEngines() throws Exception {
+    void loginErrorsEqualThoseOfTheEngine() throws Exception {
         engine.execute("SET sql_log_bin = 0", "CREATE USER bob@'%' IDENTIFIED BY 'bob''s' ACCOUNT LOCK");
-        for (TestProxy proxy : both()) {
+        for (TestProxy proxy : proxies()) {
             for (Credentials wrong : List.of(
                     new Credentials("alice", "wrong"),
                     new Credentials("alice", ""),
                     new Credentials("nobody", "wrong"),
                     new Credentials("bob", "wrong"),
                     BOB)) {
-                assertThat(refusal(proxy.port(), wrong, "")).isEqualTo(refusal(engine.port(), wrong, ""));
+                assertThat(loginError(proxy.port(), wrong, "")).isEqualTo(loginError(engine.port(), wrong, ""));
             }
         }
         assertThat(leader.proxy.metrics().counters().deniedLogins()).isEqualTo(4);
     }
 
     @Test
-    void expiredPasswordsCanBeChangedWhereTheEngineSaysNoMore() throws Exception {
-        make("bob", "%", BOB.password());
-        for (TestProxy proxy : both()) {
+    void expiredPasswordCanBeChangedOnMariaDbAndIsRejectedOnMySql() throws Exception {
+        createAccount("bob", "%", BOB.password());
+        for (TestProxy proxy : proxies()) {
             engine.execute("SET sql_log_bin = 0", "ALTER USER bob@'%' IDENTIFIED BY 'bob''s' PASSWORD EXPIRE");
             if (!engine.isMariaDb()) {
-                assertThat(refusal(proxy.port(), BOB, "")).startsWith("1862 Your password has expired.");
+                assertThat(loginError(proxy.port(), BOB, "")).startsWith("1862 Your password has expired.");
                 continue;
             }
-            assertThat(refusal(proxy.port(), BOB, "")).isEqualTo(refusal(engine.port(), BOB, ""));
+            assertThat(loginError(proxy.port(), BOB, "")).isEqualTo(loginError(engine.port(), BOB, ""));
             try (Connection connection = TestProxy.connect(proxy.port(), BOB, "&disconnectOnExpiredPasswords=false");
                     Statement statement = connection.createStatement()) {
                 assertThat(catchThrowableOfType(SQLException.class, () -> currentUser(connection))
@@ -162,19 +162,19 @@ class EngineAccountsIT {
     }
 
     @Test
-    void changesOfAnAccountCountAtOnce() throws Exception {
-        for (TestProxy proxy : both()) {
+    void accountChangesApplyImmediately() throws Exception {
+        for (TestProxy proxy : proxies()) {
             TestProxy.connect(proxy.port(), ALICE, "").close();
             engine.execute("SET sql_log_bin = 0", "ALTER USER alice@'%' IDENTIFIED BY 'new'");
-            assertThat(refusal(proxy.port(), ALICE, "")).startsWith("1045 ");
+            assertThat(loginError(proxy.port(), ALICE, "")).startsWith("1045 ");
             TestProxy.connect(proxy.port(), new Credentials("alice", "new"), "").close();
             engine.execute("SET sql_log_bin = 0", "ALTER USER alice@'%' IDENTIFIED BY 'it''s \\\\ àlice'");
         }
     }
 
     @Test
-    void sessionsOutliveWhatTheEngineHasForgotten() throws Exception {
-        for (TestProxy proxy : both()) {
+    void sessionsSurviveAFlushOfThePasswordCache() throws Exception {
+        for (TestProxy proxy : proxies()) {
             try (Connection connection = TestProxy.connect(proxy.port(), ALICE, "")) {
                 engine.execute("FLUSH PRIVILEGES"); // Also clears the password cache.
                 connection.unwrap(JdbcConnection.class).resetServerState();
@@ -185,8 +185,8 @@ class EngineAccountsIT {
 
     @Test
     void changingTheUserWorksForAllAccounts() throws Exception {
-        make("bob", "%", BOB.password());
-        for (TestProxy proxy : both()) {
+        createAccount("bob", "%", BOB.password());
+        for (TestProxy proxy : proxies()) {
             try (Connection connection = TestProxy.connect(proxy.port(), ALICE, "")) {
                 JdbcConnection jdbc = connection.unwrap(JdbcConnection.class);
                 jdbc.changeUser("bob", BOB.password());
@@ -201,43 +201,44 @@ class EngineAccountsIT {
     }
 
     @Test
-    void theEngineChoosesByTheClientsAddressWhereItBelievesIt() throws Exception {
-        make("alice", "127.0.0.%", "block");
-        make("alice", "127.0.0.2", "two");
-        make("alice", "localhost", "local");
-        for (TestProxy proxy : both()) {
-            Credentials two = new Credentials("alice", "two");
-            Credentials block = new Credentials("alice", "block");
-            Credentials local = new Credentials("alice", "local");
+    void accountIsChosenByClientAddressWhereTheEngineSupportsIt() throws Exception {
+        createAccount("alice", "127.0.0.%", "block");
+        createAccount("alice", "127.0.0.2", "two");
+        createAccount("alice", "localhost", "local");
+        for (TestProxy proxy : proxies()) {
+            Credentials exactHostAccount = new Credentials("alice", "two");
+            Credentials subnetAccount = new Credentials("alice", "block");
+            Credentials localhostAccount = new Credentials("alice", "local");
             String from2 = "&localSocketAddress=127.0.0.2";
             String from3 = "&localSocketAddress=127.0.0.3";
-            assertThat(refusal(proxy.port(), ALICE, from2)).startsWith("1045 ");
-            try (Connection connection = TestProxy.connect(proxy.port(), block, from3)) {
+            assertThat(loginError(proxy.port(), ALICE, from2)).startsWith("1045 ");
+            try (Connection connection = TestProxy.connect(proxy.port(), subnetAccount, from3)) {
                 assertThat(currentUser(connection)).isEqualTo("alice@127.0.0.%");
             }
-            try (Connection connection = TestProxy.connect(proxy.port(), local, "")) {
+            try (Connection connection = TestProxy.connect(proxy.port(), localhostAccount, "")) {
                 assertThat(currentUser(connection)).isEqualTo("alice@localhost");
                 connection.setAutoCommit(false);
                 assertThat(currentUser(connection)).isEqualTo("alice@localhost");
                 connection.commit();
             }
             if (engine.isMariaDb()) {
-                try (Connection connection = TestProxy.connect(proxy.port(), two, from2)) {
+                try (Connection connection = TestProxy.connect(proxy.port(), exactHostAccount, from2)) {
                     assertThat(currentUser(connection)).isEqualTo("alice@127.0.0.2");
-                    assertThat(ProxyEngine.value(connection, "SELECT USER()")).isEqualTo("alice@127.0.0.2");
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT USER()"))
+                            .isEqualTo("alice@127.0.0.2");
                 }
             } else {
-                assertThat(refusal(proxy.port(), two, from2))
+                assertThat(loginError(proxy.port(), exactHostAccount, from2))
                         .startsWith("1045 Access denied: alice@127.0.0.2 cannot be used through Shared DB");
             }
         }
     }
 
     @Test
-    void methodsThatCannotBeCheckedAreNamed() throws Exception {
+    void unsupportedAuthenticationPluginIsNamedInTheError() throws Exception {
         String method = engine.isMariaDb() ? "unix_socket" : "sha256_password";
         engine.execute("SET sql_log_bin = 0", "CREATE USER bob@'%' IDENTIFIED WITH " + method);
-        assertThat(refusal(leader.port(), BOB, ""))
+        assertThat(loginError(leader.port(), BOB, ""))
                 .startsWith("1045 Access denied for user 'bob'@'127.0.0.1': its authentication plugin " + method);
     }
 
@@ -254,8 +255,8 @@ class EngineAccountsIT {
     }
 
     @Test
-    void theOperatorsAccountIsNobodys() {
+    void clientsCannotLogInAsTheOperator() {
         Credentials operator = new Credentials("shareddb_operator", "");
-        assertThat(refusal(leader.port(), operator, "")).startsWith("1045 ");
+        assertThat(loginError(leader.port(), operator, "")).startsWith("1045 ");
     }
 }

@@ -4,7 +4,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.CommittedHistory;
@@ -36,20 +36,20 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     static final NodeId A = new NodeId("a");
     static final NodeId B = new NodeId("b");
 
-    private static final AtomicInteger NUMBERS = new AtomicInteger();
+    private static final AtomicInteger NEXT_NODE_NUMBER = new AtomicInteger();
 
-    private final int number = NUMBERS.getAndIncrement() % (1 << NodeNumber.BITS);
+    private final int number = NEXT_NODE_NUMBER.getAndIncrement() % (1 << NodeNumber.BITS);
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
-    private final Map<String, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Boolean>> pendingCommits = new ConcurrentHashMap<>();
     private volatile RoleView view = view(NodeState.STARTING, 0, Optional.empty(), false, false);
     private volatile Optional<InetSocketAddress> leader = Optional.empty();
     private volatile List<InetSocketAddress> others = List.of();
     private volatile Optional<LocalEngine> engine = Optional.empty();
-    private final Set<String> lost = ConcurrentHashMap.newKeySet();
+    private final Set<String> unconfirmedGtids = ConcurrentHashMap.newKeySet();
     final FakeHistory history = new FakeHistory();
     private volatile boolean gateOpen = true;
     private volatile Supplier<Optional<String>> refusal = Optional::empty;
-    private volatile Optional<Duration> withoutLeader = Optional.empty();
+    private volatile Optional<Duration> leaderlessTime = Optional.empty();
 
     private static RoleView view(
             NodeState state, long epoch, Optional<NodeId> leader, boolean writable, boolean readable) {
@@ -60,31 +60,31 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         engine = Optional.of(local);
     }
 
-    void noEngine() {
+    void removeEngine() {
         engine = Optional.empty();
     }
 
-    void leading(long epoch) {
+    void becomeLeader(long epoch) {
         leader = Optional.empty();
-        change(view(NodeState.LEADING, epoch, Optional.of(A), true, true));
+        publish(view(NodeState.LEADING, epoch, Optional.of(A), true, true));
     }
 
-    void following(long epoch, NodeId id, int port) {
+    void becomeFollower(long epoch, NodeId id, int port) {
         leader = Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        change(view(NodeState.FOLLOWING, epoch, Optional.of(id), false, true));
+        publish(view(NodeState.FOLLOWING, epoch, Optional.of(id), false, true));
     }
 
-    void leaderless(boolean readable) {
+    void loseLeader(boolean readable) {
         leader = Optional.empty();
-        change(view(NodeState.FOLLOWING, view.epoch(), Optional.empty(), false, readable));
+        publish(view(NodeState.FOLLOWING, view.epoch(), Optional.empty(), false, readable));
     }
 
-    private void change(RoleView next) {
+    private void publish(RoleView next) {
         view = next;
         listeners.forEach(listener -> listener.accept(next));
     }
 
-    /** Makes further commits wait until {@link #settle} is called. */
+    /** Makes further commits wait until {@link #completeCommits} is called. */
     void closeGate() {
         gateOpen = false;
     }
@@ -94,17 +94,17 @@ final class FakeCluster implements ClusterAccess, CommitGate {
      *
      * @param committed true to confirm the waiting commits, false to report that their epoch ended
      */
-    void settle(boolean committed) {
+    void completeCommits(boolean committed) {
         if (!committed) {
-            lost.addAll(waiting.keySet());
+            unconfirmedGtids.addAll(pendingCommits.keySet());
         }
         gateOpen = true;
-        waiting.values().forEach(future -> future.complete(committed));
-        waiting.clear();
+        pendingCommits.values().forEach(future -> future.complete(committed));
+        pendingCommits.clear();
     }
 
     int waitingCommits() {
-        return waiting.size();
+        return pendingCommits.size();
     }
 
     @Override
@@ -113,7 +113,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     }
 
     @Override
-    public Optional<String> writesRefused() {
+    public Optional<String> writeRefusalReason() {
         return refusal.get();
     }
 
@@ -122,20 +122,20 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         refusal = () -> reason;
     }
 
-    /** Reports {@code reason} to the next caller of {@link #writesRefused} only. */
+    /** Reports {@code reason} to the next caller of {@link #writeRefusalReason} only. */
     void refuseWritesOnce(String reason) {
         AtomicReference<Optional<String>> next = new AtomicReference<>(Optional.of(reason));
         refusal = () -> Objects.requireNonNull(next.getAndSet(Optional.empty()));
     }
 
     @Override
-    public Optional<Duration> refusesReads() {
-        return withoutLeader;
+    public Optional<Duration> readRefusalDuration() {
+        return leaderlessTime;
     }
 
     /** Refuses reads because there has been no leader for the given time, or accepts them again if it is empty. */
-    void refuseReads(Optional<Duration> withoutLeaderFor) {
-        withoutLeader = withoutLeaderFor;
+    void refuseReads(Optional<Duration> duration) {
+        leaderlessTime = duration;
     }
 
     @Override
@@ -160,7 +160,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     }
 
     /** Sets the ports of the other nodes' proxies. */
-    void others(int... ports) {
+    void setPeerPorts(int... ports) {
         others = IntStream.of(ports)
                 .mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .toList();
@@ -172,15 +172,15 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     }
 
     @Override
-    public boolean isCommitted(Gtid gtid) {
-        return gateOpen && !lost.contains(gtid.text());
+    public boolean isCommitted(TransactionId gtid) {
+        return gateOpen && !unconfirmedGtids.contains(gtid.text());
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(Gtid gtid) {
+    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
         return gateOpen
                 ? CompletableFuture.completedFuture(true)
-                : waiting.computeIfAbsent(gtid.text(), text -> new CompletableFuture<>());
+                : pendingCommits.computeIfAbsent(gtid.text(), text -> new CompletableFuture<>());
     }
 
     @Override
@@ -188,9 +188,9 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         return view.epoch();
     }
 
-    /** Reports the commits that {@link #settle} did not confirm as present in the log. */
-    void found() {
-        lost.clear();
+    /** Reports the commits that {@link #completeCommits} did not confirm as present in the log. */
+    void confirmLostCommits() {
+        unconfirmedGtids.clear();
     }
 
     @Override
@@ -203,11 +203,11 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         volatile long seq;
         volatile long accountsSeq;
         volatile String position = "";
-        volatile boolean majority = true;
-        private final AtomicInteger barriers = new AtomicInteger();
+        volatile boolean hasQuorum = true;
+        private final AtomicInteger readBarrierCount = new AtomicInteger();
 
-        int barriers() {
-            return barriers.get();
+        int readBarrierCount() {
+            return readBarrierCount.get();
         }
 
         @Override
@@ -225,12 +225,12 @@ final class FakeCluster implements ClusterAccess, CommitGate {
                 }
 
                 @Override
-                public boolean contains(Gtid gtid) {
+                public boolean contains(TransactionId gtid) {
                     throw new UnsupportedOperationException();
                 }
 
                 @Override
-                public EnginePosition plus(Gtid gtid) {
+                public EnginePosition plus(TransactionId gtid) {
                     throw new UnsupportedOperationException();
                 }
             };
@@ -252,14 +252,14 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         }
 
         @Override
-        public CompletionStage<Void> whenSeq(long wanted) {
-            return seq >= wanted ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
+        public CompletionStage<Void> whenCommitted(long targetSeq) {
+            return seq >= targetSeq ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
         }
 
         @Override
-        public CompletionStage<Long> readBarrier() {
-            barriers.incrementAndGet();
-            return majority
+        public CompletionStage<Long> readIndex() {
+            readBarrierCount.incrementAndGet();
+            return hasQuorum
                     ? CompletableFuture.completedFuture(seq)
                     : CompletableFuture.failedFuture(new IllegalStateException("no majority"));
         }

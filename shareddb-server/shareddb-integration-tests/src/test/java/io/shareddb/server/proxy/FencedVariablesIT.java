@@ -18,7 +18,7 @@ class FencedVariablesIT {
     static Path directory;
 
     @Test
-    void sessionMayNameTheValueThatTheyHaveAndIsClosedAfterAnother() throws Exception {
+    void settingTheCurrentValueIsAllowedButChangingItClosesTheSession() throws Exception {
         List<String> allowed = new ArrayList<>(List.of(
                 "SET sql_log_bin=1",
                 "SET sql_log_bin=ON, binlog_format=ROW",
@@ -29,15 +29,15 @@ class FencedVariablesIT {
             allowed.addAll(List.of("SET gtid_next=AUTOMATIC", "SET @@session.session_track_gtids=OWN_GTID"));
         }
         try (ProxyEngine engine = ProxyEngine.started(directory);
-                TestProxy leader = TestProxy.leading(engine);
-                TestProxy follower = TestProxy.following(leader, engine)) {
+                TestProxy leader = TestProxy.startLeader(engine);
+                TestProxy follower = TestProxy.startFollower(leader, engine)) {
             for (TestProxy proxy : List.of(leader, follower)) {
                 try (Connection client = proxy.connect();
                         Statement statement = client.createStatement()) {
-                    String session = ProxyEngine.value(client, "SELECT CONNECTION_ID()");
+                    String session = ProxyEngine.queryValue(client, "SELECT CONNECTION_ID()");
                     for (String sql : allowed) {
                         statement.execute(sql);
-                        assertThat(ProxyEngine.value(client, "SELECT CONNECTION_ID()"))
+                        assertThat(ProxyEngine.queryValue(client, "SELECT CONNECTION_ID()"))
                                 .as(sql)
                                 .isEqualTo(session);
                     }

@@ -86,30 +86,30 @@ class FollowerProxyIT {
                     "DROP TABLE IF EXISTS test.t",
                     "CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
         }
-        leader = TestProxy.leading(leaderEngine);
-        follower = TestProxy.following(leader, followerEngine);
+        leader = TestProxy.startLeader(leaderEngine);
+        follower = TestProxy.startFollower(leader, followerEngine);
     }
 
     @AfterEach
     void stopProxies() throws Exception {
         follower.close();
         leader.close();
-        TestProxy.eventually(() -> leaderEngine.clients() == 0 && followerEngine.clients() == 0);
+        TestProxy.eventually(() -> leaderEngine.clientCount() == 0 && followerEngine.clientCount() == 0);
     }
 
-    private static String where(Connection connection) throws SQLException {
-        return ProxyEngine.value(connection, "SELECT name FROM where_am_i");
+    private static String servingEngine(Connection connection) throws SQLException {
+        return ProxyEngine.queryValue(connection, "SELECT name FROM where_am_i");
     }
 
     @Test
-    void readsAreLocalAndWritesAreTheLeaders() throws Exception {
+    void readsAreLocalAndWritesGoToTheLeader() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            assertThat(where(connection)).isEqualTo("follower");
-            assertThat(leaderEngine.clients()).isZero();
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            assertThat(leaderEngine.clientCount()).isZero();
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-            assertThat(leaderEngine.value("SELECT a FROM test.t")).isEqualTo("x");
-            assertThat(followerEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+            assertThat(leaderEngine.queryValue("SELECT a FROM test.t")).isEqualTo("x");
+            assertThat(followerEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
         }
         assertThat(leader.proxy.metrics().counters().leaderStatements()).isPositive();
     }
@@ -119,57 +119,57 @@ class FollowerProxyIT {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-            assertThat(where(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
             assertThat(follower.proxy.metrics().counters().ownWriteTimeouts()).isEqualTo(1);
             // Simulates replication: the local engine catches up with the session's last write.
-            followerEngine.pretendToFollow(leaderEngine);
-            assertThat(where(connection)).isEqualTo("follower");
+            followerEngine.simulateCatchUp(leaderEngine);
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             long waits = follower.proxy.metrics().counters().ownWriteWaits();
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             assertThat(follower.proxy.metrics().counters().ownWriteWaits()).isEqualTo(waits);
         } finally {
-            followerEngine.forgetHistory();
+            followerEngine.resetAppliedPosition();
         }
     }
 
     @Test
-    void transactionsAndSessionStateTieTheSessionToTheLeader() throws Exception {
+    void transactionsAndSessionStatePinTheSessionToTheLeader() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
-            assertThat(where(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
             connection.commit();
             connection.setAutoCommit(true);
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             statement.execute("BEGIN");
-            assertThat(where(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
             statement.execute("ROLLBACK");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             statement.execute("SET @a = 1");
-            assertThat(where(connection)).isEqualTo("leader");
-            assertThat(ProxyEngine.value(connection, "SELECT @a")).isEqualTo("1");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @a")).isEqualTo("1");
         }
     }
 
     @Test
-    void settingsAndTheDatabaseAreTheSameOnBothSides() throws Exception {
+    void variablesAndDatabaseAreTheSameOnBothBackends() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET time_zone = '+03:00'");
             statement.execute("USE other");
-            assertThat(where(connection)).isEqualTo("other follower");
-            assertThat(ProxyEngine.value(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
+            assertThat(servingEngine(connection)).isEqualTo("other follower");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
             statement.execute("BEGIN");
-            assertThat(where(connection)).isEqualTo("other leader");
-            assertThat(ProxyEngine.value(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
+            assertThat(servingEngine(connection)).isEqualTo("other leader");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
             statement.execute("USE test");
             statement.execute("COMMIT");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
     @Test
-    void settingsThatAreMadeInPartsAddUp() throws Exception {
+    void incrementalVariableChangesAccumulate() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET SESSION optimizer_switch = 'derived_merge=off'");
@@ -178,41 +178,41 @@ class FollowerProxyIT {
             statement.execute("SET sql_mode = CONCAT(@@sql_mode, ',PIPES_AS_CONCAT')");
             String settings = "SELECT CONCAT(@@optimizer_switch LIKE '%derived_merge=off%',"
                     + " @@optimizer_switch LIKE '%mrr=off%', @@sql_mode, @@character_set_connection)";
-            String here = ProxyEngine.value(connection, settings);
-            assertThat(here).startsWith("11").contains("ANSI_QUOTES").contains("PIPES_AS_CONCAT");
+            String localSettings = ProxyEngine.queryValue(connection, settings);
+            assertThat(localSettings).startsWith("11").contains("ANSI_QUOTES").contains("PIPES_AS_CONCAT");
             statement.execute("BEGIN");
-            assertThat(where(connection)).isEqualTo("leader");
-            assertThat(ProxyEngine.value(connection, settings)).isEqualTo(here);
+            assertThat(servingEngine(connection)).isEqualTo("leader");
+            assertThat(ProxyEngine.queryValue(connection, settings)).isEqualTo(localSettings);
             statement.execute("COMMIT");
         }
     }
 
     @Test
-    void settingsOfOneStatementEndWithIt() throws Exception {
+    void statementScopedVariablesDoNotPersist() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            String mode = ProxyEngine.value(connection, "SELECT @@sql_mode");
-            String with = leaderEngine.isMariaDb()
+            String mode = ProxyEngine.queryValue(connection, "SELECT @@sql_mode");
+            String sqlWithSetting = leaderEngine.isMariaDb()
                     ? "SET STATEMENT sql_mode = 'ANSI_QUOTES' FOR SELECT name FROM where_am_i"
                     : "SELECT /*+ SET_VAR(sql_mode = 'ANSI_QUOTES') */ name FROM where_am_i";
-            assertThat(statement.execute(with)).isTrue();
+            assertThat(statement.execute(sqlWithSetting)).isTrue();
             assertThat(statement.getResultSet().next()).isTrue();
             assertThat(statement.getResultSet().getString(1)).isEqualTo("follower");
             statement.execute("BEGIN");
-            assertThat(ProxyEngine.value(connection, "SELECT @@sql_mode")).isEqualTo(mode);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@sql_mode")).isEqualTo(mode);
             statement.execute("COMMIT");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
     @Test
-    void aSessionStaysWhereItsTemporaryTablesAndLocksAre() throws Exception {
+    void temporaryTablesAndLocksPinTheSession() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TEMPORARY TABLE before_it (a INT)");
             statement.execute("ALTER TABLE before_it RENAME TO after_it");
             statement.execute("DROP TEMPORARY TABLE IF EXISTS before_it");
-            assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM after_it"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM after_it"))
                     .isEqualTo("0");
         }
         try (Connection connection = follower.connect();
@@ -220,29 +220,29 @@ class FollowerProxyIT {
             statement.execute("CREATE TEMPORARY TABLE other_case (a INT)");
             statement.execute("CREATE TEMPORARY TABLE Other_Case (a INT)");
             statement.execute("DROP TEMPORARY TABLE Other_Case");
-            assertThat(where(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
             statement.execute("DROP TEMPORARY TABLE other_case");
-            assertThat(where(connection)).isEqualTo("follower");
-            ProxyEngine.value(connection, "SELECT GET_LOCK('twice', 0) + GET_LOCK('twice', 0)");
-            ProxyEngine.value(connection, "SELECT RELEASE_LOCK('twice')");
-            assertThat(where(connection)).isEqualTo("leader");
-            ProxyEngine.value(connection, "SELECT RELEASE_LOCK('twice')");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            ProxyEngine.queryValue(connection, "SELECT GET_LOCK('twice', 0) + GET_LOCK('twice', 0)");
+            ProxyEngine.queryValue(connection, "SELECT RELEASE_LOCK('twice')");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
+            ProxyEngine.queryValue(connection, "SELECT RELEASE_LOCK('twice')");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
     @Test
-    void settingsForTheNextTransactionAreGoneAfterIt() throws Exception {
+    void nextTransactionSettingsPinTheSessionForOneTransaction() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
-            assertThat(where(connection)).isEqualTo("leader");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
     @Test
-    void aDatabaseThatTheLeaderDoesNotHaveIsAnErrorAndNoneIsWrittenToInstead() throws Exception {
+    void writeFailsIfTheLeaderLacksTheCurrentDatabase() throws Exception {
         followerEngine.execute(
                 // The database is dropped on the leader, but not yet on the follower.
                 "SET sql_log_bin = 0", "CREATE DATABASE gone");
@@ -256,14 +256,15 @@ class FollowerProxyIT {
                         .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                                 .isEqualTo(1049));
             }
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("gone");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("gone");
             statement.execute("USE test");
             assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('y')"))
                     .isEqualTo(1);
         } finally {
             followerEngine.execute("SET sql_log_bin = 0", "DROP DATABASE gone");
         }
-        assertThat(leaderEngine.value("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("y");
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
+                .isEqualTo("y");
     }
 
     @Test
@@ -284,13 +285,13 @@ class FollowerProxyIT {
                     statement.execute("COMMIT");
                     statement.execute("USE `" + name + "`");
                     statement.execute("SET NAMES " + encoding);
-                    assertThat(where(connection)).as(encoding).isEqualTo("base follower");
+                    assertThat(servingEngine(connection)).as(encoding).isEqualTo("base follower");
                     statement.execute("BEGIN");
-                    assertThat(where(connection)).as(encoding).isEqualTo("base leader");
+                    assertThat(servingEngine(connection)).as(encoding).isEqualTo("base leader");
                     statement.execute("COMMIT");
-                    follower.cluster.following(2, FakeCluster.A, leader.port());
+                    follower.cluster.becomeFollower(2, FakeCluster.A, leader.port());
                     statement.execute("BEGIN");
-                    assertThat(where(connection)).as(encoding).isEqualTo("base leader");
+                    assertThat(servingEngine(connection)).as(encoding).isEqualTo("base leader");
                     statement.execute("COMMIT");
                 }
             }
@@ -302,7 +303,7 @@ class FollowerProxyIT {
     }
 
     @Test
-    void aSessionWithVeryManySettingsHasThemAllAtTheLeader() throws Exception {
+    void manySessionVariablesAreAllReplayedOnTheLeader() throws Exception {
         String[] variables = {
             "lock_wait_timeout",
             "max_sort_length",
@@ -332,34 +333,34 @@ class FollowerProxyIT {
             statement.execute("SET max_seeks_for_key = 77");
             statement.execute("USE other");
             statement.execute("BEGIN");
-            assertThat(ProxyEngine.value(connection, "SELECT @@max_seeks_for_key"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@max_seeks_for_key"))
                     .isEqualTo("77");
-            assertThat(where(connection)).isEqualTo("other leader");
+            assertThat(servingEngine(connection)).isEqualTo("other leader");
             statement.execute("COMMIT");
         }
     }
 
     @Test
-    void aReadThatTakesLongIsFinishedByAFormerLeader() throws Exception {
+    void formerLeaderCompletesASlowRead() throws Exception {
         try (Connection connection = follower.connect()) {
             CompletableFuture<String> slow = CompletableFuture.supplyAsync(() -> {
                 try {
-                    return ProxyEngine.value(connection, "SELECT SLEEP(3) + 0 FROM where_am_i FOR UPDATE");
+                    return ProxyEngine.queryValue(connection, "SELECT SLEEP(3) + 0 FROM where_am_i FOR UPDATE");
                 } catch (SQLException e) {
                     return e.getMessage();
                 }
             });
             assertThatThrownBy(() -> slow.get(2500, TimeUnit.MILLISECONDS)) // Longer than the wait for a leader.
                     .isInstanceOf(TimeoutException.class);
-            follower.cluster.leaderless(true);
+            follower.cluster.loseLeader(true);
             assertThatThrownBy(() -> slow.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            follower.cluster.following(2, FakeCluster.A, leader.port());
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader.port());
             assertThat(slow.get(10, TimeUnit.SECONDS)).isEqualTo("0");
         }
     }
 
     @Test
-    void aWriteThatLooksLikeAReadGoesToTheLeaderAfterAll() throws Exception {
+    void writeThatLooksLikeAReadIsReroutedToTheLeader() throws Exception {
         for (ProxyEngine engine : new ProxyEngine[] {leaderEngine, followerEngine}) {
             engine.execute(
                     "SET sql_log_bin = 0",
@@ -368,27 +369,29 @@ class FollowerProxyIT {
                     "CREATE OR REPLACE VIEW test.writing AS SELECT test.md5x() AS a");
         }
         try (Connection connection = follower.connect()) {
-            assertThat(ProxyEngine.value(connection, "SELECT a FROM writing")).isEqualTo("1");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT a FROM writing"))
+                    .isEqualTo("1");
             assertThat(follower.proxy.metrics().counters().rerouted()).isEqualTo(1);
         }
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
-        assertThat(followerEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
+        assertThat(followerEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
     }
 
     @Test
-    void whatFollowsAWriteAsksWhereItRan() throws Exception {
+    void lastInsertIdAndWarningsComeFromTheBackendThatWrote() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t (id) VALUES (41)");
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-            assertThat(ProxyEngine.value(connection, "SELECT LAST_INSERT_ID()")).isEqualTo("42");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT LAST_INSERT_ID()"))
+                    .isEqualTo("42");
             statement.execute("INSERT IGNORE INTO t (id) VALUES (42)");
-            assertThat(ProxyEngine.value(connection, "SHOW WARNINGS")).isEqualTo("Warning");
+            assertThat(ProxyEngine.queryValue(connection, "SHOW WARNINGS")).isEqualTo("Warning");
         }
     }
 
     @Test
-    void preparedStatementsFilesAndLargePackets() throws Exception {
+    void preparedStatementsLocalFilesAndLargePacketsAreForwarded() throws Exception {
         Path file = directory.resolve("rows.txt");
         Files.writeString(file, "1\tx\n2\ty\n");
         try (Connection connection =
@@ -400,19 +403,19 @@ class FollowerProxyIT {
             try (var insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
                 insert.setString(1, large);
                 assertThat(insert.executeUpdate()).isEqualTo(1);
-                assertThat(where(connection)).isEqualTo("leader");
+                assertThat(servingEngine(connection)).isEqualTo("leader");
             }
-            assertThat(ProxyEngine.value(connection, "SELECT LENGTH(MAX(a)) FROM t FOR UPDATE"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT LENGTH(MAX(a)) FROM t FOR UPDATE"))
                     .isEqualTo("1");
             assertThat(statement.execute("INSERT INTO t (a) VALUES ('m'); SELECT COUNT(*) FROM t"))
                     .isFalse();
             assertThat(statement.getMoreResults()).isTrue();
         }
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("4");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("4");
     }
 
     @Test
-    void killReachesAStatementAtTheLeaderAndALocalOne() throws Exception {
+    void killInterruptsForwardedAndLocalStatements() throws Exception {
         for (String sleep : new String[] {"SELECT SLEEP(60) + 0", "SELECT SLEEP(60) + 0 FROM where_am_i FOR UPDATE"}) {
             try (Connection victim = follower.connect();
                     Connection killer = follower.connect();
@@ -422,89 +425,92 @@ class FollowerProxyIT {
                         .getThreadId();
                 CompletableFuture<String> sleeping = CompletableFuture.supplyAsync(() -> {
                     try {
-                        return ProxyEngine.value(victim, sleep);
+                        return ProxyEngine.queryValue(victim, sleep);
                     } catch (SQLException e) {
                         return e.getMessage();
                     }
                 });
-                ProxyEngine executing = sleep.contains("FOR UPDATE") ? leaderEngine : followerEngine;
-                TestProxy.eventually(() -> executing
-                        .value(
+                ProxyEngine executingEngine = sleep.contains("FOR UPDATE") ? leaderEngine : followerEngine;
+                TestProxy.eventually(() -> executingEngine
+                        .queryValue(
                                 "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP(60)%'")
                         .equals("1"));
                 statement.execute("KILL QUERY " + id);
                 assertThat(sleeping.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
                 statement.execute("KILL " + id);
-                assertThatThrownBy(() -> ProxyEngine.value(victim, "SELECT 3")).isInstanceOf(SQLException.class);
+                assertThatThrownBy(() -> ProxyEngine.queryValue(victim, "SELECT 3"))
+                        .isInstanceOf(SQLException.class);
             }
         }
     }
 
     @Test
-    void readsGoOnWithoutALeaderAndWritesGetAnError() throws Exception {
+    void readsSucceedAndWritesFailWithoutALeader() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            follower.cluster.leaderless(true);
-            assertThat(where(connection)).isEqualTo("follower");
+            follower.cluster.loseLeader(true);
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                     .hasMessageContaining("no leader");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
     @Test
-    void readsThatNobodyCanAnswerGetAnErrorThatSaysSo() throws Exception {
+    void readsFailWithoutALeaderOrAReadableEngine() throws Exception {
         try (Connection connection = follower.connect()) {
-            follower.cluster.leaderless(false);
-            assertThatThrownBy(() -> where(connection))
+            follower.cluster.loseLeader(false);
+            assertThatThrownBy(() -> servingEngine(connection))
                     .hasMessageContaining("no leader, and this node's engine cannot answer reads");
         }
     }
 
     @Test
-    void readsThatDidNotAskForStaleDataAreRefusedWhereThereHasBeenNoLeaderForLong() throws Exception {
+    void onlyEventualReadsSucceedAfterALongTimeWithoutALeader() throws Exception {
         String eventual = "SELECT /* shareddb: consistency=eventual */ name FROM where_am_i";
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            follower.cluster.leaderless(true);
+            follower.cluster.loseLeader(true);
             follower.cluster.refuseReads(Optional.of(Duration.ofSeconds(12)));
-            assertThatThrownBy(() -> where(connection)).isInstanceOfSatisfying(SQLException.class, e -> {
+            assertThatThrownBy(() -> servingEngine(connection)).isInstanceOfSatisfying(SQLException.class, e -> {
                 assertThat(e.getErrorCode()).isEqualTo(1290);
                 assertThat(e.getMessage()).contains("no leader for 12 s", "nothing was executed");
             });
-            assertThat(ProxyEngine.value(connection, eventual)).isEqualTo("follower");
+            assertThat(ProxyEngine.queryValue(connection, eventual)).isEqualTo("follower");
             statement.execute("SET @@shareddb_consistency = 'eventual'");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             statement.execute("SET @@shareddb_consistency = DEFAULT");
             follower.cluster.refuseReads(Optional.empty());
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
     @Test
-    void theLossOfTheLeaderIsReportedForWhatItIs() throws Exception {
+    void leaderLossFailsOpenTransactionsButNotIdleSessions() throws Exception {
         try (Connection idle = follower.connect();
                 Connection busy = follower.connect();
-                Statement inIdle = idle.createStatement();
-                Statement inBusy = busy.createStatement()) {
-            inIdle.executeUpdate("INSERT INTO t (a) VALUES ('idle')");
+                Statement idleStatement = idle.createStatement();
+                Statement busyStatement = busy.createStatement()) {
+            idleStatement.executeUpdate("INSERT INTO t (a) VALUES ('idle')");
             busy.setAutoCommit(false);
-            inBusy.executeUpdate("INSERT INTO t (a) VALUES ('busy')");
+            busyStatement.executeUpdate("INSERT INTO t (a) VALUES ('busy')");
             leader.proxy.close();
             assertThatThrownBy(busy::commit).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
                     .isEqualTo("40001"));
             // The follower becomes the leader.
-            follower.cluster.leading(2);
-            inIdle.executeUpdate("INSERT INTO t (a) VALUES ('idle')");
+            follower.cluster.becomeLeader(2);
+            idleStatement.executeUpdate("INSERT INTO t (a) VALUES ('idle')");
             busy.rollback();
-            assertThat(ProxyEngine.value(busy, "SELECT GROUP_CONCAT(a) FROM t")).isEqualTo("idle");
+            assertThat(ProxyEngine.queryValue(busy, "SELECT GROUP_CONCAT(a) FROM t"))
+                    .isEqualTo("idle");
             busy.rollback();
         }
-        assertThat(leaderEngine.value("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("idle");
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
+                .isEqualTo("idle");
     }
 
     @Test
-    void aSessionIsFreeAgainWhenWhatTiedItIsGone() throws Exception {
+    void sessionIsUnpinnedWhenItsStateIsReleased() throws Exception {
         leaderEngine.execute(
                 "DROP PROCEDURE IF EXISTS test.quiet",
                 "DROP PROCEDURE IF EXISTS test.loud",
@@ -522,133 +528,137 @@ class FollowerProxyIT {
                 {"SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "ROLLBACK"}
             }) {
                 statement.execute(pair[0]);
-                assertThat(where(connection)).as(pair[0]).isEqualTo("leader");
+                assertThat(servingEngine(connection)).as(pair[0]).isEqualTo("leader");
                 statement.execute(pair[1]);
-                assertThat(where(connection)).as(pair[1]).isEqualTo("follower");
+                assertThat(servingEngine(connection)).as(pair[1]).isEqualTo("follower");
             }
             statement.execute("CALL quiet()");
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             statement.execute("CALL loud()");
-            assertThat(where(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
             connection.unwrap(com.mysql.cj.jdbc.JdbcConnection.class).resetServerState();
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
-        assertThat(follower.proxy.metrics().ties())
+        assertThat(follower.proxy.metrics().pinCounts())
                 .containsEntry(SessionPin.Reason.TEMPORARY_TABLE, 2L)
                 .containsEntry(SessionPin.Reason.ROUTINE, 1L)
                 .containsEntry(SessionPin.Reason.USER_VARIABLE, 0L);
     }
 
     @Test
-    void settingsThatTheEngineComputesAreTheSameOnBothSides() throws Exception {
+    void computedVariablesAreTheSameOnBothBackends() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET sql_mode = CONCAT(@@sql_mode, ',ANSI_QUOTES'), time_zone = '+02:00'");
-            assertThat(where(connection)).isEqualTo("follower");
-            assertThat(ProxyEngine.value(connection, "SELECT CONCAT(@@sql_mode, @@time_zone)"))
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT CONCAT(@@sql_mode, @@time_zone)"))
                     .contains("ANSI_QUOTES")
                     .contains("STRICT_TRANS_TABLES")
                     .endsWith("+02:00");
             // The engine does not track this variable.
             statement.execute("SET lock_wait_timeout = @@lock_wait_timeout + 1");
-            String timeout = ProxyEngine.value(connection, "SELECT @@lock_wait_timeout");
-            assertThat(where(connection)).isEqualTo("follower");
+            String timeout = ProxyEngine.queryValue(connection, "SELECT @@lock_wait_timeout");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             statement.execute("BEGIN");
-            assertThat(ProxyEngine.value(connection, "SELECT @@lock_wait_timeout"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@lock_wait_timeout"))
                     .isEqualTo(timeout);
-            assertThat(ProxyEngine.value(connection, "SELECT @@sql_mode")).contains("ANSI_QUOTES");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@sql_mode")).contains("ANSI_QUOTES");
             statement.execute("ROLLBACK");
             assertThatThrownBy(() -> statement.execute("no such statement")).isInstanceOf(SQLException.class);
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
     @Test
-    void readsSeeWhatTheirConsistencyDemands() throws Exception {
+    void readsHonorTheirConsistencyLevel() throws Exception {
         leader.cluster.history.seq = 7;
         follower.cluster.history.seq = 6;
         follower.cluster.history.position = leaderEngine.position();
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            assertThat(where(connection)).isEqualTo("follower");
-            assertThat(leader.cluster.history.barriers()).isZero();
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            assertThat(leader.cluster.history.readBarrierCount()).isZero();
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // The leader reports sequence number 7.
-            assertThat(ProxyEngine.value(connection, "SELECT @@shareddb_seq")).isEqualTo("7");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@shareddb_seq"))
+                    .isEqualTo("7");
             assertThat(statement
                             .executeQuery("SELECT @@shareddb_seq AS seq")
                             .getMetaData()
                             .getColumnLabel(1))
                     .isEqualTo("seq");
-            assertThat(where(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
             statement.execute("SET @@shareddb_consistency = 'eventual'");
-            assertThat(where(connection)).isEqualTo("follower");
-            assertThat(ProxyEngine.value(connection, "/* shareddb: consistency=session */ SELECT name FROM where_am_i"))
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            assertThat(ProxyEngine.queryValue(
+                            connection, "/* shareddb: consistency=session */ SELECT name FROM where_am_i"))
                     .isEqualTo("leader");
             follower.cluster.history.seq = 7;
             follower.cluster.history.position = leaderEngine.position();
-            followerEngine.pretendToFollow(leaderEngine);
+            followerEngine.simulateCatchUp(leaderEngine);
             statement.execute("SET SESSION shareddb_consistency = strong");
-            assertThat(where(connection)).isEqualTo("follower");
-            assertThat(leader.cluster.history.barriers()).isEqualTo(1);
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            assertThat(leader.cluster.history.readBarrierCount()).isEqualTo(1);
             // Another session has committed, and the follower has not applied that commit yet.
             leader.cluster.history.seq = 8;
-            assertThat(where(connection)).isEqualTo("leader");
-            leader.cluster.history.majority = false;
-            assertThatThrownBy(() -> where(connection)).hasMessageContaining("no leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
+            leader.cluster.history.hasQuorum = false;
+            assertThatThrownBy(() -> servingEngine(connection)).hasMessageContaining("no leader");
             assertThatThrownBy(() -> statement.execute("SET shareddb_consistency = 'best'"))
                     .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                             .isEqualTo(1231));
         } finally {
-            followerEngine.forgetHistory();
+            followerEngine.resetAppliedPosition();
         }
     }
 
     @Test
-    void aLeaderThatIsAskedForMoreThanItKnowsMakesSureThatItLeads() throws Exception {
+    void leaderConfirmsItsLeadershipForAnUnknownMinSeq() throws Exception {
         leader.cluster.history.seq = 7;
         try (Connection connection = leader.connect();
                 Statement statement = connection.createStatement()) {
-            String known = "SELECT /* shareddb: min_seq=7, consistency=eventual */ name FROM where_am_i";
-            String unknown = "SELECT /* shareddb: min_seq=8, consistency=eventual */ name FROM where_am_i";
-            assertThat(ProxyEngine.value(connection, known)).isEqualTo("leader");
-            assertThat(leader.cluster.history.barriers()).isZero();
-            assertThat(ProxyEngine.value(connection, unknown)).isEqualTo("leader");
-            assertThat(leader.cluster.history.barriers()).isEqualTo(1);
-            leader.cluster.history.majority = false; // The leader was deposed but has not noticed.
-            assertThat(ProxyEngine.value(connection, known)).isEqualTo("leader");
-            assertThatThrownBy(() -> ProxyEngine.value(connection, unknown)).hasMessageContaining("no leader");
+            String committedRead = "SELECT /* shareddb: min_seq=7, consistency=eventual */ name FROM where_am_i";
+            String futureRead = "SELECT /* shareddb: min_seq=8, consistency=eventual */ name FROM where_am_i";
+            assertThat(ProxyEngine.queryValue(connection, committedRead)).isEqualTo("leader");
+            assertThat(leader.cluster.history.readBarrierCount()).isZero();
+            assertThat(ProxyEngine.queryValue(connection, futureRead)).isEqualTo("leader");
+            assertThat(leader.cluster.history.readBarrierCount()).isEqualTo(1);
+            leader.cluster.history.hasQuorum = false; // The leader was deposed but has not noticed.
+            assertThat(ProxyEngine.queryValue(connection, committedRead)).isEqualTo("leader");
+            assertThatThrownBy(() -> ProxyEngine.queryValue(connection, futureRead))
+                    .hasMessageContaining("no leader");
             statement.execute("SET @@shareddb_min_seq = 8");
-            assertThatThrownBy(() -> where(connection)).hasMessageContaining("no leader");
+            assertThatThrownBy(() -> servingEngine(connection)).hasMessageContaining("no leader");
         }
     }
 
     @Test
-    void aNewConnectionSeesWhatOthersWereToldOnItsNode() throws Exception {
+    void newConnectionSeesWritesAcknowledgedOnItsNode() throws Exception {
         leader.cluster.history.seq = 7;
         follower.cluster.history.seq = 6;
         follower.cluster.history.position = leaderEngine.position();
-        followerEngine.pretendToFollow(leaderEngine);
+        followerEngine.simulateCatchUp(leaderEngine);
         try (Connection earlier = follower.connect()) {
-            assertThat(where(earlier)).isEqualTo("follower");
+            assertThat(servingEngine(earlier)).isEqualTo("follower");
             try (Connection writer = follower.connect();
                     Statement statement = writer.createStatement()) {
                 statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // The leader reports sequence number 7.
             }
             try (Connection later = follower.connect()) {
-                assertThat(where(later)).isEqualTo("leader");
+                assertThat(servingEngine(later)).isEqualTo("leader");
             }
-            assertThat(ProxyEngine.value(earlier, "/* shareddb: consistency=session */ SELECT name FROM where_am_i"))
+            assertThat(ProxyEngine.queryValue(
+                            earlier, "/* shareddb: consistency=session */ SELECT name FROM where_am_i"))
                     .isEqualTo("follower");
-            assertThat(where(earlier))
+            assertThat(servingEngine(earlier))
                     .as("connections of a pool see one server")
                     .isEqualTo("leader");
         } finally {
-            followerEngine.forgetHistory();
+            followerEngine.resetAppliedPosition();
         }
     }
 
     @Test
-    void whileTheNodeIsFarBehindNothingWaitsForIt() throws Exception {
+    void readsDoNotWaitForALaggingFollower() throws Exception {
         leader.cluster.history.seq = 7;
         follower.cluster.history.seq = 6;
         follower.cluster.history.position = leaderEngine.position();
@@ -657,30 +667,30 @@ class FollowerProxyIT {
                 Statement statement = writer.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // The leader reports sequence number 7.
             for (String start : new String[] {"SELECT 1", "SELECT @@max_allowed_packet", "SHOW COLLATION"}) {
-                ProxyEngine.value(reader, start);
+                ProxyEngine.queryValue(reader, start);
             }
             assertThat(follower.proxy.metrics().counters().ownWriteWaits()).isZero();
-            assertThat(where(reader)).isEqualTo("leader");
-            assertThat(where(reader)).isEqualTo("leader");
-            assertThat(where(writer)).isEqualTo("leader");
+            assertThat(servingEngine(reader)).isEqualTo("leader");
+            assertThat(servingEngine(reader)).isEqualTo("leader");
+            assertThat(servingEngine(writer)).isEqualTo("leader");
             assertThat(follower.proxy.metrics().counters().ownWriteWaits()).isEqualTo(1);
             follower.cluster.history.seq = 7;
-            assertThat(where(reader)).isEqualTo("follower");
+            assertThat(servingEngine(reader)).isEqualTo("follower");
         }
     }
 
     @Test
-    void aDatabaseThatTheSessionHasDroppedIsGoneFromAllItsConnections() throws Exception {
+    void droppedDatabaseIsDeselectedOnAllBackends() throws Exception {
         for (ProxyEngine engine : new ProxyEngine[] {leaderEngine, followerEngine}) {
             engine.execute("SET sql_log_bin = 0", "CREATE DATABASE dropped");
         }
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("USE dropped");
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("dropped");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("dropped");
             statement.execute("DROP DATABASE dropped");
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("null");
-            assertThatThrownBy(() -> ProxyEngine.value(connection, "SHOW TABLES"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("null");
+            assertThatThrownBy(() -> ProxyEngine.queryValue(connection, "SHOW TABLES"))
                     .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                             .isEqualTo(1046));
         } finally {
@@ -689,51 +699,52 @@ class FollowerProxyIT {
     }
 
     @Test
-    void whatTheSessionDidLastIsAskedWhereItWasDone() throws Exception {
+    void queriesAboutThePreviousStatementUseItsBackend() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET sql_auto_is_null = 1");
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-            assertThat(ProxyEngine.value(connection, "SELECT a FROM t WHERE id IS NULL"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT a FROM t WHERE id IS NULL"))
                     .isEqualTo("x");
             statement.execute("SET sql_auto_is_null = 0");
-            assertThat(where(connection)).isEqualTo("leader"); // The wait for the insert times out.
+            assertThat(servingEngine(connection)).isEqualTo("leader"); // The wait for the insert times out.
             statement.execute("FLUSH STATUS");
-            where(connection);
-            try (ResultSet counted = statement.executeQuery("SHOW SESSION STATUS LIKE 'Com_select'")) {
-                assertThat(counted.next()).isTrue();
-                assertThat(counted.getInt(2)).isEqualTo(1);
+            servingEngine(connection);
+            try (ResultSet status = statement.executeQuery("SHOW SESSION STATUS LIKE 'Com_select'")) {
+                assertThat(status.next()).isTrue();
+                assertThat(status.getInt(2)).isEqualTo(1);
             }
         }
     }
 
     @Test
-    void aTokenCarriesWhatWasSeenToAnotherSession() throws Exception {
+    void consistencyTokenMakesWritesVisibleToAnotherSession() throws Exception {
         follower.cluster.history.seq = 6;
         follower.cluster.history.position = leaderEngine.position();
-        followerEngine.pretendToFollow(leaderEngine);
+        followerEngine.simulateCatchUp(leaderEngine);
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET @@shareddb_min_seq = 6");
-            assertThat(where(connection)).isEqualTo("follower");
-            for (String also : new String[] {"", ", consistency = eventual"}) {
-                assertThat(ProxyEngine.value(
-                                connection, "SELECT /* shareddb: min_seq=9" + also + " */ name FROM where_am_i"))
+            assertThat(servingEngine(connection)).isEqualTo("follower");
+            for (String extraHint : new String[] {"", ", consistency = eventual"}) {
+                assertThat(ProxyEngine.queryValue(
+                                connection, "SELECT /* shareddb: min_seq=9" + extraHint + " */ name FROM where_am_i"))
                         .isEqualTo("leader");
-                assertThat(ProxyEngine.value(
-                                connection, "SELECT /* shareddb: min_seq=6" + also + " */ name FROM where_am_i"))
+                assertThat(ProxyEngine.queryValue(
+                                connection, "SELECT /* shareddb: min_seq=6" + extraHint + " */ name FROM where_am_i"))
                         .isEqualTo("follower");
             }
-            try (Connection prepares = follower.connect("&useServerPrepStmts=true");
-                    var read = prepares.prepareStatement("SELECT name FROM where_am_i /* shareddb: min_seq=9 */");
+            try (Connection preparingConnection = follower.connect("&useServerPrepStmts=true");
+                    var read = preparingConnection.prepareStatement(
+                            "SELECT name FROM where_am_i /* shareddb: min_seq=9 */");
                     ResultSet row = read.executeQuery()) {
                 assertThat(row.next()).isTrue();
                 assertThat(row.getString(1)).isEqualTo("leader");
             }
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             statement.execute("SET @@shareddb_min_seq = 9");
-            assertThat(where(connection)).isEqualTo("leader");
-            assertThat(ProxyEngine.value(connection, "SELECT @@shareddb_min_seq AS m"))
+            assertThat(servingEngine(connection)).isEqualTo("leader");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@shareddb_min_seq AS m"))
                     .isEqualTo("9");
             try (ResultSet status = statement.executeQuery("SHOW SHAREDDB STATUS")) {
                 Map<String, String> rows = new HashMap<>();
@@ -747,12 +758,12 @@ class FollowerProxyIT {
                         .containsEntry("committed_seq", "6");
             }
         } finally {
-            followerEngine.forgetHistory();
+            followerEngine.resetAppliedPosition();
         }
     }
 
     @Test
-    void proceduresWithOutParametersAndSeveralResults() throws Exception {
+    void proceduresReturnOutParametersAndMultipleResults() throws Exception {
         for (ProxyEngine engine : new ProxyEngine[] {leaderEngine, followerEngine}) {
             engine.execute(
                     "SET sql_log_bin = 0",
@@ -779,10 +790,10 @@ class FollowerProxyIT {
                 }
             }
         }
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("4");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("4");
     }
 
-    private static CompletableFuture<Integer> inserting(Statement statement, String value) {
+    private static CompletableFuture<Integer> insertAsync(Statement statement, String value) {
         return CompletableFuture.supplyAsync(() -> {
             try {
                 return statement.executeUpdate("INSERT INTO t (a) VALUES ('" + value + "')");
@@ -793,43 +804,43 @@ class FollowerProxyIT {
     }
 
     @Test
-    void whatTheOldLeaderDidNotExecuteGoesToTheNewOne() throws Exception {
-        try (TestProxy next = new TestProxy();
+    void unexecutedStatementsAreRetriedOnTheNewLeader() throws Exception {
+        try (TestProxy newLeader = new TestProxy();
                 Connection connection = follower.connect();
                 Connection fresh = follower.connect();
                 Statement statement = connection.createStatement();
-                Statement inFresh = fresh.createStatement()) {
-            next.cluster.engine(leaderEngine.local());
+                Statement freshStatement = fresh.createStatement()) {
+            newLeader.cluster.engine(leaderEngine.localEngine());
             statement.execute("SET time_zone = '+03:00'");
             statement.executeUpdate("INSERT INTO t (a) VALUES ('before')");
-            leader.cluster.leaderless(true); // The follower has not been notified yet.
-            CompletableFuture<Integer> open = inserting(statement, "open");
-            CompletableFuture<Integer> login = inserting(inFresh, "login");
+            leader.cluster.loseLeader(true); // The follower has not been notified yet.
+            CompletableFuture<Integer> openSessionInsert = insertAsync(statement, "open");
+            CompletableFuture<Integer> freshSessionInsert = insertAsync(freshStatement, "login");
             TestProxy.eventually(() -> follower.proxy.metrics().counters().retried() >= 1);
-            assertThat(open).isNotDone();
-            next.cluster.leading(2);
-            follower.cluster.following(2, FakeCluster.A, next.port());
-            assertThat(open.get(5, TimeUnit.SECONDS)).isEqualTo(1);
-            assertThat(login.get(5, TimeUnit.SECONDS)).isEqualTo(1);
-            assertThat(ProxyEngine.value(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
+            assertThat(openSessionInsert).isNotDone();
+            newLeader.cluster.becomeLeader(2);
+            follower.cluster.becomeFollower(2, FakeCluster.A, newLeader.port());
+            assertThat(openSessionInsert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
+            assertThat(freshSessionInsert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
         }
-        assertThat(leaderEngine.value("SELECT GROUP_CONCAT(a ORDER BY a) FROM test.t"))
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a ORDER BY a) FROM test.t"))
                 .isEqualTo("before,login,open");
     }
 
     @Test
-    void aWriteGetsTheFormerLeadersAnswerAlthoughANewLeaderIsKnown() throws Exception {
-        try (TestProxy next = TestProxy.leading(leaderEngine);
+    void writeGetsTheFormerLeadersResponseAfterALeaderChange() throws Exception {
+        try (TestProxy newLeader = TestProxy.startLeader(leaderEngine);
                 Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('before')");
             leader.cluster.closeGate();
-            CompletableFuture<Integer> insert = inserting(statement, "held");
+            CompletableFuture<Integer> insert = insertAsync(statement, "held");
             TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
 
-            follower.cluster.following(2, FakeCluster.A, next.port());
+            follower.cluster.becomeFollower(2, FakeCluster.A, newLeader.port());
             assertThatThrownBy(() -> insert.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            leader.cluster.settle(true);
+            leader.cluster.completeCommits(true);
 
             assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('after')"))
@@ -838,51 +849,51 @@ class FollowerProxyIT {
     }
 
     @Test
-    void aWriteHasAnUnknownOutcomeIfTheFormerLeaderStaysSilent() throws Exception {
-        try (TestProxy next = TestProxy.leading(leaderEngine);
+    void writeHasAnUnknownOutcomeIfTheFormerLeaderDoesNotRespond() throws Exception {
+        try (TestProxy newLeader = TestProxy.startLeader(leaderEngine);
                 Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             leader.cluster.closeGate();
-            CompletableFuture<Integer> insert = inserting(statement, "held");
+            CompletableFuture<Integer> insert = insertAsync(statement, "held");
             TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
 
-            follower.cluster.following(2, FakeCluster.A, next.port());
+            follower.cluster.becomeFollower(2, FakeCluster.A, newLeader.port());
 
             assertThatThrownBy(() -> insert.get(30, TimeUnit.SECONDS)).hasMessageContaining("outcome unknown");
         }
     }
 
     @Test
-    void whatNobodyExecutesInTimeGetsAnErrorThatSaysSo() throws Exception {
+    void statementFailsAsNotExecutedWhenTheLeaderWaitTimesOut() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('before')");
-            leader.cluster.leaderless(true);
-            long since = System.nanoTime();
+            leader.cluster.loseLeader(true);
+            long startNanos = System.nanoTime();
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                     .hasMessageContaining("no leader")
                     .hasMessageContaining("nothing was executed");
-            assertThat(System.nanoTime() - since)
+            assertThat(System.nanoTime() - startNanos)
                     .as("the proxy waits for a leader")
                     .isGreaterThan(1_900_000_000L);
             String large = "x".repeat(3 << 20);
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('" + large + "')"))
                     .isInstanceOf(SQLException.class);
-            leader.cluster.leading(2);
+            leader.cluster.becomeLeader(2);
             assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('" + large + "')"))
                     .isEqualTo(1);
         }
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("2");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("2");
     }
 
     @Test
-    void aTransactionOfTheOldLeaderIsRolledBackAndTheSessionGoesOn() throws Exception {
+    void leaderChangeRollsBackTheTransactionAndKeepsTheSession() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             statement.executeUpdate("INSERT INTO t (a) VALUES ('lost')");
-            leader.cluster.leaderless(true);
-            leader.cluster.leading(2); // The follower learns of the new epoch only from the response.
+            leader.cluster.loseLeader(true);
+            leader.cluster.becomeLeader(2); // The follower learns of the new epoch only from the response.
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('lost')"))
                     .isInstanceOfSatisfying(SQLException.class, e -> {
                         assertThat(e.getErrorCode()).isEqualTo(1213);
@@ -892,19 +903,20 @@ class FollowerProxyIT {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('kept')");
             connection.commit();
         }
-        assertThat(leaderEngine.value("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("kept");
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
+                .isEqualTo("kept");
     }
 
     @Test
-    void anUnknownOutcomeAtTheLeaderEndsTheSessionHere() throws Exception {
+    void unknownOutcomeOnTheLeaderClosesTheFollowerSession() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('before')");
             leader.cluster.closeGate();
-            CompletableFuture<Integer> insert = inserting(statement, "held");
+            CompletableFuture<Integer> insert = insertAsync(statement, "held");
             TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
-            leader.cluster.leaderless(true);
-            leader.cluster.settle(false);
+            leader.cluster.loseLeader(true);
+            leader.cluster.completeCommits(false);
             assertThatThrownBy(() -> insert.get(5, TimeUnit.SECONDS))
                     .rootCause()
                     .isInstanceOfSatisfying(
@@ -914,65 +926,65 @@ class FollowerProxyIT {
     }
 
     @Test
-    void aConnectionBegunForOneUserIsNotTheNextOnes() throws Exception {
-        try (Gate gate = new Gate(leader.port());
+    void pendingBackendIsNotReusedAfterChangeUser() throws Exception {
+        try (PausableTcpRelay gate = new PausableTcpRelay(leader.port());
                 Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            follower.cluster.following(1, FakeCluster.B, gate.port());
-            gate.shut();
+            follower.cluster.becomeFollower(1, FakeCluster.B, gate.port());
+            gate.pause();
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                     .hasMessageContaining("no leader"); // The connection attempt is still in progress.
             connection
                     .unwrap(com.mysql.cj.jdbc.JdbcConnection.class)
                     .changeUser(ProxyEngine.CLIENT.user(), ProxyEngine.CLIENT.password());
-            gate.open();
+            gate.resume();
             statement.executeUpdate("INSERT INTO t (a) VALUES ('y')");
-            assertThat(gate.connections()).isEqualTo(2);
+            assertThat(gate.connectionCount()).isEqualTo(2);
         }
     }
 
     @Test
-    void longDataThatTheLeaderDoesNotTakeAreNotTakenFromTheClient() throws Exception {
+    void longDataIsSubjectToBackpressureFromTheLeader() throws Exception {
         int chunks = 150;
         byte[] chunk = new byte[6 + 500_000];
-        try (Gate gate = new Gate(leader.port());
+        try (PausableTcpRelay gate = new PausableTcpRelay(leader.port());
                 CommandClient client = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
-            follower.cluster.following(1, FakeCluster.B, gate.port());
+            follower.cluster.becomeFollower(1, FakeCluster.B, gate.port());
             client.query("BEGIN");
             client.query("COMMIT");
-            long id = client.ask(CommandCode.STMT_PREPARE, "INSERT INTO t (a) VALUES (?)")
+            long id = client.request(CommandCode.STMT_PREPARE, "INSERT INTO t (a) VALUES (?)")
                     .get(0)
                     .buffer()
                     .getUnsignedIntLE(1);
             Unpooled.wrappedBuffer(chunk).setIntLE(0, (int) id);
-            gate.shut();
-            AtomicInteger taken = new AtomicInteger();
+            gate.pause();
+            AtomicInteger chunksSent = new AtomicInteger();
             CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
                 try {
                     for (int i = 0; i < chunks; i++) {
-                        client.tell(CommandCode.STMT_SEND_LONG_DATA, chunk);
-                        taken.incrementAndGet();
+                        client.sendCommand(CommandCode.STMT_SEND_LONG_DATA, chunk);
+                        chunksSent.incrementAndGet();
                     }
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
             });
-            awaitStandstill(taken);
-            assertThat(taken.get()).isLessThan(chunks);
-            gate.open();
+            awaitNoProgress(chunksSent);
+            assertThat(chunksSent.get()).isLessThan(chunks);
+            gate.resume();
             sent.get(20, TimeUnit.SECONDS);
             byte[] execution = ByteBufUtil.decodeHexDump("00000000" + "00" + "01000000" + "00" + "01" + "fc00");
             Unpooled.wrappedBuffer(execution).setIntLE(0, (int) id);
-            assertThat(client.ask(CommandCode.STMT_EXECUTE, execution)
+            assertThat(client.request(CommandCode.STMT_EXECUTE, execution)
                             .get(0)
                             .body()
-                            .at(0))
+                            .unsignedByteAt(0))
                     .isZero();
         }
-        assertThat(leaderEngine.value("SELECT LENGTH(a) FROM test.t")).isEqualTo(String.valueOf(chunks * 500_000));
+        assertThat(leaderEngine.queryValue("SELECT LENGTH(a) FROM test.t")).isEqualTo(String.valueOf(chunks * 500_000));
     }
 
-    private static void awaitStandstill(AtomicInteger counter) {
+    private static void awaitNoProgress(AtomicInteger counter) {
         TestProxy.eventually(() -> {
             int before = counter.get();
             LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
@@ -981,12 +993,12 @@ class FollowerProxyIT {
     }
 
     @Test
-    void whoeverWaitsForALeaderIsToldThatHeWasKilled() throws Exception {
+    void sessionKilledWhileWaitingForALeaderGetsAnError() throws Exception {
         try (Connection killer = follower.connect();
                 CommandClient victim = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of());
                 Statement statement = killer.createStatement()) {
-            follower.cluster.leaderless(true);
-            CompletableFuture<CommandClient.Received> waiting = CompletableFuture.supplyAsync(() -> {
+            follower.cluster.loseLeader(true);
+            CompletableFuture<CommandClient.ReceivedPacket> waiting = CompletableFuture.supplyAsync(() -> {
                 try {
                     return victim.query("INSERT INTO t (a) VALUES ('x')").get(0);
                 } catch (IOException e) {
@@ -995,21 +1007,21 @@ class FollowerProxyIT {
             });
             assertThatThrownBy(() -> waiting.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
             statement.execute("KILL " + victim.id());
-            CommandClient.Received told = waiting.get(1, TimeUnit.SECONDS);
-            assertThat(ErrPacket.read(told.buffer()).number()).isEqualTo(1927);
-            assertThat(told.sequence()).isEqualTo(1);
+            CommandClient.ReceivedPacket response = waiting.get(1, TimeUnit.SECONDS);
+            assertThat(ErrPacket.read(response.buffer()).number()).isEqualTo(1927);
+            assertThat(response.sequence()).isEqualTo(1);
         }
     }
 
     @Test
-    void aPeerMustKnowTheKey() throws Exception {
+    void peerLoginRequiresTheClusterKey() throws Exception {
         try (TestProxy stranger = new TestProxy(); ) {
             assertThatThrownBy(() -> java.sql.DriverManager.getConnection(
                             "jdbc:mysql://127.0.0.1:" + leader.port() + "/?sslMode=DISABLED",
                             PeerCredentials.USER,
                             "another key"))
                     .hasMessageContaining("Access denied");
-            assertThat(stranger.proxy.sessions()).isZero();
+            assertThat(stranger.proxy.sessionCount()).isZero();
         }
     }
 
@@ -1022,8 +1034,8 @@ class FollowerProxyIT {
             try (Connection connection = node.connect();
                     Statement statement = connection.createStatement()) {
                 assertThatThrownBy(() -> statement.execute("CALL fails()")).isInstanceOf(SQLException.class);
-                leader.cluster.leaderless(true);
-                leader.cluster.leading(++epoch);
+                leader.cluster.loseLeader(true);
+                leader.cluster.becomeLeader(++epoch);
 
                 assertThatThrownBy(() -> statement.execute("COMMIT"))
                         .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
@@ -1033,46 +1045,46 @@ class FollowerProxyIT {
     }
 
     @Test
-    void aTransactionThatAFailedDefinitionCommittedIsNotReportedAsLost() throws Exception {
+    void transactionCommittedByFailedDdlIsNotReportedAsLost() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("BEGIN");
             statement.execute("INSERT INTO t (a) VALUES ('kept')");
             assertThatThrownBy(() -> statement.execute("DROP TABLE missing")).isInstanceOf(SQLException.class);
-            leader.cluster.leaderless(true);
-            leader.cluster.leading(2);
+            leader.cluster.loseLeader(true);
+            leader.cluster.becomeLeader(2);
 
-            assertThat(ProxyEngine.value(connection, "SELECT a FROM t FOR UPDATE"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT a FROM t FOR UPDATE"))
                     .isEqualTo("kept");
         }
     }
 
     @Test
-    void theLeaderIsToldTheFoundRowsOfALocalRead() throws Exception {
+    void foundRowsOfALocalReadAreAvailableOnTheLeader() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SELECT SQL_CALC_FOUND_ROWS name FROM where_am_i, (SELECT 1 UNION SELECT 2) two LIMIT 1");
             statement.execute("SET @n = FOUND_ROWS()");
 
-            assertThat(ProxyEngine.value(connection, "SELECT @n")).isEqualTo("2");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @n")).isEqualTo("2");
         }
     }
 
     @Test
-    void aLockThatAParameterNamesTiesTheSessionUntilItIsReleased() throws Exception {
+    void lockNamedByAParameterPinsTheSessionUntilReleased() throws Exception {
         try (Connection connection = follower.connect()) {
             for (String call : List.of("GET_LOCK(?, 0)", "RELEASE_LOCK(?)")) {
                 try (var prepared = connection.unwrap(JdbcConnection.class).serverPrepareStatement("SELECT " + call)) {
                     prepared.setString(1, "migration-1");
                     prepared.execute();
                 }
-                assertThat(where(connection)).isEqualTo(call.startsWith("GET") ? "leader" : "follower");
+                assertThat(servingEngine(connection)).isEqualTo(call.startsWith("GET") ? "leader" : "follower");
             }
         }
     }
 
     @Test
-    void aRewrittenDefinitionDoesNotTieItsSession() throws Exception {
+    void rewrittenDdlDoesNotPinTheSession() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("INSERT INTO t (a) VALUES ('x')");
@@ -1080,7 +1092,7 @@ class FollowerProxyIT {
             statement.execute("INSERT INTO t (a) VALUES ('y')");
             statement.execute("SET @@shareddb_consistency = 'eventual'");
 
-            assertThat(where(connection)).isEqualTo("follower");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
         }
     }
 
@@ -1091,13 +1103,13 @@ class FollowerProxyIT {
                 "SET time_zone = '+03:00', sql_log_bin = 1",
                 "SET NAMES latin1, transaction_read_only = 0, time_zone = '+03:00'"
             })
-    void readsGetWhatIsSetBesideASettingOfTheLeader(String sql) throws Exception {
+    void variablesSetTogetherWithALeaderOnlyVariableApplyToLocalReads(String sql) throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
             statement.execute("SET autocommit = 1");
 
-            assertThat(ProxyEngine.value(connection, "SELECT CONCAT(name, @@time_zone) FROM where_am_i"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT CONCAT(name, @@time_zone) FROM where_am_i"))
                     .isEqualTo("follower+03:00");
         }
     }
@@ -1114,8 +1126,8 @@ class FollowerProxyIT {
                 "SET SESSION TRANSACTION READ WRITE; SELECT 1",
                 "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE"
             })
-    void aSessionThatHoldsNothingAnyMoreIsFree(String texts) throws Exception {
-        assertThat(whereAfter(texts)).isEqualTo("follower");
+    void sessionWithoutRemainingStateIsUnpinned(String queries) throws Exception {
+        assertThat(servingEngineAfter(queries)).isEqualTo("follower");
     }
 
     @ParameterizedTest
@@ -1127,23 +1139,23 @@ class FollowerProxyIT {
                 "USE other; CREATE TEMPORARY TABLE own (a INT); USE test; DROP TABLE IF EXISTS own",
                 "DO GET_LOCK('x', 0), GET_LOCK('x', 0); DO RELEASE_LOCK('x')"
             })
-    void aSessionThatStillHoldsSomethingStaysWithTheLeader(String texts) throws Exception {
-        assertThat(whereAfter(texts)).isEqualTo("leader");
+    void sessionWithRemainingStateStaysPinned(String queries) throws Exception {
+        assertThat(servingEngineAfter(queries)).isEqualTo("leader");
     }
 
     /** Executes the queries, which are separated by {@code |}, and returns which engine serves the next read. */
-    private String whereAfter(String texts) throws SQLException {
+    private String servingEngineAfter(String queries) throws SQLException {
         try (Connection connection = follower.connect("&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
-            for (String sql : texts.split(" \\| ", -1)) {
+            for (String sql : queries.split(" \\| ", -1)) {
                 statement.execute(sql);
             }
-            return where(connection);
+            return servingEngine(connection);
         }
     }
 
     @Test
-    void writeDoesNotRunWithoutASettingThatTheLeaderRefuses() throws Exception {
+    void writeFailsIfTheLeaderRejectsASessionVariable() throws Exception {
         followerEngine.execute(
                 "SET sql_log_bin = 0",
                 "INSERT INTO mysql.time_zone VALUES (9000, 'N')",
@@ -1155,29 +1167,30 @@ class FollowerProxyIT {
             assertThatThrownBy(() -> statement.execute("INSERT INTO t (a) VALUES (NOW())"))
                     .isInstanceOf(SQLException.class);
         }
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
     }
 
     @Test
-    void sessionGoesOnAfterResultsThatItsClientReadSlowly() throws Exception {
+    void sessionRemainsUsableAfterSlowlyReadResults() throws Exception {
         try (RawClient client = RawClient.loggedIn(follower.port())) {
             client.socket.setReceiveBufferSize(32 << 10);
             for (int kilobytes = 2000; kilobytes < 6000; kilobytes += 97) {
                 client.send(0, ("\3SELECT REPEAT('x', " + (kilobytes << 10) + ")").getBytes(StandardCharsets.US_ASCII));
                 for (int packet = 0; packet < 5; packet++) { // Column count, column definition, EOF, row, EOF.
-                    assertThat(client.packet()).isNotNull();
+                    assertThat(client.readPacket()).isNotNull();
                 }
             }
         }
     }
 
     @Test
-    void settingsBeforeAFailedStatementOfTheSameTextReachTheLocalEngine() throws Exception {
+    void variablesSetBeforeAFailureInAMultiStatementReachTheLocalEngine() throws Exception {
         try (Connection connection = follower.connect("&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
             assertThatThrownBy(() -> statement.execute("SET NAMES latin2; SELECT * FROM missing"))
                     .hasMessageContaining("missing");
-            assertThat(ProxyEngine.value(connection, "SELECT CONCAT(name, @@character_set_client) FROM where_am_i"))
+            assertThat(ProxyEngine.queryValue(
+                            connection, "SELECT CONCAT(name, @@character_set_client) FROM where_am_i"))
                     .isEqualTo("followerlatin2");
         }
     }

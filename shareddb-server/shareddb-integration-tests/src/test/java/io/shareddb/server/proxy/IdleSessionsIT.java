@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * clients.
  */
 class IdleSessionsIT {
-    private static final Duration SOON = Duration.ofMillis(200);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
 
     @TempDir
     static Path directory;
@@ -60,47 +60,47 @@ class IdleSessionsIT {
 
     @BeforeEach
     void start() throws Exception {
-        ProxyConfig config = TestProxy.config().withPatience(Duration.ofSeconds(1), SOON);
-        leader = TestProxy.leading(engine, config);
-        follower = TestProxy.following(leader, engine, config);
+        ProxyConfig config = TestProxy.config().withInactivityTimeouts(Duration.ofSeconds(1), SHORT_TIMEOUT);
+        leader = TestProxy.startLeader(engine, config);
+        follower = TestProxy.startFollower(leader, engine, config);
     }
 
     @AfterEach
     void stop() throws Exception {
         follower.close();
         leader.close();
-        TestProxy.eventually(() -> engine.clients() == 0);
+        TestProxy.eventually(() -> engine.clientCount() == 0);
     }
 
-    private static void awaitRest() {
-        TestProxy.eventually(() -> engine.clients() == 0);
+    private static void awaitBackendsReleased() {
+        TestProxy.eventually(() -> engine.clientCount() == 0);
     }
 
     @Test
-    void idleSessionsGiveTheirConnectionsBackAndMissNothing() throws Exception {
+    void idleSessionsReleaseTheirBackendsAndKeepTheirState() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             try (Connection connection = proxy.connect("&useServerPrepStmts=true");
                     Statement statement = connection.createStatement();
                     PreparedStatement prepared = connection.prepareStatement("SELECT name FROM t WHERE id = ?")) {
                 statement.execute("SET time_zone = '+03:00', sql_mode = 'ANSI_QUOTES'");
                 statement.executeUpdate("INSERT INTO t (name) VALUES ('x')");
-                String id = ProxyEngine.value(connection, "SELECT LAST_INSERT_ID()");
+                String id = ProxyEngine.queryValue(connection, "SELECT LAST_INSERT_ID()");
                 prepared.setLong(1, Long.parseLong(id));
                 prepared.executeQuery().close();
                 for (int round = 0; round < 2; round++) {
-                    awaitRest();
-                    assertThat(ProxyEngine.value(connection, "SELECT LAST_INSERT_ID()"))
+                    awaitBackendsReleased();
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT LAST_INSERT_ID()"))
                             .isEqualTo(id);
-                    awaitRest();
-                    assertThat(ProxyEngine.value(connection, "SELECT CONCAT(@@time_zone, ' ', @@sql_mode)"))
+                    awaitBackendsReleased();
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT CONCAT(@@time_zone, ' ', @@sql_mode)"))
                             .isEqualTo("+03:00 ANSI_QUOTES");
-                    awaitRest();
+                    awaitBackendsReleased();
                     try (ResultSet row = prepared.executeQuery()) {
                         assertThat(row.next()).isTrue();
                         assertThat(row.getString(1)).isEqualTo("x");
                     }
-                    awaitRest();
-                    assertThat(ProxyEngine.value(connection, "SELECT DATABASE()"))
+                    awaitBackendsReleased();
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
                             .isEqualTo("test");
                 }
             }
@@ -109,7 +109,7 @@ class IdleSessionsIT {
     }
 
     @Test
-    void whatCannotBeMadeAgainKeepsTheConnection() throws Exception {
+    void stateThatCannotBeReplayedKeepsTheBackend() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             for (String state : List.of(
                     "SET @a = 1",
@@ -122,68 +122,70 @@ class IdleSessionsIT {
                 try (Connection connection = proxy.connect();
                         Statement statement = connection.createStatement()) {
                     statement.execute(state);
-                    long rests = proxy.proxy.metrics().counters().rests();
+                    long releasesBefore = proxy.proxy.metrics().counters().rests();
                     // Once this session releases its backend, the first one has been idle long enough too.
                     try (Connection other = proxy.connect()) {
-                        ProxyEngine.value(other, "SELECT 1");
+                        ProxyEngine.queryValue(other, "SELECT 1");
                         TestProxy.eventually(
-                                () -> proxy.proxy.metrics().counters().rests() > rests);
+                                () -> proxy.proxy.metrics().counters().rests() > releasesBefore);
                     }
-                    assertThat(engine.clients()).as(state).isPositive();
+                    assertThat(engine.clientCount()).as(state).isPositive();
                 }
-                awaitRest();
+                awaitBackendsReleased();
             }
         }
     }
 
     @Test
-    void whatATriggerSetsKeepsTheConnection() throws Exception {
+    void userVariableSetByATriggerKeepsTheBackend() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             try (Connection connection = proxy.connect();
                     Statement statement = connection.createStatement()) {
                 statement.executeUpdate("INSERT INTO triggering VALUES (7)");
-                rest(proxy);
-                assertThat(ProxyEngine.value(connection, "SELECT @x")).isEqualTo("7");
+                awaitIdleTimeout(proxy);
+                assertThat(ProxyEngine.queryValue(connection, "SELECT @x")).isEqualTo("7");
             }
-            awaitRest();
+            awaitBackendsReleased();
         }
     }
 
     /** Waits long enough for idle sessions of {@code proxy} to release their backends. */
-    private static void rest(TestProxy proxy) throws Exception {
-        long rests = proxy.proxy.metrics().counters().rests();
+    private static void awaitIdleTimeout(TestProxy proxy) throws Exception {
+        long releasesBefore = proxy.proxy.metrics().counters().rests();
         try (Connection other = proxy.connect()) {
-            ProxyEngine.value(other, "SELECT 1");
-            TestProxy.eventually(() -> proxy.proxy.metrics().counters().rests() > rests);
+            ProxyEngine.queryValue(other, "SELECT 1");
+            TestProxy.eventually(() -> proxy.proxy.metrics().counters().rests() > releasesBefore);
         }
     }
 
     @Test
-    void whatOnlyTheEngineKnowsOfAFollowersSettingsStaysAtTheLeader() throws Exception {
+    void untrackedVariablesOfAForwardedSessionAreKeptOnTheLeader() throws Exception {
         try (Connection connection = follower.connect("&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
-            String length = ProxyEngine.value(connection, "SELECT @@group_concat_max_len * 2");
+            String length = ProxyEngine.queryValue(connection, "SELECT @@group_concat_max_len * 2");
             statement.execute("SET foreign_key_checks = 0; DELETE FROM t WHERE id < 0");
             statement.execute("BEGIN");
             statement.execute("SET group_concat_max_len = @@group_concat_max_len * 2");
             statement.execute("COMMIT");
             try (Connection other = leader.connect()) {
-                long rests = leader.proxy.metrics().counters().rests();
-                ProxyEngine.value(other, "SELECT 1");
+                long releasesBefore = leader.proxy.metrics().counters().rests();
+                ProxyEngine.queryValue(other, "SELECT 1");
                 TestProxy.eventually(() -> {
-                    ProxyEngine.value(connection, "SELECT 1"); // A local read keeps this session from becoming idle.
-                    return leader.proxy.metrics().counters().rests() > rests;
+                    ProxyEngine.queryValue(
+                            connection, "SELECT 1"); // A local read keeps this session from becoming idle.
+                    return leader.proxy.metrics().counters().rests() > releasesBefore;
                 });
             }
             statement.execute("BEGIN");
-            assertThat(ProxyEngine.value(connection, "SELECT CONCAT(@@foreign_key_checks + 0, @@group_concat_max_len)"))
+            assertThat(ProxyEngine.queryValue(
+                            connection, "SELECT CONCAT(@@foreign_key_checks + 0, @@group_concat_max_len)"))
                     .isEqualTo("0" + length);
             statement.execute("COMMIT");
         }
     }
 
     @Test
-    void idsAreKeptThatNoOkNames() throws Exception {
+    void insertIdsMissingFromOkPacketsArePreserved() throws Exception {
         Path file = directory.resolve("names.txt");
         Files.writeString(file, "x\ny\n");
         List<String> inserts = new ArrayList<>(List.of("LOAD DATA LOCAL INFILE '" + file + "' INTO TABLE t (name)"));
@@ -194,105 +196,108 @@ class IdleSessionsIT {
             try (Connection connection = proxy.connect("&allowLoadLocalInfile=true");
                     Statement statement = connection.createStatement()) {
                 for (String insert : inserts) {
-                    long before = Long.parseLong(engine.value("SELECT COALESCE(MAX(id), 0) FROM test.t"));
+                    long before = Long.parseLong(engine.queryValue("SELECT COALESCE(MAX(id), 0) FROM test.t"));
                     statement.execute(insert);
-                    awaitRest();
-                    assertThat(ProxyEngine.value(connection, "SELECT LAST_INSERT_ID()"))
+                    awaitBackendsReleased();
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT LAST_INSERT_ID()"))
                             .as(insert)
-                            .isEqualTo(engine.value("SELECT MIN(id) FROM test.t WHERE id > " + before));
+                            .isEqualTo(engine.queryValue("SELECT MIN(id) FROM test.t WHERE id > " + before));
                 }
             }
         }
     }
 
     @Test
-    void anIdThatWentWithTheLeaderIsNotTakenForAnother() throws Exception {
-        for (boolean rested : new boolean[] {false, true}) {
+    void insertIdLostInALeaderChangeIsNotReplacedByAnotherValue() throws Exception {
+        for (boolean backendReleased : new boolean[] {false, true}) {
             try (Connection connection = leader.connect();
-                    Connection writes = leader.connect();
+                    Connection writer = leader.connect();
                     Statement statement = connection.createStatement();
-                    Statement inWrites = writes.createStatement()) {
+                    Statement writerStatement = writer.createStatement()) {
                 statement.executeUpdate("INSERT INTO t (name) VALUES ('saved')");
-                if (rested) {
-                    awaitRest();
+                if (backendReleased) {
+                    awaitBackendsReleased();
                     statement.executeUpdate("INSERT INTO t (name) VALUES ('x')");
                 }
-                inWrites.executeUpdate("INSERT INTO t (name) VALUES ('x')");
-                leader.cluster.leading(leader.cluster.role().epoch() + 1);
-                assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("test");
+                writerStatement.executeUpdate("INSERT INTO t (name) VALUES ('x')");
+                leader.cluster.becomeLeader(leader.cluster.role().epoch() + 1);
+                assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
+                        .isEqualTo("test");
                 assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (name) VALUES (LAST_INSERT_ID())"))
                         .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
                                 .isEqualTo("08S01"));
-                inWrites.executeUpdate("INSERT INTO t (name) VALUES ('y')");
-                assertThat(ProxyEngine.value(writes, "SELECT LAST_INSERT_ID()"))
-                        .isEqualTo(engine.value("SELECT MAX(id) FROM test.t"));
+                writerStatement.executeUpdate("INSERT INTO t (name) VALUES ('y')");
+                assertThat(ProxyEngine.queryValue(writer, "SELECT LAST_INSERT_ID()"))
+                        .isEqualTo(engine.queryValue("SELECT MAX(id) FROM test.t"));
             }
         }
-        assertThat(engine.value("SELECT COUNT(*) FROM test.t WHERE name = '0'")).isEqualTo("0");
+        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.t WHERE name = '0'"))
+                .isEqualTo("0");
     }
 
     @Test
-    void aDatabaseThatIsGoneCanBeLeft() throws Exception {
+    void sessionCanSwitchAwayFromADroppedDatabase() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             engine.execute("SET sql_log_bin = 0", "CREATE DATABASE gone");
             try (Connection connection = proxy.connect();
                     Statement statement = connection.createStatement()) {
                 statement.execute("USE gone");
-                awaitRest();
+                awaitBackendsReleased();
                 engine.execute("SET sql_log_bin = 0", "DROP DATABASE gone");
                 statement.execute("USE test");
-                assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("test");
+                assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
+                        .isEqualTo("test");
             }
         }
     }
 
     @Test
-    void warningsAreThereForAWhile() throws Exception {
+    void warningsSurviveAShortIdlePeriod() throws Exception {
         try (Connection connection = leader.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SELECT 1/0, CAST('x' AS SIGNED)");
-            long rests = leader.proxy.metrics().counters().rests();
+            long releasesBefore = leader.proxy.metrics().counters().rests();
             try (Connection other = leader.connect()) {
-                ProxyEngine.value(other, "SELECT 1");
-                TestProxy.eventually(() -> leader.proxy.metrics().counters().rests() > rests);
+                ProxyEngine.queryValue(other, "SELECT 1");
+                TestProxy.eventually(() -> leader.proxy.metrics().counters().rests() > releasesBefore);
             }
-            assertThat(ProxyEngine.value(connection, "SHOW WARNINGS")).isEqualTo("Warning");
+            assertThat(ProxyEngine.queryValue(connection, "SHOW WARNINGS")).isEqualTo("Warning");
         }
     }
 
     @Test
-    void loggingInOpensNothing() throws Exception {
+    void loginOpensNoBackend() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             try (RawClient client = RawClient.loggedIn(proxy.port())) {
                 assertThat(client.socket.isConnected()).isTrue();
-                assertThat(engine.clients()).isZero();
-                assertThat(proxy.proxy.sessions()).isEqualTo(1);
+                assertThat(engine.clientCount()).isZero();
+                assertThat(proxy.proxy.sessionCount()).isEqualTo(1);
             }
-            TestProxy.eventually(() -> proxy.proxy.sessions() == 0);
+            TestProxy.eventually(() -> proxy.proxy.sessionCount() == 0);
         }
     }
 
     @Test
-    void moreClientsThanTheEngineHasConnectionsFor() throws Exception {
-        List<Connection> open = new ArrayList<>();
+    void clientsMayOutnumberTheEnginesMaxConnections() throws Exception {
+        List<Connection> connections = new ArrayList<>();
         // Connects first, because an engine at its limit would refuse the connection that restores the limit.
-        try (Connection operator = engine.operator();
+        try (Connection operator = engine.connectAsOperator();
                 Statement limit = operator.createStatement()) {
-            String before = ProxyEngine.value(operator, "SELECT @@global.max_connections");
+            String before = ProxyEngine.queryValue(operator, "SELECT @@global.max_connections");
             limit.execute("SET GLOBAL max_connections = 15");
             try {
                 for (int i = 0; i < 40; i++) {
                     Connection connection = leader.connect();
-                    open.add(connection);
-                    ProxyEngine.value(connection, "SELECT 1");
+                    connections.add(connection);
+                    ProxyEngine.queryValue(connection, "SELECT 1");
                 }
-                for (Connection connection : open) {
-                    assertThat(ProxyEngine.value(connection, "SELECT DATABASE()"))
+                for (Connection connection : connections) {
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
                             .isEqualTo("test");
                 }
             } finally {
                 limit.execute("SET GLOBAL max_connections = " + before);
-                for (Connection connection : open) {
+                for (Connection connection : connections) {
                     connection.close();
                 }
             }
@@ -300,46 +305,46 @@ class IdleSessionsIT {
     }
 
     @Test
-    void waitTimeoutOfTheSessionIsKept() throws Exception {
+    void sessionWaitTimeoutIsEnforced() throws Exception {
         try (Connection connection = leader.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET SESSION wait_timeout = 1");
-            TestProxy.eventually(() -> leader.proxy.sessions() == 0);
-            SQLException cut = catchThrowableOfType(SQLException.class, () -> statement.execute("SELECT 1"));
-            assertThat(cut.getSQLState()).startsWith("08");
+            TestProxy.eventually(() -> leader.proxy.sessionCount() == 0);
+            SQLException failure = catchThrowableOfType(SQLException.class, () -> statement.execute("SELECT 1"));
+            assertThat(failure.getSQLState()).startsWith("08");
             assertThat(leader.proxy.metrics().counters().idleCuts()).isEqualTo(1);
         }
     }
 
     @Test
-    void clientsWithAPersonAtThemHaveATimeOfTheirOwn() throws Exception {
-        ProxyConfig.Times times = TestProxy.config().times();
+    void interactiveClientsHaveASeparateTimeout() throws Exception {
+        ProxyConfig.Timeouts times = TestProxy.config().timeouts();
         ProxyConfig config = TestProxy.config()
-                .with(new ProxyConfig.Times(
+                .with(new ProxyConfig.Timeouts(
                         times.handshake(),
                         times.idle(),
-                        SOON,
+                        SHORT_TIMEOUT,
                         times.slowReader(),
                         times.engineIdle(),
                         times.leaderWait(),
                         times.ownWriteWait()));
         try (TestProxy proxy = new TestProxy(config)) {
-            proxy.cluster.engine(engine.local());
-            proxy.cluster.leading(1);
-            try (Connection program = proxy.connect();
-                    Connection person = proxy.connect("&interactiveClient=true")) {
-                TestProxy.eventually(() -> proxy.proxy.sessions() == 1);
-                assertThat(program.isValid(1)).isTrue();
-                assertThat(person.isValid(1)).isFalse();
+            proxy.cluster.engine(engine.localEngine());
+            proxy.cluster.becomeLeader(1);
+            try (Connection batchClient = proxy.connect();
+                    Connection interactiveClient = proxy.connect("&interactiveClient=true")) {
+                TestProxy.eventually(() -> proxy.proxy.sessionCount() == 1);
+                assertThat(batchClient.isValid(1)).isTrue();
+                assertThat(interactiveClient.isValid(1)).isFalse();
             }
         }
     }
 
     @Test
-    void anAddressHasItsShare() throws Exception {
+    void connectionsPerAddressAreLimited() throws Exception {
         try (TestProxy small = new TestProxy(TestProxy.config().withMaxPerAddress(2))) {
-            small.cluster.engine(engine.local());
-            small.cluster.leading(1);
+            small.cluster.engine(engine.localEngine());
+            small.cluster.becomeLeader(1);
             try (Connection first = small.connect()) {
                 try (Connection second = small.connect()) {
                     SQLException refused = catchThrowableOfType(SQLException.class, small::connect);
@@ -347,7 +352,7 @@ class IdleSessionsIT {
                     assertThat(refused.getErrorCode()).isEqualTo(1226);
                     assertThat(refused.getMessage()).contains("max_connections_per_address");
                 }
-                TestProxy.eventually(() -> small.proxy.sessions() == 1);
+                TestProxy.eventually(() -> small.proxy.sessionCount() == 1);
                 small.connect().close();
                 assertThat(first.isValid(1)).isTrue();
             }
@@ -355,19 +360,19 @@ class IdleSessionsIT {
     }
 
     @Test
-    void thoseWhoDoNotLogInAreFew() throws Exception {
+    void unauthenticatedConnectionsAreLimited() throws Exception {
         try (TestProxy small = new TestProxy(TestProxy.config().withMaxUnauthenticated(2))) {
-            small.cluster.engine(engine.local());
-            small.cluster.leading(1);
-            try (Connection in = small.connect();
-                    RawClient first = silent(small.port());
-                    RawClient second = silent(small.port())) {
-                assertThat(engine.clients()).isEqualTo(1);
+            small.cluster.engine(engine.localEngine());
+            small.cluster.becomeLeader(1);
+            try (Connection authenticated = small.connect();
+                    RawClient first = connectWithoutLogin(small.port());
+                    RawClient second = connectWithoutLogin(small.port())) {
+                assertThat(engine.clientCount()).isEqualTo(1);
                 SQLException refused = catchThrowableOfType(SQLException.class, small::connect);
                 assertThat(refused.getErrorCode()).isEqualTo(1040);
-                assertThat(in.isValid(1)).isTrue();
+                assertThat(authenticated.isValid(1)).isTrue();
                 first.socket.shutdownOutput();
-                TestProxy.eventually(() -> small.proxy.sessions() == 2);
+                TestProxy.eventually(() -> small.proxy.sessionCount() == 2);
                 small.connect().close();
                 assertThat(second.socket.isClosed()).isFalse();
             }
@@ -375,14 +380,14 @@ class IdleSessionsIT {
     }
 
     /** Connects and reads the greeting, but does not log in. */
-    private static RawClient silent(int port) throws IOException {
+    private static RawClient connectWithoutLogin(int port) throws IOException {
         RawClient client = new RawClient(port);
-        assertThat(client.answer()[0]).isEqualTo((byte) 10);
+        assertThat(client.expectPacket()[0]).isEqualTo((byte) 10);
         return client;
     }
 
     @Test
-    void whoeverDoesNotReadIsNotListenedTo() throws Exception {
+    void proxyStopsReadingFromAClientThatDoesNotRead() throws Exception {
         byte[] query = ("\003SELECT @@shareddb_seq AS " + "x".repeat(60_000)).getBytes(StandardCharsets.US_ASCII);
         try (RawClient client = RawClient.loggedIn(leader.port())) {
             CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
@@ -400,11 +405,11 @@ class IdleSessionsIT {
     }
 
     @Test
-    void aClientThatDoesNotReadIsCut() throws Exception {
+    void clientThatDoesNotReadIsDisconnected() throws Exception {
         try (RawClient client = RawClient.loggedIn(leader.port())) {
             client.send(0, "\003SELECT REPEAT('x', 100000000)".getBytes(StandardCharsets.US_ASCII));
             TestProxy.eventually(() -> leader.proxy.metrics().counters().slowReaders() == 1);
-            TestProxy.eventually(() -> leader.proxy.sessions() == 0);
+            TestProxy.eventually(() -> leader.proxy.sessionCount() == 0);
         }
     }
 }

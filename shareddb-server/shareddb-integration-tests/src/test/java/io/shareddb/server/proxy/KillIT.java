@@ -36,7 +36,7 @@ class KillIT {
     private static final Credentials ALICE = new Credentials("alice", "alice's");
 
     /** An account with the privilege to kill the sessions of other accounts. */
-    private static final Credentials BOSS = new Credentials("boss", "boss's");
+    private static final Credentials ADMIN = new Credentials("boss", "boss's");
 
     @TempDir
     static Path directory;
@@ -61,22 +61,22 @@ class KillIT {
                 engine.isMariaDb()
                         ? "GRANT CONNECTION ADMIN ON *.* TO boss@'%'"
                         : "GRANT CONNECTION_ADMIN ON *.* TO boss@'%'");
-        accounts = new EngineAccounts(user -> true, () -> Optional.of(engine.accounts()), user -> List.of());
-        leader = proxy();
-        leader.cluster.leading(1);
-        second = proxy();
-        third = proxy();
+        accounts = new EngineAccounts(user -> true, () -> Optional.of(engine.accountSource()), user -> List.of());
+        leader = startProxy();
+        leader.cluster.becomeLeader(1);
+        second = startProxy();
+        third = startProxy();
         for (TestProxy follower : List.of(second, third)) {
-            follower.cluster.following(1, FakeCluster.B, leader.port());
+            follower.cluster.becomeFollower(1, FakeCluster.B, leader.port());
         }
-        leader.cluster.others(second.port(), third.port());
-        second.cluster.others(leader.port(), third.port());
-        third.cluster.others(leader.port(), second.port());
+        leader.cluster.setPeerPorts(second.port(), third.port());
+        second.cluster.setPeerPorts(leader.port(), third.port());
+        third.cluster.setPeerPorts(leader.port(), second.port());
     }
 
-    private static TestProxy proxy() throws Exception {
+    private static TestProxy startProxy() throws Exception {
         TestProxy proxy = new TestProxy(TestProxy.config(), accounts);
-        proxy.cluster.engine(engine.local());
+        proxy.cluster.engine(engine.localEngine());
         return proxy;
     }
 
@@ -89,11 +89,11 @@ class KillIT {
         engine.close();
     }
 
-    private static Connection connect(TestProxy proxy, Credentials as) throws SQLException {
-        return TestProxy.connect(proxy.port(), as, "");
+    private static Connection connect(TestProxy proxy, Credentials account) throws SQLException {
+        return TestProxy.connect(proxy.port(), account, "");
     }
 
-    private static long id(Connection connection) throws SQLException {
+    private static long connectionId(Connection connection) throws SQLException {
         return connection.unwrap(JdbcConnection.class).getSession().getThreadId();
     }
 
@@ -103,43 +103,44 @@ class KillIT {
         }
     }
 
-    private static int refusal(Connection connection, String sql) {
+    private static int errorCode(Connection connection, String sql) {
         return catchThrowableOfType(SQLException.class, () -> execute(connection, sql))
                 .getErrorCode();
     }
 
     /** Starts a statement that sleeps for a minute, and waits until the engine is executing it. */
-    private static CompletableFuture<String> sleeping(Connection connection, boolean atLeader) {
+    private static CompletableFuture<String> startSleep(Connection connection, boolean onLeader) {
         CompletableFuture<String> outcome = CompletableFuture.supplyAsync(() -> {
             try {
-                return ProxyEngine.value(connection, "SELECT SLEEP(60) + 0 FROM t" + (atLeader ? " FOR UPDATE" : ""));
+                return ProxyEngine.queryValue(
+                        connection, "SELECT SLEEP(60) + 0 FROM t" + (onLeader ? " FOR UPDATE" : ""));
             } catch (SQLException e) {
                 return e.getMessage();
             }
         });
-        TestProxy.eventually(() -> engine.value(
+        TestProxy.eventually(() -> engine.queryValue(
                         "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP(60)%'")
                 .equals("1"));
         return outcome;
     }
 
     @Test
-    void ofASessionOnAnyNodeFromAnyNode() throws Exception {
-        for (TestProxy there : List.of(leader, second)) {
-            for (TestProxy here : List.of(leader, second, third)) {
-                for (boolean atLeader : new boolean[] {false, true}) {
-                    try (Connection victim = connect(there, ALICE);
-                            Connection killer = connect(here, ALICE)) {
-                        CompletableFuture<String> interrupted = sleeping(victim, atLeader);
-                        execute(killer, "KILL QUERY " + id(victim));
+    void sessionOnAnyNodeCanBeKilledFromAnyNode() throws Exception {
+        for (TestProxy victimNode : List.of(leader, second)) {
+            for (TestProxy node : List.of(leader, second, third)) {
+                for (boolean onLeader : new boolean[] {false, true}) {
+                    try (Connection victim = connect(victimNode, ALICE);
+                            Connection killer = connect(node, ALICE)) {
+                        CompletableFuture<String> interrupted = startSleep(victim, onLeader);
+                        execute(killer, "KILL QUERY " + connectionId(victim));
                         assertThat(interrupted.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
-                        assertThat(ProxyEngine.value(victim, "SELECT 2")).isEqualTo("2");
-                        CompletableFuture<String> ended = sleeping(victim, atLeader);
-                        execute(killer, "KILL " + id(victim));
-                        assertThat(ended.get(10, TimeUnit.SECONDS)).isNotEqualTo("0");
-                        assertThatThrownBy(() -> ProxyEngine.value(victim, "SELECT 3"))
+                        assertThat(ProxyEngine.queryValue(victim, "SELECT 2")).isEqualTo("2");
+                        CompletableFuture<String> killed = startSleep(victim, onLeader);
+                        execute(killer, "KILL " + connectionId(victim));
+                        assertThat(killed.get(10, TimeUnit.SECONDS)).isNotEqualTo("0");
+                        assertThatThrownBy(() -> ProxyEngine.queryValue(victim, "SELECT 3"))
                                 .isInstanceOf(SQLException.class);
-                        assertThat(ProxyEngine.value(killer, "SELECT 4")).isEqualTo("4");
+                        assertThat(ProxyEngine.queryValue(killer, "SELECT 4")).isEqualTo("4");
                     }
                 }
             }
@@ -147,21 +148,21 @@ class KillIT {
     }
 
     @Test
-    void driversLearnThatTheConnectionOfAKilledStatementIsGone() throws Exception {
+    void driversSeeAKilledConnectionAsClosed() throws Exception {
         try (Connection holder = connect(leader, ALICE)) {
             execute(holder, "LOCK TABLES t WRITE");
-            for (TestProxy there : List.of(leader, second)) {
-                try (Connection victim = connect(there, ALICE);
+            for (TestProxy victimNode : List.of(leader, second)) {
+                try (Connection victim = connect(victimNode, ALICE);
                         Connection killer = connect(third, ALICE)) {
-                    long id = id(victim);
+                    long id = connectionId(victim);
                     String sql = "DELETE FROM t WHERE id = " + id;
-                    CompletableFuture<SQLException> ended = CompletableFuture.supplyAsync(
+                    CompletableFuture<SQLException> killed = CompletableFuture.supplyAsync(
                             () -> catchThrowableOfType(SQLException.class, () -> execute(victim, sql)));
-                    TestProxy.eventually(() -> engine.value(
+                    TestProxy.eventually(() -> engine.queryValue(
                                     "SELECT COUNT(*) FROM information_schema.processlist WHERE info = '" + sql + "'")
                             .equals("1"));
                     execute(killer, "KILL " + id);
-                    assertThat(ended.get(1, TimeUnit.MINUTES).getSQLState()).isEqualTo("08S01");
+                    assertThat(killed.get(1, TimeUnit.MINUTES).getSQLState()).isEqualTo("08S01");
                 }
             }
             execute(holder, "UNLOCK TABLES");
@@ -169,82 +170,88 @@ class KillIT {
     }
 
     @Test
-    void ofIdleSessions() throws Exception {
-        for (TestProxy here : List.of(leader, second, third)) {
+    void idleSessionsCanBeKilled() throws Exception {
+        for (TestProxy node : List.of(leader, second, third)) {
             try (Connection victim = connect(second, ALICE);
-                    Connection killer = connect(here, ALICE)) {
-                assertThat(ProxyEngine.value(victim, "SELECT 1")).isEqualTo("1");
-                execute(killer, "KILL QUERY " + id(victim));
-                assertThat(ProxyEngine.value(victim, "SELECT 2")).isEqualTo("2");
-                execute(killer, "KILL " + id(victim));
-                assertThatThrownBy(() -> ProxyEngine.value(victim, "SELECT 3")).isInstanceOf(SQLException.class);
+                    Connection killer = connect(node, ALICE)) {
+                assertThat(ProxyEngine.queryValue(victim, "SELECT 1")).isEqualTo("1");
+                execute(killer, "KILL QUERY " + connectionId(victim));
+                assertThat(ProxyEngine.queryValue(victim, "SELECT 2")).isEqualTo("2");
+                execute(killer, "KILL " + connectionId(victim));
+                assertThatThrownBy(() -> ProxyEngine.queryValue(victim, "SELECT 3"))
+                        .isInstanceOf(SQLException.class);
             }
         }
     }
 
     @Test
-    void ofAnotherAccountWithTheEnginesPrivilegeAlone() throws Exception {
-        for (TestProxy here : List.of(leader, second, third)) {
+    void killingAnotherAccountsSessionRequiresThePrivilege() throws Exception {
+        for (TestProxy node : List.of(leader, second, third)) {
             try (Connection alice = connect(second, ALICE);
-                    Connection boss = connect(second, BOSS);
-                    Connection aliceHere = connect(here, ALICE);
-                    Connection bossHere = connect(here, BOSS)) {
-                assertThat(refusal(aliceHere, "KILL QUERY " + id(boss))).isEqualTo(1095);
-                assertThat(refusal(aliceHere, "KILL " + id(boss))).isEqualTo(1095);
-                assertThat(ProxyEngine.value(boss, "SELECT 1")).isEqualTo("1");
-                CompletableFuture<String> interrupted = sleeping(alice, true);
-                execute(bossHere, "KILL QUERY " + id(alice));
+                    Connection admin = connect(second, ADMIN);
+                    Connection aliceOnNode = connect(node, ALICE);
+                    Connection adminOnNode = connect(node, ADMIN)) {
+                assertThat(errorCode(aliceOnNode, "KILL QUERY " + connectionId(admin)))
+                        .isEqualTo(1095);
+                assertThat(errorCode(aliceOnNode, "KILL " + connectionId(admin)))
+                        .isEqualTo(1095);
+                assertThat(ProxyEngine.queryValue(admin, "SELECT 1")).isEqualTo("1");
+                CompletableFuture<String> interrupted = startSleep(alice, true);
+                execute(adminOnNode, "KILL QUERY " + connectionId(alice));
                 assertThat(interrupted.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
-                execute(bossHere, "KILL " + id(alice));
-                assertThatThrownBy(() -> ProxyEngine.value(alice, "SELECT 3")).isInstanceOf(SQLException.class);
+                execute(adminOnNode, "KILL " + connectionId(alice));
+                assertThatThrownBy(() -> ProxyEngine.queryValue(alice, "SELECT 3"))
+                        .isInstanceOf(SQLException.class);
             }
         }
     }
 
     @Test
-    void byTheIdsThatTheProcessListShows() throws Exception {
-        for (TestProxy here : List.of(leader, second)) {
+    void killAcceptsTheIdsOfTheProcessList() throws Exception {
+        for (TestProxy node : List.of(leader, second)) {
             try (Connection alice = connect(third, ALICE);
-                    Connection bossHere = connect(here, BOSS);
-                    Connection aliceHere = connect(here, ALICE);
-                    Connection root = here.connect()) {
-                String shown = ProxyEngine.value(alice, "SELECT CONNECTION_ID()");
-                assertThat(ProxyEngine.value(
+                    Connection adminOnNode = connect(node, ADMIN);
+                    Connection aliceOnNode = connect(node, ALICE);
+                    Connection root = node.connect()) {
+                String shown = ProxyEngine.queryValue(alice, "SELECT CONNECTION_ID()");
+                assertThat(ProxyEngine.queryValue(
                                 root, "SELECT user FROM information_schema.processlist WHERE id = " + shown))
                         .isEqualTo("alice");
-                String bossShown = ProxyEngine.value(bossHere, "SELECT CONNECTION_ID()");
-                assertThat(refusal(aliceHere, "KILL " + bossShown)).isEqualTo(1095);
-                CompletableFuture<String> interrupted = sleeping(alice, true);
-                execute(bossHere, "KILL QUERY " + shown);
+                String adminId = ProxyEngine.queryValue(adminOnNode, "SELECT CONNECTION_ID()");
+                assertThat(errorCode(aliceOnNode, "KILL " + adminId)).isEqualTo(1095);
+                CompletableFuture<String> interrupted = startSleep(alice, true);
+                execute(adminOnNode, "KILL QUERY " + shown);
                 assertThat(interrupted.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
-                execute(bossHere, "KILL " + shown);
-                assertThatThrownBy(() -> ProxyEngine.value(alice, "SELECT 3")).isInstanceOf(SQLException.class);
+                execute(adminOnNode, "KILL " + shown);
+                assertThatThrownBy(() -> ProxyEngine.queryValue(alice, "SELECT 3"))
+                        .isInstanceOf(SQLException.class);
             }
         }
     }
 
     @Test
-    void amongOtherStatements() throws Exception {
-        for (TestProxy here : List.of(leader, second)) {
+    void killWorksInAMultiStatement() throws Exception {
+        for (TestProxy node : List.of(leader, second)) {
             try (Connection victim = connect(third, ALICE);
-                    Connection killer = TestProxy.connect(here.port(), ALICE, "&allowMultiQueries=true");
+                    Connection killer = TestProxy.connect(node.port(), ALICE, "&allowMultiQueries=true");
                     Statement statement = killer.createStatement()) {
-                assertThat(refusal(killer, "KILL 999999999; SELECT 1")).isEqualTo(1094);
-                assertThat(statement.execute("KILL " + id(victim) + "; SELECT 5"))
+                assertThat(errorCode(killer, "KILL 999999999; SELECT 1")).isEqualTo(1094);
+                assertThat(statement.execute("KILL " + connectionId(victim) + "; SELECT 5"))
                         .isFalse();
                 assertThat(statement.getMoreResults()).isTrue();
-                assertThatThrownBy(() -> ProxyEngine.value(victim, "SELECT 3")).isInstanceOf(SQLException.class);
+                assertThatThrownBy(() -> ProxyEngine.queryValue(victim, "SELECT 3"))
+                        .isInstanceOf(SQLException.class);
             }
         }
     }
 
     @Test
-    void everyNodeListsTheSessionsOfAllByTheSameIds() throws Exception {
+    void everyNodeListsAllSessionsWithTheSameIds() throws Exception {
         try (Connection alice = connect(third, ALICE);
-                Connection boss = connect(second, BOSS)) {
-            CompletableFuture<String> asleep = sleeping(alice, false);
-            for (TestProxy here : List.of(leader, second, third)) {
-                try (Connection root = here.connect();
+                Connection admin = connect(second, ADMIN)) {
+            CompletableFuture<String> sleepResult = startSleep(alice, false);
+            for (TestProxy node : List.of(leader, second, third)) {
+                try (Connection root = node.connect();
                         Statement statement = root.createStatement();
                         ResultSet list = statement.executeQuery("show processlist ;")) {
                     Map<Long, String> shown = new HashMap<>();
@@ -252,37 +259,38 @@ class KillIT {
                         shown.put(list.getLong("Id"), list.getString("User") + " " + list.getString("Info"));
                     }
                     assertThat(shown)
-                            .containsEntry(id(alice), "alice SELECT SLEEP(60) + 0 FROM t")
-                            .containsEntry(id(boss), "boss null")
-                            .containsEntry(id(root), "root show processlist");
+                            .containsEntry(connectionId(alice), "alice SELECT SLEEP(60) + 0 FROM t")
+                            .containsEntry(connectionId(admin), "boss null")
+                            .containsEntry(connectionId(root), "root show processlist");
                 }
             }
-            assertThat(ProxyEngine.value(boss, "SELECT GROUP_CONCAT(user) FROM information_schema.processlist"))
+            assertThat(ProxyEngine.queryValue(admin, "SELECT GROUP_CONCAT(user) FROM information_schema.processlist"))
                     .isEqualTo("boss");
-            assertThat(ProxyEngine.value(boss, "SELECT CONNECTION_ID()")).isEqualTo(Long.toString(id(boss)));
-            assertThat(id(alice)).isLessThan(1L << 31);
-            execute(boss, "KILL QUERY " + id(alice));
-            assertThat(asleep.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
+            assertThat(ProxyEngine.queryValue(admin, "SELECT CONNECTION_ID()"))
+                    .isEqualTo(Long.toString(connectionId(admin)));
+            assertThat(connectionId(alice)).isLessThan(1L << 31);
+            execute(admin, "KILL QUERY " + connectionId(alice));
+            assertThat(sleepResult.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
         }
     }
 
     @Test
-    void ofSystemUsersOnlyBySuchWhereTheEngineHasThem() throws Exception {
+    void killingASystemUserRequiresSystemUserOnMySql() throws Exception {
         try (Connection root = leader.connect();
-                Connection boss = connect(second, BOSS)) {
+                Connection admin = connect(second, ADMIN)) {
             if (engine.isMariaDb()) {
-                execute(boss, "KILL QUERY " + id(root));
+                execute(admin, "KILL QUERY " + connectionId(root));
             } else {
-                assertThat(refusal(boss, "KILL QUERY " + id(root))).isEqualTo(1095);
+                assertThat(errorCode(admin, "KILL QUERY " + connectionId(root))).isEqualTo(1095);
             }
         }
     }
 
     @Test
-    void ofNobody() throws Exception {
+    void killOfAnUnknownIdFails() throws Exception {
         try (Connection connection = connect(second, ALICE)) {
-            assertThat(refusal(connection, "KILL " + 0xfedc_ba98L)).isEqualTo(1094);
-            assertThat(refusal(connection, "KILL 99999999")).isEqualTo(1094);
+            assertThat(errorCode(connection, "KILL " + 0xfedc_ba98L)).isEqualTo(1094);
+            assertThat(errorCode(connection, "KILL 99999999")).isEqualTo(1094);
         }
     }
 
@@ -291,13 +299,13 @@ class KillIT {
         try (Connection victim = connect(second, ALICE);
                 Connection killer = connect(third, ALICE);
                 var prepared = killer.unwrap(JdbcConnection.class).serverPrepareStatement("KILL QUERY ?")) {
-            CompletableFuture<String> first = sleeping(victim, false);
-            prepared.setLong(1, id(victim));
+            CompletableFuture<String> first = startSleep(victim, false);
+            prepared.setLong(1, connectionId(victim));
             prepared.execute();
             assertThat(first).succeedsWithin(Duration.ofSeconds(30));
 
-            CompletableFuture<String> again = sleeping(victim, false);
-            execute(killer, "SET @id = " + id(victim));
+            CompletableFuture<String> again = startSleep(victim, false);
+            execute(killer, "SET @id = " + connectionId(victim));
             execute(killer, "KILL QUERY @id");
             assertThat(again).succeedsWithin(Duration.ofSeconds(30));
         }
@@ -306,15 +314,15 @@ class KillIT {
     @Test
     void aPreparedProcessListIsReadAtEachExecution() throws Exception {
         for (String sql : List.of("SHOW FULL PROCESSLIST", "SELECT * FROM information_schema.PROCESSLIST")) {
-            try (Connection asker = connect(third, ALICE);
-                    var prepared = asker.unwrap(JdbcConnection.class).serverPrepareStatement(sql);
+            try (Connection observer = connect(third, ALICE);
+                    var prepared = observer.unwrap(JdbcConnection.class).serverPrepareStatement(sql);
                     Connection later = connect(second, ALICE);
                     var rows = prepared.executeQuery()) {
                 List<Long> ids = new ArrayList<>();
                 while (rows.next()) {
                     ids.add(rows.getLong("id"));
                 }
-                assertThat(ids).contains(id(asker), id(later));
+                assertThat(ids).contains(connectionId(observer), connectionId(later));
             }
         }
     }
@@ -327,15 +335,15 @@ class KillIT {
         try (Connection victim = connect(second, ALICE);
                 Connection killer = connect(third, ALICE)) {
             String alter = "ALTER TABLE slow ADD u CHAR(32) DEFAULT (MD5(REPEAT(UUID(), 100000)))";
-            CompletableFuture<Integer> error = CompletableFuture.supplyAsync(() -> refusal(victim, alter));
-            TestProxy.eventually(() -> engine.value(
+            CompletableFuture<Integer> error = CompletableFuture.supplyAsync(() -> errorCode(victim, alter));
+            TestProxy.eventually(() -> engine.queryValue(
                             "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'UPDATE slow%'")
                     .equals("1"));
-            execute(killer, "KILL QUERY " + id(victim));
+            execute(killer, "KILL QUERY " + connectionId(victim));
 
             assertThat(error).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(1317);
             assertThat(
-                            engine.value(
+                            engine.queryValue(
                                     "SELECT GROUP_CONCAT(column_name) FROM information_schema.columns WHERE table_name = 'slow'"))
                     .isEqualTo("id");
             execute(killer, "DROP TABLE slow NOWAIT");

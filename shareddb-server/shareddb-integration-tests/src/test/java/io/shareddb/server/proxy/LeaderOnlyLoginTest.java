@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderOnlyLoginTest {
     @Test
-    void rightPasswordOnAnotherNodeIsNotTakenForAWrongOne() throws IOException {
+    void validLoginOnAFollowerIsNotReportedAsAWrongPassword() throws IOException {
         Accounts accounts = new LeaderOnlyAccounts(
                 Accounts.single(ProxyEngine.CLIENT),
                 () -> false,

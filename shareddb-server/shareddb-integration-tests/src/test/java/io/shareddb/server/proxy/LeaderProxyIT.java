@@ -47,7 +47,7 @@ class LeaderProxyIT {
     @BeforeAll
     static void startEngine() throws Exception {
         engine = ProxyEngine.started(directory);
-        engine.sequences(50_000);
+        engine.createSequenceTables(50_000);
     }
 
     @AfterAll
@@ -57,7 +57,7 @@ class LeaderProxyIT {
 
     @BeforeEach
     void startProxy() throws Exception {
-        proxy = TestProxy.leading(engine);
+        proxy = TestProxy.startLeader(engine);
         engine.execute(
                 "DROP TABLE IF EXISTS test.t", "CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
     }
@@ -65,72 +65,72 @@ class LeaderProxyIT {
     @AfterEach
     void stopProxy() throws Exception {
         proxy.close();
-        TestProxy.eventually(() -> engine.clients() == 0);
+        TestProxy.eventually(() -> engine.clientCount() == 0);
     }
 
     @Test
-    void statementsAndTransactions() throws Exception {
+    void executesStatementsAndTransactions() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("test");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("test");
             assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x'), ('y')"))
                     .isEqualTo(2);
             connection.setAutoCommit(false);
             statement.executeUpdate("DELETE FROM t");
-            assertThat(engine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("2");
+            assertThat(engine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("2");
             connection.rollback();
             statement.executeUpdate("UPDATE t SET a = 'z' WHERE a = 'y'");
             connection.commit();
-            assertThat(engine.value("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("x,z");
+            assertThat(engine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("x,z");
             assertThatThrownBy(() -> statement.execute("SELECT * FROM nothing"))
                     .hasMessageContaining("Table 'test.nothing' doesn't exist");
         }
     }
 
     @Test
-    void sessionsComeThroughTheEnginesSocketAndOverTcpWithoutIt() throws Exception {
-        Path socket = engine.local().socket().orElseThrow();
-        Path away = socket.resolveSibling("away.sock");
-        sessionIsTheClients(1);
-        Files.move(socket, away);
+    void backendsUseTheUnixSocketAndFallBackToTcp() throws Exception {
+        Path socket = engine.localEngine().socket().orElseThrow();
+        Path movedSocket = socket.resolveSibling("away.sock");
+        assertSessionUsesClientAccount(1);
+        Files.move(socket, movedSocket);
         try {
-            sessionIsTheClients(0);
+            assertSessionUsesClientAccount(0);
         } finally {
-            Files.move(away, socket);
+            Files.move(movedSocket, socket);
         }
     }
 
     @Test
-    void noSessionIsTheAccountThatTheEngineHasForItsOwnMachine() throws Exception {
+    void sessionsNeverUseTheLocalhostAccount() throws Exception {
         String other = "'" + ProxyEngine.CLIENT.user() + "'@localhost";
         engine.execute("CREATE USER " + other + " IDENTIFIED BY 'another password'");
         try {
-            sessionIsTheClients(0);
-            sessionIsTheClients(0);
+            assertSessionUsesClientAccount(0);
+            assertSessionUsesClientAccount(0);
         } finally {
             engine.execute("DROP USER " + other);
         }
     }
 
-    private void sessionIsTheClients(int throughSocket) throws Exception {
-        Path socket = engine.local().socket().orElseThrow();
-        long before = connections(socket);
+    private void assertSessionUsesClientAccount(int expectedSocketConnections) throws Exception {
+        Path socket = engine.localEngine().socket().orElseThrow();
+        long before = countSockets(socket);
         try (Connection connection = proxy.connect("&connectionAttributes=number:" + System.nanoTime())) {
-            assertThat(ProxyEngine.value(connection, "SELECT CURRENT_USER()"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT CURRENT_USER()"))
                     .isEqualTo("%s@%%", ProxyEngine.CLIENT.user());
-            assertThat(connections(socket) - before).isEqualTo(throughSocket);
+            assertThat(countSockets(socket) - before).isEqualTo(expectedSocketConnections);
         }
     }
 
     /** Counts the Unix sockets with this path, which includes the listening socket and all accepted ones. */
-    private static long connections(Path socket) throws Exception {
+    private static long countSockets(Path socket) throws Exception {
         try (Stream<String> lines = Files.lines(Path.of("/proc/net/unix"))) {
             return lines.filter(line -> line.endsWith(" " + socket)).count();
         }
     }
 
     @Test
-    void whileTheDiskIsNearlyFullOnlyWhatNeedsNoRoomIsExecuted() throws Exception {
+    void nearlyFullDiskRejectsStatementsThatNeedSpace() throws Exception {
         try (Connection connection = proxy.connect("&useServerPrepStmts=true");
                 Statement statement = connection.createStatement();
                 PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
@@ -148,7 +148,8 @@ class LeaderProxyIT {
             assertThatThrownBy(insert::executeUpdate)
                     .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                             .isEqualTo(1021));
-            assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM t")).isEqualTo("2");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("2");
             connection.commit();
             statement.execute("TRUNCATE t");
             statement.execute("DROP TABLE t");
@@ -161,7 +162,7 @@ class LeaderProxyIT {
     }
 
     @Test
-    void aRefusalThatEndsAtThatMomentLeavesTheSessionWhole() throws Exception {
+    void transientWriteRefusalLeavesTheSessionUsable() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
             proxy.cluster.refuseWritesOnce("full for a moment");
@@ -172,7 +173,7 @@ class LeaderProxyIT {
     }
 
     @Test
-    void serverPreparedStatementsAndCursors() throws Exception {
+    void supportsServerPreparedStatementsAndCursors() throws Exception {
         try (Connection connection =
                 proxy.connect("&useServerPrepStmts=true&useCursorFetch=true&cachePrepStmts=true")) {
             try (PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
@@ -196,7 +197,7 @@ class LeaderProxyIT {
     }
 
     @Test
-    void severalStatementsInOneQuery() throws Exception {
+    void supportsMultiStatements() throws Exception {
         try (Connection connection = proxy.connect("&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
             assertThat(statement.execute("INSERT INTO t (a) VALUES ('x'); SELECT a FROM t; SELECT 2"))
@@ -210,7 +211,7 @@ class LeaderProxyIT {
     }
 
     @Test
-    void proceduresWithSeveralResults() throws Exception {
+    void proceduresReturnMultipleResults() throws Exception {
         engine.execute(
                 "DROP PROCEDURE IF EXISTS test.p",
                 "CREATE PROCEDURE test.p() BEGIN INSERT INTO t (a) VALUES ('p'); SELECT 1;"
@@ -221,7 +222,7 @@ class LeaderProxyIT {
             assertThat(statement.getMoreResults()).isTrue();
             assertThat(statement.getMoreResults()).isFalse();
         }
-        assertThat(engine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("2");
+        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("2");
     }
 
     @Test
@@ -236,12 +237,13 @@ class LeaderProxyIT {
                 Statement statement = connection.createStatement()) {
             assertThat(statement.executeUpdate("LOAD DATA LOCAL INFILE '" + file + "' INTO TABLE t"))
                     .isEqualTo(200_000);
-            assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM t")).isEqualTo("200000");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("200000");
         }
     }
 
     @Test
-    void packetsOfTwentyMegabytesInBothDirections() throws Exception {
+    void twentyMegabytePacketsPassInBothDirections() throws Exception {
         byte[] large = new byte[20 << 20];
         Arrays.fill(large, (byte) 'x');
         String text = new String(large, StandardCharsets.US_ASCII);
@@ -264,14 +266,14 @@ class LeaderProxyIT {
                 }
             }
             // A payload of exactly this length must be followed by an empty packet.
-            String edge = text.substring(0, 0xffffff - 1 - "SELECT LENGTH('')".length());
-            assertThat(ProxyEngine.value(connection, "SELECT LENGTH('" + edge + "')"))
-                    .isEqualTo(String.valueOf(edge.length()));
+            String boundaryText = text.substring(0, 0xffffff - 1 - "SELECT LENGTH('')".length());
+            assertThat(ProxyEngine.queryValue(connection, "SELECT LENGTH('" + boundaryText + "')"))
+                    .isEqualTo(String.valueOf(boundaryText.length()));
         }
     }
 
     @Test
-    void aClientThatDoesNotReadIsNotReadFor() throws Exception {
+    void streamingClientReceivesAllRows() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement =
                         connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_READ_ONLY)) {
@@ -329,37 +331,38 @@ class LeaderProxyIT {
             for (String sql : refused) {
                 assertThatThrownBy(() -> statement.execute(sql)).hasMessageContaining("Shared DB");
             }
-            assertThat(ProxyEngine.value(connection, "SELECT 1")).isEqualTo("1");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
         }
     }
 
     @Test
-    void dataMayNameWhatTheProxyNeeds() throws Exception {
+    void stringLiteralsMayMentionProtectedVariables() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('SET session_track_gtids = OFF')");
-            assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM t")).isEqualTo("1");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("1");
         }
     }
 
     @Test
-    void killEndsAnotherSessionsStatementByEitherId() throws Exception {
+    void killInterruptsAnotherSessionByEitherId() throws Exception {
         for (boolean byEngineId : new boolean[] {true, false}) {
             try (Connection victim = proxy.connect();
                     Connection killer = proxy.connect()) {
                 String id = byEngineId
-                        ? ProxyEngine.value(victim, "SELECT CONNECTION_ID()")
+                        ? ProxyEngine.queryValue(victim, "SELECT CONNECTION_ID()")
                         : String.valueOf(victim.unwrap(com.mysql.cj.jdbc.JdbcConnection.class)
                                 .getSession()
                                 .getThreadId());
                 CompletableFuture<String> sleeping = CompletableFuture.supplyAsync(() -> {
                     try {
-                        return ProxyEngine.value(victim, "SELECT SLEEP(60) + 0");
+                        return ProxyEngine.queryValue(victim, "SELECT SLEEP(60) + 0");
                     } catch (SQLException e) {
                         return e.getMessage();
                     }
                 });
-                TestProxy.eventually(() -> ProxyEngine.value(
+                TestProxy.eventually(() -> ProxyEngine.queryValue(
                                 killer,
                                 "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP(60)%'")
                         .equals("1"));
@@ -370,27 +373,28 @@ class LeaderProxyIT {
                     statement.execute("KILL QUERY " + id);
                 }
                 assertThat(sleeping.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
-                assertThat(ProxyEngine.value(victim, "SELECT 2")).isEqualTo("2");
+                assertThat(ProxyEngine.queryValue(victim, "SELECT 2")).isEqualTo("2");
                 try (Statement statement = killer.createStatement()) {
                     statement.execute("KILL " + id);
                 }
-                assertThatThrownBy(() -> ProxyEngine.value(victim, "SELECT 3")).isInstanceOf(SQLException.class);
+                assertThatThrownBy(() -> ProxyEngine.queryValue(victim, "SELECT 3"))
+                        .isInstanceOf(SQLException.class);
             }
         }
     }
 
     @Test
-    void changeOfUserAndResetStartOver() throws Exception {
+    void changeUserAndResetClearSessionState() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET @a = 5");
             var jdbc = connection.unwrap(com.mysql.cj.jdbc.JdbcConnection.class);
             jdbc.changeUser(ProxyEngine.CLIENT.user(), ProxyEngine.CLIENT.password());
-            assertThat(ProxyEngine.value(connection, "SELECT @a")).isEqualTo("null");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @a")).isEqualTo("null");
             statement.execute("SET @a = 6");
             jdbc.resetServerState();
-            assertThat(ProxyEngine.value(connection, "SELECT @a")).isEqualTo("null");
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("test");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @a")).isEqualTo("null");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("test");
             assertThatThrownBy(() -> jdbc.changeUser(ProxyEngine.CLIENT.user(), "wrong"))
                     .isInstanceOf(SQLException.class);
         }
@@ -415,16 +419,17 @@ class LeaderProxyIT {
                 });
                 TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
                 assertThatThrownBy(() -> insert.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-                proxy.cluster.settle(true);
+                proxy.cluster.completeCommits(true);
                 assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(sql.contains("RETURNING"));
             }
-            assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM t")).isEqualTo("3");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("3");
         }
         assertThat(proxy.proxy.metrics().gateWaitNanos().getTotalCount()).isGreaterThanOrEqualTo(3);
     }
 
     @Test
-    void theEndOfTheEpochLeavesAHeldCommitUnknown() throws Exception {
+    void heldCommitHasAnUnknownOutcomeWhenTheEpochEnds() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
             proxy.cluster.closeGate();
@@ -436,7 +441,7 @@ class LeaderProxyIT {
                 }
             });
             TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
-            proxy.cluster.settle(false);
+            proxy.cluster.completeCommits(false);
             assertThatThrownBy(() -> insert.get(5, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .rootCause()
@@ -447,7 +452,7 @@ class LeaderProxyIT {
     }
 
     /** Starts an insert and removes the leadership while the proxy holds its OK packet. */
-    private CompletableFuture<Integer> heldInsert(Statement statement) {
+    private CompletableFuture<Integer> startHeldInsert(Statement statement) {
         proxy.cluster.closeGate();
         CompletableFuture<Integer> insert = CompletableFuture.supplyAsync(() -> {
             try {
@@ -457,36 +462,37 @@ class LeaderProxyIT {
             }
         });
         TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
-        proxy.cluster.leaderless(true);
-        proxy.cluster.settle(false);
+        proxy.cluster.loseLeader(true);
+        proxy.cluster.completeCommits(false);
         assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
         return insert;
     }
 
     @Test
-    void aHeldCommitThatTheLogHasAfterAllIsAnswered() throws Exception {
+    void heldCommitFoundInTheLogIsAcknowledged() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
-            CompletableFuture<Integer> insert = heldInsert(statement);
-            proxy.cluster.found();
+            CompletableFuture<Integer> insert = startHeldInsert(statement);
+            proxy.cluster.confirmLostCommits();
             assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
-            proxy.cluster.leading(2);
-            assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM t")).isEqualTo("1");
+            proxy.cluster.becomeLeader(2);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("1");
         }
         assertThat(proxy.proxy.metrics().counters().resolvedCommits()).isEqualTo(1);
     }
 
     @Test
-    void aHeldCommitThatTheNextEpochDoesNotKnowWasRolledBack() throws Exception {
+    void heldCommitMissingFromTheNextEpochIsReportedAsRolledBack() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
-            CompletableFuture<Integer> insert = heldInsert(statement);
-            proxy.cluster.leading(2);
+            CompletableFuture<Integer> insert = startHeldInsert(statement);
+            proxy.cluster.becomeLeader(2);
             assertThatThrownBy(() -> insert.get(5, TimeUnit.SECONDS))
                     .rootCause()
                     .isInstanceOfSatisfying(
                             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("40001"));
-            assertThat(ProxyEngine.value(connection, "SELECT 1")).isEqualTo("1");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
         }
         assertThat(proxy.proxy.metrics().counters().unknownOutcomes()).isZero();
     }
@@ -497,11 +503,12 @@ class LeaderProxyIT {
                 Statement statement = connection.createStatement()) {
             statement.execute("SET time_zone = '+03:00'");
             statement.execute("USE mysql");
-            String before = ProxyEngine.value(connection, "SELECT CONNECTION_ID()");
-            proxy.cluster.leading(2);
-            assertThat(ProxyEngine.value(connection, "SELECT CONNECTION_ID()")).isEqualTo(before);
-            assertThat(ProxyEngine.value(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("mysql");
+            String before = ProxyEngine.queryValue(connection, "SELECT CONNECTION_ID()");
+            proxy.cluster.becomeLeader(2);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT CONNECTION_ID()"))
+                    .isEqualTo(before);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@time_zone")).isEqualTo("+03:00");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("mysql");
         }
     }
 
@@ -511,7 +518,7 @@ class LeaderProxyIT {
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-            proxy.cluster.leading(2);
+            proxy.cluster.becomeLeader(2);
             assertThatThrownBy(connection::commit)
                     .isInstanceOfSatisfying(
                             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("40001"));
@@ -519,15 +526,15 @@ class LeaderProxyIT {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('y')");
             connection.commit();
         }
-        assertThat(engine.value("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("y");
+        assertThat(engine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("y");
     }
 
     @Test
-    void aSessionWhoseStateCannotBeMadeAgainIsClosed() throws Exception {
+    void sessionWhoseStateCannotBeReplayedIsClosed() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TEMPORARY TABLE temporary (a INT)");
-            proxy.cluster.leading(2);
+            proxy.cluster.becomeLeader(2);
             assertThatThrownBy(() -> statement.execute("SELECT * FROM temporary"))
                     .isInstanceOfSatisfying(SQLException.class, e -> {
                         assertThat(e.getSQLState()).isEqualTo("08S01");
@@ -540,7 +547,7 @@ class LeaderProxyIT {
     void statementsWaitForALeaderAndThenGetAnError() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
-            proxy.cluster.leaderless(false);
+            proxy.cluster.loseLeader(false);
             CompletableFuture<Integer> insert = CompletableFuture.supplyAsync(() -> {
                 try {
                     return statement.executeUpdate("INSERT INTO t (a) VALUES ('waited')");
@@ -549,29 +556,31 @@ class LeaderProxyIT {
                 }
             });
             assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            proxy.cluster.leading(3);
+            proxy.cluster.becomeLeader(3);
             assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
-            proxy.cluster.leaderless(false);
+            proxy.cluster.loseLeader(false);
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('late')"))
                     .hasMessageContaining("no leader")
                     .hasMessageContaining("2000 ms");
-            proxy.cluster.leading(4);
-            assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM t")).isEqualTo("1");
+            proxy.cluster.becomeLeader(4);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("1");
         }
     }
 
     @Test
-    void stepThatOutlivesItsCommandDoesNotDisturbTheNextOne() throws Exception {
+    void lateRewriteOfATimedOutCommandDoesNotAffectTheNextCommand() throws Exception {
         ExecutorService client = Executors.newSingleThreadExecutor();
         try (Connection connection = proxy.connect("&useLocalSessionState=true");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE late (id INT PRIMARY KEY)");
-            Processes.stop(engine.pid());
+            Processes.suspend(engine.pid());
             Future<Boolean> alter =
                     client.submit(() -> statement.execute("ALTER TABLE late ADD at DOUBLE DEFAULT (RAND())"));
             try {
                 TestProxy.eventually(() -> {
-                    proxy.cluster.leading(1); // Starts the timeout of the command, which is waiting to be rewritten.
+                    proxy.cluster.becomeLeader(
+                            1); // Starts the timeout of the command, which is waiting to be rewritten.
                     return alter.isDone();
                 });
             } finally {
@@ -585,11 +594,11 @@ class LeaderProxyIT {
     }
 
     @Test
-    void sessionIsNotIdleWhileTheProxyItselfAnswers() throws Exception {
+    void sessionIsNotIdleWhileTheProxyHandlesACommand() throws Exception {
         try (ServerSocket silentPeer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
-            proxy.cluster.others(silentPeer.getLocalPort());
+            proxy.cluster.setPeerPorts(silentPeer.getLocalPort());
             statement.execute("SET wait_timeout = 2");
             assertThat(statement.execute("SHOW PROCESSLIST")).isTrue(); // Waits three seconds for the peer.
         }

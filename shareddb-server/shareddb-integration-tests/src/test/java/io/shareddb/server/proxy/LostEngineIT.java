@@ -50,8 +50,8 @@ class LostEngineIT {
 
     @BeforeEach
     void startProxies() throws Exception {
-        leader = TestProxy.leading(leaderEngine);
-        follower = TestProxy.following(leader, followerEngine);
+        leader = TestProxy.startLeader(leaderEngine);
+        follower = TestProxy.startFollower(leader, followerEngine);
     }
 
     @AfterEach
@@ -61,34 +61,36 @@ class LostEngineIT {
     }
 
     /** A long-running statement in its own session. */
-    private record UnderWay(String what, Connection connection, CompletableFuture<SQLException> failure) {}
+    private record RunningStatement(
+            String description, Connection connection, CompletableFuture<SQLException> failure) {}
 
-    private interface Use {
-        void of(Connection connection) throws SQLException;
+    private interface ConnectionAction {
+        void run(Connection connection) throws SQLException;
     }
 
-    private static Use executing(String... sql) {
+    private static ConnectionAction executing(String... sql) {
         return connection -> {
             try (Statement statement = connection.createStatement()) {
-                for (String one : sql) {
-                    statement.execute(one);
+                for (String statementInFlight : sql) {
+                    statement.execute(statementInFlight);
                 }
             }
         };
     }
 
-    private static void prepared(Connection connection) throws SQLException {
+    private static void executePreparedSleep(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement("SELECT SLEEP(?)")) {
             statement.setInt(1, 60);
             statement.execute();
         }
     }
 
-    private static UnderWay begin(TestProxy proxy, String what, Use use) throws SQLException {
+    private static RunningStatement startStatement(TestProxy proxy, String description, ConnectionAction action)
+            throws SQLException {
         Connection connection = proxy.connect("&useServerPrepStmts=true");
-        return new UnderWay(what, connection, CompletableFuture.supplyAsync(() -> {
+        return new RunningStatement(description, connection, CompletableFuture.supplyAsync(() -> {
             try {
-                use.of(connection);
+                action.run(connection);
                 return new SQLException("it ended by itself");
             } catch (SQLException e) {
                 return e;
@@ -97,90 +99,91 @@ class LostEngineIT {
     }
 
     private static void awaitExecuting(ProxyEngine engine, int count) {
-        TestProxy.eventually(() -> engine.value("SELECT COUNT(*) FROM information_schema.processlist"
+        TestProxy.eventually(() -> engine.queryValue("SELECT COUNT(*) FROM information_schema.processlist"
                         + " WHERE user = '" + ProxyEngine.CLIENT.user() + "' AND command IN ('Query', 'Execute')")
                 .equals(Integer.toString(count)));
     }
 
-    private static SQLException failure(UnderWay one) throws Exception {
-        SQLException failure = one.failure().get(10, TimeUnit.SECONDS);
-        one.connection().close();
+    private static SQLException awaitFailure(RunningStatement statementInFlight) throws Exception {
+        SQLException failure = statementInFlight.failure().get(10, TimeUnit.SECONDS);
+        statementInFlight.connection().close();
         return failure;
     }
 
-    private static void assertLost(UnderWay one) throws Exception {
-        SQLException told = failure(one);
-        assertThat((Throwable) told)
-                .as(one.what())
+    private static void assertConnectionLost(RunningStatement statementInFlight) throws Exception {
+        SQLException error = awaitFailure(statementInFlight);
+        assertThat((Throwable) error)
+                .as(statementInFlight.description())
                 // The client gets no error packet, as with a standalone server.
                 .isInstanceOf(CommunicationsException.class);
-        assertThat(told.getSQLState()).isEqualTo("08S01");
+        assertThat(error.getSQLState()).isEqualTo("08S01");
     }
 
     @Test
-    void whatAFollowersEngineExecutedWhenItEndedIsNotGivenToTheLeader() throws Exception {
-        List<UnderWay> all = new ArrayList<>();
-        all.add(begin(follower, "a read", executing("SELECT SLEEP(60)")));
-        all.add(begin(follower, "a prepared read", LostEngineIT::prepared));
-        awaitExecuting(followerEngine, all.size());
+    void statementsOfACrashedFollowerEngineAreNotRetriedOnTheLeader() throws Exception {
+        List<RunningStatement> running = new ArrayList<>();
+        running.add(startStatement(follower, "a read", executing("SELECT SLEEP(60)")));
+        running.add(startStatement(follower, "a prepared read", LostEngineIT::executePreparedSleep));
+        awaitExecuting(followerEngine, running.size());
         followerEngine.kill();
-        for (UnderWay one : all) {
-            assertLost(one);
+        for (RunningStatement statementInFlight : running) {
+            assertConnectionLost(statementInFlight);
         }
         assertThat(leader.proxy.metrics().counters().leaderStatements()).isZero();
         followerEngine.start();
     }
 
     @Test
-    void whatTheLeadersEngineExecutedWhenItEndedIsNotGivenToTheNextLeader() throws Exception {
-        List<UnderWay> lost = new ArrayList<>();
+    void statementsOfACrashedLeaderEngineAreNotRetriedOnTheNextLeader() throws Exception {
+        List<RunningStatement> lost = new ArrayList<>();
         for (TestProxy proxy : new TestProxy[] {leader, follower}) {
-            lost.add(begin(proxy, "a read", executing("SELECT SLEEP(60) FROM DUAL FOR UPDATE")));
-            lost.add(begin(proxy, "after a setting", executing("SET @a = 1", "SELECT SLEEP(60), @a")));
+            lost.add(startStatement(proxy, "a read", executing("SELECT SLEEP(60) FROM DUAL FOR UPDATE")));
+            lost.add(startStatement(proxy, "after a setting", executing("SET @a = 1", "SELECT SLEEP(60), @a")));
         }
-        UnderWay transaction = begin(
+        RunningStatement transaction = startStatement(
                 follower, "a transaction", executing("BEGIN", "INSERT INTO t (a) VALUES (1)", "SELECT SLEEP(60)"));
-        UnderWay write = begin(follower, "a write", executing("INSERT INTO t (a) VALUES (SLEEP(60))"));
+        RunningStatement write = startStatement(follower, "a write", executing("INSERT INTO t (a) VALUES (SLEEP(60))"));
         awaitExecuting(leaderEngine, lost.size() + 2);
         leaderEngine.kill();
-        leader.cluster.leaderless(false);
-        follower.cluster.leading(2);
-        for (UnderWay one : lost) {
-            assertLost(one);
+        leader.cluster.loseLeader(false);
+        follower.cluster.becomeLeader(2);
+        for (RunningStatement statementInFlight : lost) {
+            assertConnectionLost(statementInFlight);
         }
-        assertThat(failure(transaction).getSQLState()).isEqualTo("40001");
-        assertThat(failure(write).getSQLState()).isEqualTo("08007");
+        assertThat(awaitFailure(transaction).getSQLState()).isEqualTo("40001");
+        assertThat(awaitFailure(write).getSQLState()).isEqualTo("08007");
         awaitExecuting(followerEngine, 0);
         assertThat(follower.proxy.metrics().counters().retried()).isZero();
         leaderEngine.start();
     }
 
     @Test
-    void whatASessionPreparedBeforeIsNotPreparedOnAThirdEngineWhenTheSecondEndsOverIt() throws Exception {
+    void repeatedPrepareIsNotRetriedAfterAnEngineCrash() throws Exception {
         try (Connection connection = leader.connect("&useServerPrepStmts=true");
                 PreparedStatement statement = connection.prepareStatement("SELECT COUNT(*) FROM t");
-                Connection operator = leaderEngine.operator();
+                Connection operator = leaderEngine.connectAsOperator();
                 Statement locks = operator.createStatement()) {
             statement.execute();
-            leader.cluster.leading(2); // The statement must be prepared again in the new epoch.
+            leader.cluster.becomeLeader(2); // The statement must be prepared again in the new epoch.
             locks.execute("LOCK TABLES test.t WRITE");
-            UnderWay again = new UnderWay("prepared again", connection, CompletableFuture.supplyAsync(() -> {
-                try {
-                    statement.execute();
-                    return new SQLException("it was executed");
-                } catch (SQLException e) {
-                    return e;
-                }
-            }));
+            RunningStatement reprepared =
+                    new RunningStatement("prepared again", connection, CompletableFuture.supplyAsync(() -> {
+                        try {
+                            statement.execute();
+                            return new SQLException("it was executed");
+                        } catch (SQLException e) {
+                            return e;
+                        }
+                    }));
             TestProxy.eventually(() -> leaderEngine
-                    .value("SELECT COUNT(*) FROM information_schema.processlist WHERE user = '"
+                    .queryValue("SELECT COUNT(*) FROM information_schema.processlist WHERE user = '"
                             + ProxyEngine.CLIENT.user() + "' AND state LIKE 'Waiting for table%'")
                     .equals("1"));
             leaderEngine.kill();
-            leader.cluster.engine(followerEngine.local());
-            leader.cluster.leading(3);
-            assertLost(again);
-            assertThat(followerEngine.clients()).isZero();
+            leader.cluster.engine(followerEngine.localEngine());
+            leader.cluster.becomeLeader(3);
+            assertConnectionLost(reprepared);
+            assertThat(followerEngine.clientCount()).isZero();
         } catch (SQLException e) {
             assertThat(e.getSQLState()).startsWith("08"); // Closing the lost connection may fail.
         }
@@ -188,21 +191,21 @@ class LostEngineIT {
     }
 
     @Test
-    void aReadGoesOnAtAFormerLeaderWhoseEngineLives() throws Exception {
+    void readCompletesOnAFormerLeaderWhoseEngineIsRunning() throws Exception {
         try (Connection connection = leader.connect()) {
             CompletableFuture<String> slow = CompletableFuture.supplyAsync(() -> {
                 try {
-                    return ProxyEngine.value(connection, "SELECT @@pseudo_thread_id + SLEEP(1)");
+                    return ProxyEngine.queryValue(connection, "SELECT @@pseudo_thread_id + SLEEP(1)");
                 } catch (SQLException e) {
                     return e.getMessage();
                 }
             });
             awaitExecuting(leaderEngine, 1);
-            String id = leaderEngine.value(
+            String id = leaderEngine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE user = '" + ProxyEngine.CLIENT.user() + "'");
-            leader.cluster.leading(2);
+            leader.cluster.becomeLeader(2);
             assertThat(slow.get(10, TimeUnit.SECONDS)).isEqualTo(id);
-            assertThat(ProxyEngine.value(connection, "SELECT @@pseudo_thread_id"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@pseudo_thread_id"))
                     .isNotEqualTo(id);
         }
     }

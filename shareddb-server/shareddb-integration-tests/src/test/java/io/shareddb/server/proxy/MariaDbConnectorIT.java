@@ -53,7 +53,7 @@ class MariaDbConnectorIT {
     private static TestProxy follower;
 
     /** The node that a client connects to, with the driver options. */
-    private record Place(String name, TestProxy proxy, String options) {
+    private record ConnectionTarget(String name, TestProxy proxy, String options) {
         Connection connect() throws SQLException {
             return MariaDbConnectorIT.connect(proxy, options);
         }
@@ -64,10 +64,11 @@ class MariaDbConnectorIT {
         }
     }
 
-    static Stream<Place> places() {
+    static Stream<ConnectionTarget> places() {
         return Arrays.stream(OPTIONS)
-                .flatMap(options ->
-                        Stream.of(new Place("leader", leader, options), new Place("follower", follower, options)));
+                .flatMap(options -> Stream.of(
+                        new ConnectionTarget("leader", leader, options),
+                        new ConnectionTarget("follower", follower, options)));
     }
 
     @BeforeAll
@@ -82,8 +83,8 @@ class MariaDbConnectorIT {
                     "CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT, n INT UNIQUE)",
                     "CREATE PROCEDURE test.p(IN a INT, OUT b INT) BEGIN SELECT a; SET b = a + 1; END");
         }
-        leader = TestProxy.leading(leaderEngine);
-        follower = TestProxy.following(leader, followerEngine);
+        leader = TestProxy.startLeader(leaderEngine);
+        follower = TestProxy.startFollower(leader, followerEngine);
     }
 
     @AfterAll
@@ -107,12 +108,12 @@ class MariaDbConnectorIT {
                 "jdbc:mariadb://127.0.0.1:" + proxy.port() + "/test?sslMode=disable" + options, account);
     }
 
-    private static String where(Connection connection) throws SQLException {
-        return ProxyEngine.value(connection, "SELECT name FROM w");
+    private static String servingEngine(Connection connection) throws SQLException {
+        return ProxyEngine.queryValue(connection, "SELECT name FROM w");
     }
 
     /** Returns the reasons why the session is pinned to the leader. */
-    private static String tiedBy(Connection connection) throws SQLException {
+    private static String pinReasons(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet status = statement.executeQuery("SHOW SHAREDDB STATUS")) {
             while (status.next()) {
@@ -126,33 +127,33 @@ class MariaDbConnectorIT {
 
     @ParameterizedTest
     @MethodSource("places")
-    void readsAreLocalAfterALoginThatChangesSettings(Place place) throws Exception {
-        try (Connection connection = place.connect()) {
-            assertThat(tiedBy(connection)).isEmpty();
-            assertThat(where(connection)).isEqualTo(place.name());
-            assertThat(ProxyEngine.value(connection, "SELECT @@sql_mode"))
-                    .contains(place.options().contains("ANSI") ? "ANSI_QUOTES" : "STRICT_TRANS_TABLES");
+    void readsAreLocalAfterALoginThatChangesSettings(ConnectionTarget target) throws Exception {
+        try (Connection connection = target.connect()) {
+            assertThat(pinReasons(connection)).isEmpty();
+            assertThat(servingEngine(connection)).isEqualTo(target.name());
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@sql_mode"))
+                    .contains(target.options().contains("ANSI") ? "ANSI_QUOTES" : "STRICT_TRANS_TABLES");
             connection.setReadOnly(true);
-            assertThat(where(connection)).isEqualTo(place.name());
+            assertThat(servingEngine(connection)).isEqualTo(target.name());
             connection.setReadOnly(false);
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             connection.setCatalog("mysql");
             connection.setCatalog("test");
             assertThat(connection.isValid(1)).isTrue();
             assertThat(connection.getCatalog()).isEqualTo("test");
-            assertThat(where(connection)).isEqualTo(place.name());
+            assertThat(servingEngine(connection)).isEqualTo(target.name());
             assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
-            assertThatThrownBy(() -> where(connection) // The driver may have pipelined several requests.
-                            .concat(ProxyEngine.value(connection, "SELECT nothing here")))
+            assertThatThrownBy(() -> servingEngine(connection) // The driver may have pipelined several requests.
+                            .concat(ProxyEngine.queryValue(connection, "SELECT nothing here")))
                     .isInstanceOf(SQLException.class);
-            assertThat(tiedBy(connection)).isEmpty();
+            assertThat(pinReasons(connection)).isEmpty();
         }
     }
 
     @ParameterizedTest
     @MethodSource("places")
-    void preparedStatementsBatchesAndTransactions(Place place) throws Exception {
-        try (Connection connection = place.connect();
+    void supportsPreparedStatementsBatchesAndTransactions(ConnectionTarget target) throws Exception {
+        try (Connection connection = target.connect();
                 var read = connection.prepareStatement("SELECT CONCAT(name, ?) FROM w");
                 var insert = connection.prepareStatement(
                         "INSERT INTO t (a, n) VALUES (?, ?)", Statement.RETURN_GENERATED_KEYS)) {
@@ -160,7 +161,7 @@ class MariaDbConnectorIT {
                 read.setInt(1, i);
                 try (ResultSet result = read.executeQuery()) {
                     assertThat(result.next()).isTrue();
-                    assertThat(result.getString(1)).isEqualTo(place.name() + i);
+                    assertThat(result.getString(1)).isEqualTo(target.name() + i);
                 }
             }
             for (int i = 0; i < 100; i++) {
@@ -182,7 +183,7 @@ class MariaDbConnectorIT {
             insert.setString(1, "gone");
             insert.setInt(2, 1000);
             assertThat(insert.executeUpdate()).isEqualTo(1);
-            assertThat(where(connection)).isEqualTo("leader");
+            assertThat(servingEngine(connection)).isEqualTo("leader");
             connection.rollback();
             insert.setInt(2, 7);
             insert.addBatch();
@@ -191,16 +192,16 @@ class MariaDbConnectorIT {
                     .hasStackTraceContaining("Duplicate entry");
             connection.rollback();
             connection.setAutoCommit(true);
-            assertThat(tiedBy(connection)).isEmpty();
+            assertThat(pinReasons(connection)).isEmpty();
         }
-        assertThat(leaderEngine.value("SELECT CONCAT(COUNT(*), ' ', COUNT(a), ' ', SUM(n)) FROM test.t"))
+        assertThat(leaderEngine.queryValue("SELECT CONCAT(COUNT(*), ' ', COUNT(a), ' ', SUM(n)) FROM test.t"))
                 .isEqualTo("100 85 4950");
     }
 
     @ParameterizedTest
     @MethodSource("places")
-    void aFailedPreparationIsNotExecuted(Place place) throws Exception {
-        try (Connection connection = place.connect();
+    void statementIsNotExecutedAfterAFailedPrepare(ConnectionTarget target) throws Exception {
+        try (Connection connection = target.connect();
                 var first = connection.prepareStatement("SELECT name FROM w WHERE name <> ?")) {
             first.setString(1, "");
             first.executeQuery().close();
@@ -220,8 +221,8 @@ class MariaDbConnectorIT {
 
     @ParameterizedTest
     @MethodSource("places")
-    void proceduresWithResultsAndOutParameters(Place place) throws Exception {
-        try (Connection connection = place.connect();
+    void proceduresReturnResultsAndOutParameters(ConnectionTarget target) throws Exception {
+        try (Connection connection = target.connect();
                 CallableStatement call = connection.prepareCall("{CALL p(?, ?)}")) {
             for (int i = 0; i < 2; i++) {
                 call.setInt(1, i);
@@ -240,7 +241,7 @@ class MariaDbConnectorIT {
      * The driver tracks {@code transaction_isolation}, while the proxy tracks MariaDB's older name for that variable.
      */
     @Test
-    void theDriverHearsOfIsolationUnderTheNameThatItAskedFor() throws Exception {
+    void isolationLevelIsReportedUnderTheNameThatTheDriverTracks() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             try (Connection connection = connect(proxy, "")) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
@@ -254,20 +255,20 @@ class MariaDbConnectorIT {
     }
 
     @Test
-    void whatAClientTracksIsReportedAndTheProxyStillHearsWhatItNeeds() throws Exception {
+    void clientSessionTrackingDoesNotDisableTheProxysTracking() throws Exception {
         try (Connection connection = connect(follower, "");
                 Statement statement = connection.createStatement()) {
             statement.execute("SET session_track_system_variables = 'lock_wait_timeout', session_track_schema = 0");
             statement.execute("SET sql_mode = CONCAT(@@sql_mode, ',ANSI_QUOTES'), lock_wait_timeout = 77");
             statement.execute("USE mysql");
             statement.execute("BEGIN"); // Routes the session to the leader, which does not have these variables yet.
-            assertThat(ProxyEngine.value(connection, "SELECT CONCAT(DATABASE(), @@sql_mode, @@lock_wait_timeout)"))
+            assertThat(ProxyEngine.queryValue(connection, "SELECT CONCAT(DATABASE(), @@sql_mode, @@lock_wait_timeout)"))
                     .startsWith("mysql")
                     .endsWith("77")
                     .contains("ANSI_QUOTES");
             statement.execute("ROLLBACK");
-            assertThat(tiedBy(connection)).isEmpty();
-            assertThat(ProxyEngine.value(connection, "SELECT @@session_track_system_variables"))
+            assertThat(pinReasons(connection)).isEmpty();
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @@session_track_system_variables"))
                     .contains("lock_wait_timeout")
                     .contains(leaderEngine.isMariaDb() ? "last_gtid" : "session_track_gtids");
         }

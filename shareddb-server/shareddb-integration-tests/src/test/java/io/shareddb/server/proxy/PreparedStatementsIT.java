@@ -47,7 +47,7 @@ class PreparedStatementsIT {
                     "CREATE DATABASE other",
                     "CREATE TABLE other.w AS SELECT CONCAT('other ', name) AS name FROM test.w",
                     "CREATE TABLE other.t LIKE test.t");
-            engine.sequences(100);
+            engine.createSequenceTables(100);
         }
     }
 
@@ -60,8 +60,8 @@ class PreparedStatementsIT {
     @BeforeEach
     void startProxies() throws Exception {
         leaderEngine.execute("SET sql_log_bin = 0", "TRUNCATE TABLE test.t");
-        leader = TestProxy.leading(leaderEngine);
-        follower = TestProxy.following(leader, followerEngine);
+        leader = TestProxy.startLeader(leaderEngine);
+        follower = TestProxy.startFollower(leader, followerEngine);
     }
 
     @AfterEach
@@ -69,17 +69,17 @@ class PreparedStatementsIT {
         follower.close();
         leader.close();
         for (ProxyEngine engine : new ProxyEngine[] {leaderEngine, followerEngine}) {
-            TestProxy.eventually(() -> engine.clients() == 0 && prepared(engine) == 0);
+            TestProxy.eventually(() -> engine.clientCount() == 0 && preparedStatementCount(engine) == 0);
         }
     }
 
-    private static int prepared(ProxyEngine engine) throws SQLException {
-        return Integer.parseInt(engine.value("SELECT VARIABLE_VALUE FROM "
+    private static int preparedStatementCount(ProxyEngine engine) throws SQLException {
+        return Integer.parseInt(engine.queryValue("SELECT VARIABLE_VALUE FROM "
                 + (engine.isMariaDb() ? "information_schema" : "performance_schema")
                 + ".global_status WHERE VARIABLE_NAME = 'Prepared_stmt_count'"));
     }
 
-    private static String value(PreparedStatement statement) throws SQLException {
+    private static String queryValue(PreparedStatement statement) throws SQLException {
         try (ResultSet result = statement.executeQuery()) {
             assertThat(result.next()).isTrue();
             return result.getString(1);
@@ -93,22 +93,22 @@ class PreparedStatementsIT {
                 PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
             read.setString(1, "-");
             read.setInt(2, 7);
-            assertThat(value(read)).isEqualTo("follower-7");
+            assertThat(queryValue(read)).isEqualTo("follower-7");
             read.setInt(2, 8); // The driver does not send the parameter types again.
-            assertThat(value(read)).isEqualTo("follower-8");
+            assertThat(queryValue(read)).isEqualTo("follower-8");
             connection.setAutoCommit(false);
-            assertThat(value(read)).isEqualTo("leader-8");
+            assertThat(queryValue(read)).isEqualTo("leader-8");
             insert.setString(1, "x");
             assertThat(insert.executeUpdate()).isEqualTo(1);
             connection.rollback();
             connection.setAutoCommit(true);
-            assertThat(value(read)).isEqualTo("follower-8");
+            assertThat(queryValue(read)).isEqualTo("follower-8");
         }
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
     }
 
     @Test
-    void longDataGoesWhereTheExecutionGoes() throws Exception {
+    void longDataIsSentToTheExecutingBackend() throws Exception {
         try (Connection connection = follower.connect(SERVER_SIDE);
                 PreparedStatement read = connection.prepareStatement("SELECT CONCAT(name, LENGTH(?), ?) FROM w")) {
             for (int bytes : new int[] {10, 500_000, 5_000_000}) {
@@ -117,8 +117,8 @@ class PreparedStatementsIT {
                     read.setBinaryStream(1, new ByteArrayInputStream(new byte[bytes]), bytes);
                     read.setString(2, "!");
                     boolean local =
-                            !transaction && bytes <= io.shareddb.proxy.mysql.state.PreparedStatement.MAX_HELD_BYTES;
-                    assertThat(value(read)).isEqualTo((local ? "follower" : "leader") + bytes + "!");
+                            !transaction && bytes <= io.shareddb.proxy.mysql.state.PreparedStatement.MAX_BUFFERED_BYTES;
+                    assertThat(queryValue(read)).isEqualTo((local ? "follower" : "leader") + bytes + "!");
                 }
             }
             connection.setAutoCommit(true);
@@ -126,14 +126,14 @@ class PreparedStatementsIT {
     }
 
     @Test
-    void aPreparedReadThatWritesGoesToTheLeaderAfterAll() throws Exception {
+    void preparedReadThatWritesIsReroutedToTheLeader() throws Exception {
         try (Connection connection = follower.connect(SERVER_SIDE);
                 PreparedStatement read = connection.prepareStatement("SELECT a FROM writing WHERE a < ?")) {
             read.setInt(1, 5);
-            assertThat(value(read)).isEqualTo("1");
+            assertThat(queryValue(read)).isEqualTo("1");
             assertThat(follower.proxy.metrics().counters().rerouted()).isEqualTo(1);
         }
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
     }
 
     @Test
@@ -148,7 +148,7 @@ class PreparedStatementsIT {
                     names.add(result.getString(1));
                     if (names.size() == 15) {
                         connection.setAutoCommit(false);
-                        assertThat(value(other)).isEqualTo("leader");
+                        assertThat(queryValue(other)).isEqualTo("leader");
                     }
                 }
             }
@@ -159,60 +159,63 @@ class PreparedStatementsIT {
     }
 
     @Test
-    void theyOutliveALeader() throws Exception {
+    void preparedStatementsSurviveALeaderChange() throws Exception {
         try (Connection connection = leader.connect(SERVER_SIDE);
                 PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
             insert.setString(1, "one");
             insert.executeUpdate();
-            leader.cluster.leading(2);
+            leader.cluster.becomeLeader(2);
             insert.setString(1, "two");
             insert.executeUpdate();
         }
-        assertThat(leaderEngine.value("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("one,two");
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
+                .isEqualTo("one,two");
     }
 
     @Test
-    void theyBelongToTheDatabaseInWhichTheyWerePrepared() throws Exception {
+    void preparedStatementsKeepTheirOriginalDatabase() throws Exception {
         try (Connection connection = follower.connect(SERVER_SIDE);
                 PreparedStatement read = connection.prepareStatement("SELECT name FROM w");
                 Statement statement = connection.createStatement()) {
-            assertThat(value(read)).isEqualTo("follower");
+            assertThat(queryValue(read)).isEqualTo("follower");
             statement.execute("USE other");
-            assertThat(value(read)).isEqualTo("follower");
+            assertThat(queryValue(read)).isEqualTo("follower");
             statement.execute("BEGIN");
-            assertThat(value(read)).isEqualTo("leader");
-            assertThat(ProxyEngine.value(connection, "SELECT name FROM w")).isEqualTo("other leader");
+            assertThat(queryValue(read)).isEqualTo("leader");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT name FROM w")).isEqualTo("other leader");
             statement.execute("COMMIT");
-            assertThat(ProxyEngine.value(connection, "SELECT name FROM w")).isEqualTo("other follower");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT name FROM w")).isEqualTo("other follower");
         }
     }
 
     @Test
-    void theyWriteToTheirDatabaseWhoeverLeads() throws Exception {
+    void preparedWritesKeepTheirDatabaseAcrossLeaderChanges() throws Exception {
         try (Connection connection = leader.connect(SERVER_SIDE);
                 PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)");
                 Statement statement = connection.createStatement()) {
             statement.execute("USE other");
-            leader.cluster.leading(2);
+            leader.cluster.becomeLeader(2);
             insert.setString(1, "x");
             insert.executeUpdate();
-            assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("other");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()")).isEqualTo("other");
             leaderEngine.execute("CREATE DATABASE gone", "CREATE TABLE gone.t (a INT)");
             statement.execute("USE gone");
             try (PreparedStatement lost = connection.prepareStatement("DELETE FROM t")) {
                 leaderEngine.execute("DROP DATABASE gone");
                 statement.execute("USE other");
-                leader.cluster.leading(3);
+                leader.cluster.becomeLeader(3);
                 assertThatThrownBy(lost::executeUpdate).hasMessageContaining("Unknown database 'gone'");
-                assertThat(ProxyEngine.value(connection, "SELECT DATABASE()")).isEqualTo("other");
+                assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))
+                        .isEqualTo("other");
             }
         }
-        assertThat(leaderEngine.value("SELECT GROUP_CONCAT(a) FROM test.t")).isEqualTo("x");
-        assertThat(leaderEngine.value("SELECT COUNT(*) FROM other.t")).isEqualTo("0");
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
+                .isEqualTo("x");
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM other.t")).isEqualTo("0");
     }
 
     @Test
-    void aCursorGoesOnWhateverItsSessionHasWrittenSince() throws Exception {
+    void cursorSurvivesWritesInItsSession() throws Exception {
         try (Connection connection = follower.connect(SERVER_SIDE + "&useCursorFetch=true");
                 PreparedStatement read = connection.prepareStatement("SELECT CONCAT(name, seq) FROM w, seq_1_to_100");
                 Statement statement = connection.createStatement()) {
@@ -231,16 +234,16 @@ class PreparedStatementsIT {
     }
 
     @Test
-    void whatIsNotPreparedIsAnErrorOfTheStatementAlone() throws Exception {
+    void failedPrepareLeavesTheSessionUsable() throws Exception {
         try (Connection connection = follower.connect(SERVER_SIDE + "&emulateUnsupportedPstmts=false")) {
             assertThatThrownBy(() -> connection.prepareStatement("SELECT nothing FROM w WHERE"))
                     .isInstanceOf(SQLException.class);
-            assertThat(ProxyEngine.value(connection, "SELECT name FROM w")).isEqualTo("follower");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT name FROM w")).isEqualTo("follower");
         }
     }
 
     @Test
-    void batchesOfManyStatements() throws Exception {
+    void sessionCanHoldManyPreparedStatements() throws Exception {
         try (Connection connection = follower.connect(SERVER_SIDE + "&rewriteBatchedStatements=true")) {
             List<PreparedStatement> statements = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
@@ -248,7 +251,7 @@ class PreparedStatementsIT {
             }
             for (int i = 0; i < 50; i++) {
                 statements.get(i).setInt(1, i);
-                assertThat(value(statements.get(i))).isEqualTo("follower" + i + i);
+                assertThat(queryValue(statements.get(i))).isEqualTo("follower" + i + i);
             }
             for (PreparedStatement statement : statements) {
                 statement.close();

@@ -16,7 +16,7 @@ final class Programs {
 
     /** Fails unless {@code command} succeeds, which shows that a program or library is installed. */
     static void require(String... command) {
-        assertThat(Processes.succeed(command))
+        assertThat(Processes.tryRun(command))
                 .as("this test needs a tool that is missing: %s", String.join(" ", command))
                 .isTrue();
     }
@@ -26,7 +26,7 @@ final class Programs {
      *
      * @param output the combined standard output and standard error
      */
-    record Result(int exit, String output) {}
+    record Result(int exitCode, String output) {}
 
     /**
      * Runs {@code command} with {@code input} and waits up to a minute for it to exit. Temporary files are written to

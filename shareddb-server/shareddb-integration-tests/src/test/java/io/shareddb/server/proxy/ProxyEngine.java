@@ -33,7 +33,7 @@ final class ProxyEngine implements AutoCloseable {
     }
 
     static ProxyEngine started(Path directory) throws InterruptedException, SQLException {
-        int port = FreePorts.block(1);
+        int port = FreePorts.allocate(1);
         ManagedEngine process = new ManagedEngine(ManagedEngineConfig.of(
                         directory,
                         EngineUnderTest.CACHE,
@@ -46,8 +46,8 @@ final class ProxyEngine implements AutoCloseable {
         ProxyEngine engine = new ProxyEngine(process, port);
         try {
             process.start();
-            engine.openForWrites();
-            engine.version = engine.value("SELECT VERSION()");
+            engine.enableWrites();
+            engine.version = engine.queryValue("SELECT VERSION()");
             engine.execute("SET sql_log_bin=0", "CREATE DATABASE test");
             return engine;
         } catch (RuntimeException | SQLException | InterruptedException e) {
@@ -60,7 +60,7 @@ final class ProxyEngine implements AutoCloseable {
         return port;
     }
 
-    LocalEngine local() {
+    LocalEngine localEngine() {
         return new LocalEngine(
                 "127.0.0.1",
                 port,
@@ -71,13 +71,13 @@ final class ProxyEngine implements AutoCloseable {
     }
 
     /** Opens a connection with the operator's account. */
-    Connection operator() throws SQLException {
+    Connection connectAsOperator() throws SQLException {
         return process.access().administration().getConnection();
     }
 
     /** Executes the statements with the operator's account. */
     void execute(String... statements) throws SQLException {
-        try (Connection connection = operator();
+        try (Connection connection = connectAsOperator();
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -86,13 +86,13 @@ final class ProxyEngine implements AutoCloseable {
     }
 
     /** Executes {@code sql} with the operator's account and returns the first column of the first row. */
-    String value(String sql) throws SQLException {
-        try (Connection connection = operator()) {
-            return value(connection, sql);
+    String queryValue(String sql) throws SQLException {
+        try (Connection connection = connectAsOperator()) {
+            return queryValue(connection, sql);
         }
     }
 
-    static String value(Connection connection, String sql) throws SQLException {
+    static String queryValue(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(sql)) {
             return result.next() ? String.valueOf(result.getString(1)) : "nothing";
@@ -100,9 +100,9 @@ final class ProxyEngine implements AutoCloseable {
     }
 
     /** Returns the number of client connections, excluding the operator's. */
-    long clients() throws SQLException {
+    long clientCount() throws SQLException {
         return Long.parseLong(
-                value("SELECT COUNT(*) FROM information_schema.processlist WHERE user='" + CLIENT.user() + "'"));
+                queryValue("SELECT COUNT(*) FROM information_schema.processlist WHERE user='" + CLIENT.user() + "'"));
     }
 
     long pid() {
@@ -115,11 +115,11 @@ final class ProxyEngine implements AutoCloseable {
 
     void start() throws InterruptedException, SQLException {
         process.start();
-        openForWrites();
+        enableWrites();
     }
 
     /** Creates tables that emulate MariaDB's built-in {@code seq_1_to_N}. Does nothing on MariaDB. */
-    void sequences(int... lengths) throws SQLException {
+    void createSequenceTables(int... lengths) throws SQLException {
         if (isMariaDb()) {
             return;
         }
@@ -137,26 +137,26 @@ final class ProxyEngine implements AutoCloseable {
 
     /** Returns the GTID position of the engine's binlog. */
     String position() throws SQLException {
-        return value(isMariaDb() ? "SELECT @@gtid_binlog_pos" : "SELECT REPLACE(@@gtid_executed, '\n', '')");
+        return queryValue(isMariaDb() ? "SELECT @@gtid_binlog_pos" : "SELECT REPLACE(@@gtid_executed, '\n', '')");
     }
 
     /** Makes the engine report the binlog position of {@code leader} as its applied position. */
-    void pretendToFollow(ProxyEngine leader) throws SQLException {
-        pretendToHaveApplied(leader.position());
+    void simulateCatchUp(ProxyEngine leader) throws SQLException {
+        setAppliedPosition(leader.position());
     }
 
     /** Makes the engine report that it has applied no transactions. */
-    void forgetHistory() throws SQLException {
-        pretendToHaveApplied("");
+    void resetAppliedPosition() throws SQLException {
+        setAppliedPosition("");
     }
 
-    private void pretendToHaveApplied(String position) throws SQLException {
+    private void setAppliedPosition(String position) throws SQLException {
         execute(
                 isMariaDb() ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS",
                 "SET GLOBAL " + (isMariaDb() ? "gtid_slave_pos" : "gtid_purged") + " = '" + position + "'");
     }
 
-    private void openForWrites() throws SQLException {
+    private void enableWrites() throws SQLException {
         execute(
                 isMariaDb() ? "SET GLOBAL rpl_semi_sync_master_enabled=0" : "SET GLOBAL super_read_only=0",
                 "SET GLOBAL read_only=0");
@@ -167,7 +167,7 @@ final class ProxyEngine implements AutoCloseable {
     }
 
     /** Returns the source from which the proxy reads client accounts. */
-    EngineAccounts.Source accounts() {
+    EngineAccounts.Source accountSource() {
         return new EngineAccounts.Source(
                 process.access().administration(), process.family().accounts(), "127.0.0.1", Optional.empty());
     }

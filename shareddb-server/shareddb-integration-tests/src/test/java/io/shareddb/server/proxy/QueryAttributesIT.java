@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 class QueryAttributesIT {
-    private static final Capabilities WANTED =
+    private static final Capabilities CAPABILITIES =
             Capabilities.of(Capability.LONG_PASSWORD, Capability.DEPRECATE_EOF, Capability.QUERY_ATTRIBUTES);
 
     @TempDir
@@ -45,7 +45,7 @@ class QueryAttributesIT {
     @BeforeAll
     static void start() throws Exception {
         nodes = TwoNodes.start(directory, TestProxy.config());
-        nodes.define("CREATE TABLE test.w (name TEXT)", "CREATE TABLE test.t (a TEXT)");
+        nodes.executeOnBothEngines("CREATE TABLE test.w (name TEXT)", "CREATE TABLE test.t (a TEXT)");
         for (ProxyEngine engine : List.of(nodes.leaderEngine, nodes.followerEngine)) {
             engine.execute(
                     "SET sql_log_bin = 0",
@@ -61,20 +61,20 @@ class QueryAttributesIT {
         nodes.close();
     }
 
-    private static void attribute(Statement statement, String name, Object value) throws SQLException {
+    private static void setAttribute(Statement statement, String name, Object value) throws SQLException {
         statement.unwrap(JdbcStatement.class).clearAttributes();
         statement.unwrap(JdbcStatement.class).setAttribute("first", 7);
         statement.unwrap(JdbcStatement.class).setAttribute(name, value);
     }
 
-    private static String value(Statement statement, String sql) throws SQLException {
+    private static String queryValue(Statement statement, String sql) throws SQLException {
         try (ResultSet result = statement.executeQuery(sql)) {
             assertThat(result.next()).isTrue();
             return result.getString(1);
         }
     }
 
-    private static String value(PreparedStatement statement) throws SQLException {
+    private static String queryValue(PreparedStatement statement) throws SQLException {
         try (ResultSet result = statement.executeQuery()) {
             assertThat(result.next()).isTrue();
             return result.getString(1);
@@ -82,9 +82,9 @@ class QueryAttributesIT {
     }
 
     @Test
-    void areOfferedWhereTheEngineKnowsThem() throws Exception {
+    void attributesAreOfferedOnlyIfTheEngineSupportsThem() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = CommandClient.connect(proxy.port(), WANTED, Map.of())) {
+            try (CommandClient client = CommandClient.connect(proxy.port(), CAPABILITIES, Map.of())) {
                 assertThat(client.sendsAttributes()).isNotEqualTo(nodes.leaderEngine.isMariaDb());
                 assertThat(client.query("SELECT 1")).hasSize(4);
             }
@@ -93,67 +93,67 @@ class QueryAttributesIT {
 
     @Test
     @Tag(Tags.MYSQL)
-    void reachTheEngineThatExecutesTheQuery() throws Exception {
+    void attributesReachTheExecutingEngine() throws Exception {
         String sql = "SELECT CONCAT(name, ' ', mysql_query_attribute_string('trace')) FROM w";
         for (TestProxy proxy : nodes.proxies()) {
-            String here = proxy == nodes.leader ? "leader" : "follower";
+            String nodeName = proxy == nodes.leader ? "leader" : "follower";
             try (Connection connection = proxy.connect();
                     Statement statement = connection.createStatement()) {
-                attribute(statement, "trace", "INSERT 'ä'");
-                assertThat(value(statement, sql)).isEqualTo(here + " INSERT 'ä'");
+                setAttribute(statement, "trace", "INSERT 'ä'");
+                assertThat(queryValue(statement, sql)).isEqualTo(nodeName + " INSERT 'ä'");
                 connection.setAutoCommit(false);
-                attribute(statement, "trace", "another");
-                assertThat(value(statement, sql)).isEqualTo("leader another");
+                setAttribute(statement, "trace", "another");
+                assertThat(queryValue(statement, sql)).isEqualTo("leader another");
                 connection.rollback();
                 connection.setAutoCommit(true);
-                attribute(statement, "trace", "x");
+                setAttribute(statement, "trace", "x");
                 statement.executeUpdate("INSERT INTO t VALUES (mysql_query_attribute_string('trace'))");
                 statement.execute("SET time_zone = '+03:00'");
-                assertThat(value(statement, "SELECT @@time_zone")).isEqualTo("+03:00");
+                assertThat(queryValue(statement, "SELECT @@time_zone")).isEqualTo("+03:00");
             }
         }
-        assertThat(nodes.leaderEngine.value("SELECT GROUP_CONCAT(a) FROM test.t"))
+        assertThat(nodes.leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
                 .isEqualTo("x,x");
     }
 
     @Test
     @Tag(Tags.MYSQL)
-    void reachThePreparedStatementOnEitherConnection() throws Exception {
+    void attributesReachPreparedStatementsOnEitherBackend() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
-            String here = proxy == nodes.leader ? "leader" : "follower";
+            String nodeName = proxy == nodes.leader ? "leader" : "follower";
             try (Connection connection = proxy.connect("&useServerPrepStmts=true");
                     PreparedStatement read = connection.prepareStatement(
                             "SELECT CONCAT(name, ?, mysql_query_attribute_string('trace')) FROM w");
-                    PreparedStatement bare = connection.prepareStatement(
+                    PreparedStatement withoutParameters = connection.prepareStatement(
                             "SELECT CONCAT_WS(',', name, mysql_query_attribute_string('trace')) FROM w")) {
-                assertThat(value(bare)).isEqualTo(here);
-                attribute(bare, "trace", "a");
-                assertThat(value(bare)).isEqualTo(here + ",a");
+                assertThat(queryValue(withoutParameters)).isEqualTo(nodeName);
+                setAttribute(withoutParameters, "trace", "a");
+                assertThat(queryValue(withoutParameters)).isEqualTo(nodeName + ",a");
                 read.setString(1, "-");
-                attribute(read, "trace", "b");
-                assertThat(value(read)).isEqualTo(here + "-b");
+                setAttribute(read, "trace", "b");
+                assertThat(queryValue(read)).isEqualTo(nodeName + "-b");
                 read.setString(1, "+"); // The driver does not send the parameter types again.
-                assertThat(value(read)).isEqualTo(here + "+b");
+                assertThat(queryValue(read)).isEqualTo(nodeName + "+b");
                 connection.setAutoCommit(false);
-                assertThat(value(read)).isEqualTo("leader+b");
-                assertThat(value(bare)).isEqualTo("leader,a");
+                assertThat(queryValue(read)).isEqualTo("leader+b");
+                assertThat(queryValue(withoutParameters)).isEqualTo("leader,a");
                 connection.rollback();
                 connection.setAutoCommit(true);
-                attribute(read, "trace", 5L);
-                assertThat(value(read)).isEqualTo(here + "+5");
+                setAttribute(read, "trace", 5L);
+                assertThat(queryValue(read)).isEqualTo(nodeName + "+5");
             }
         }
     }
 
     @Test
     @Tag(Tags.MYSQL)
-    void standBeforeWhatTheProxyLooksAt() throws Exception {
+    void attributesAreSkippedWhenClassifyingStatements() throws Exception {
         QueryAttributes attributes = new QueryAttributes(List.of(
                 new QueryAttributes.QueryAttribute(
-                        "a", ColumnType.VAR_STRING, Bytes.hex("04").plus(Bytes.utf8("SET "))),
+                        "a", ColumnType.VAR_STRING, Bytes.hex("04").concat(Bytes.utf8("SET "))),
                 new QueryAttributes.QueryAttribute("b", ColumnType.LONGLONG, null)));
         for (TestProxy proxy : nodes.proxies()) {
-            try (CommandClient client = CommandClient.connect(proxy.port(), WANTED, Map.of())) {
+            try (CommandClient client = CommandClient.connect(proxy.port(), CAPABILITIES, Map.of())) {
                 assertThat(text(client.query("SELECT @@shareddb_consistency", attributes)))
                         .contains("node");
                 ErrPacket refused = ErrPacket.read(
@@ -165,7 +165,7 @@ class QueryAttributesIT {
                 assertThat(interrupted.number()).isEqualTo(1317);
                 assertThat(text(client.query("SELECT name FROM w", attributes)))
                         .contains(proxy == nodes.leader ? "leader" : "follower");
-                ErrPacket malformed = ErrPacket.read(client.ask(CommandCode.QUERY, "\u0001\u0001SELECT 1")
+                ErrPacket malformed = ErrPacket.read(client.request(CommandCode.QUERY, "\u0001\u0001SELECT 1")
                         .get(0)
                         .buffer());
                 assertThat(malformed.number()).isEqualTo(1835);
@@ -173,15 +173,15 @@ class QueryAttributesIT {
         }
     }
 
-    private static String text(List<CommandClient.Received> answer) {
+    private static String text(List<CommandClient.ReceivedPacket> response) {
         StringBuilder text = new StringBuilder();
-        answer.forEach(packet -> text.append(packet.buffer().toString(StandardCharsets.ISO_8859_1)));
+        response.forEach(packet -> text.append(packet.buffer().toString(StandardCharsets.ISO_8859_1)));
         return text.toString();
     }
 
     @Test
     @Tag(Tags.MYSQL)
-    void longStatementsHaveThemToo() throws Exception {
+    void longStatementsKeepTheirAttributes() throws Exception {
         String large = "x".repeat(3 << 20);
         for (TestProxy proxy : nodes.proxies()) {
             for (String options : new String[] {"", "&useServerPrepStmts=true"}) {
@@ -189,8 +189,8 @@ class QueryAttributesIT {
                         PreparedStatement read = connection.prepareStatement(
                                 "SELECT CONCAT(LENGTH(?), mysql_query_attribute_string('trace'))")) {
                     read.setString(1, large);
-                    attribute(read, "trace", "!");
-                    assertThat(value(read)).isEqualTo(large.length() + "!");
+                    setAttribute(read, "trace", "!");
+                    assertThat(queryValue(read)).isEqualTo(large.length() + "!");
                 }
             }
         }

@@ -35,20 +35,20 @@ public final class RawClient implements AutoCloseable {
     static RawClient loggedIn(int port) throws IOException {
         RawClient client = new RawClient(port);
         client.sendLogin(ProxyEngine.CLIENT);
-        assertThat(client.answer()[0]).isZero();
+        assertThat(client.expectPacket()[0]).isZero();
         return client;
     }
 
     /** Reads the greeting and sends a login packet, which also asks for the {@code extra} capabilities. */
     public void sendLogin(Credentials account, Capability... extra) throws IOException {
-        Greeting read = Greeting.read(Unpooled.wrappedBuffer(answer()));
+        Greeting greeting = Greeting.read(Unpooled.wrappedBuffer(expectPacket()));
         LoginPacket login = new LoginPacket(
                 Capabilities.of(Capability.PROTOCOL_41, Capability.SECURE_CONNECTION, Capability.PLUGIN_AUTH)
                         .with(extra),
                 1 << 24,
                 45,
                 account.user(),
-                NativePassword.answer(account.password(), read.nonce()),
+                NativePassword.computeResponse(account.password(), greeting.nonce()),
                 null,
                 NativePassword.NAME,
                 Map.of(),
@@ -72,7 +72,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /** Reads the next packet and returns its body, or null if the server has closed the connection. */
-    public byte @Nullable [] packet() throws IOException {
+    public byte @Nullable [] readPacket() throws IOException {
         try {
             int length = in.readUnsignedByte() | in.readUnsignedByte() << 8 | in.readUnsignedByte() << 16;
             in.readUnsignedByte();
@@ -83,8 +83,8 @@ public final class RawClient implements AutoCloseable {
     }
 
     /** Reads the next packet and returns its body. Fails if the server has closed the connection. */
-    byte[] answer() throws IOException {
-        byte[] body = packet();
+    byte[] expectPacket() throws IOException {
+        byte[] body = readPacket();
         if (body == null) {
             throw new AssertionError("hung up on instead of answered");
         }
@@ -92,11 +92,12 @@ public final class RawClient implements AutoCloseable {
     }
 
     void expectError(int number) throws IOException {
-        assertThat(ErrPacket.read(Unpooled.wrappedBuffer(answer())).number()).isEqualTo(number);
+        assertThat(ErrPacket.read(Unpooled.wrappedBuffer(expectPacket())).number())
+                .isEqualTo(number);
     }
 
-    void expectHangUp() throws IOException {
-        assertThat(packet()).isNull();
+    void expectDisconnect() throws IOException {
+        assertThat(readPacket()).isNull();
     }
 
     @Override

@@ -102,16 +102,16 @@ final class ResponseTracker {
      * {@link #accept} must inspect the body.
      *
      * @param length the length of the body in bytes
-     * @param first the first byte of the body, 0 to 255; ignored if {@code length} is 0
+     * @param firstByte the first byte of the body, 0 to 255; ignored if {@code length} is 0
      * @return whether the packet was consumed
      */
-    private boolean skip(int length, int first) {
+    private boolean skip(int length, int firstByte) {
         boolean skipped =
                 switch (expected) {
-                    case ROWS -> !isEnd(length, first);
-                    case DEFINITIONS -> length > 0 && first != ErrPacket.HEADER;
-                    case FIELDS -> length > 0 && first != ErrPacket.HEADER && !isEnd(length, first);
-                    case EVENTS -> length > 0 && first == OkPacket.HEADER;
+                    case ROWS -> !isEnd(length, firstByte);
+                    case DEFINITIONS -> length > 0 && firstByte != ErrPacket.HEADER;
+                    case FIELDS -> length > 0 && firstByte != ErrPacket.HEADER && !isEnd(length, firstByte);
+                    case EVENTS -> length > 0 && firstByte == OkPacket.HEADER;
                     default -> false;
                 };
         if (skipped) {
@@ -132,9 +132,9 @@ final class ResponseTracker {
      * Returns whether a packet among the rows is an end marker or an error. A row that starts with 0xFE is at least 16
      * MB long.
      */
-    private boolean isEnd(int length, int first) {
+    private boolean isEnd(int length, int firstByte) {
         int maxBytes = deprecateEof ? Packets.MAX_BODY_BYTES - 1 : MAX_EOF_BYTES;
-        return length == 0 || first == ErrPacket.HEADER || (first == EofPacket.HEADER && length <= maxBytes);
+        return length == 0 || firstByte == ErrPacket.HEADER || (firstByte == EofPacket.HEADER && length <= maxBytes);
     }
 
     /**
@@ -147,37 +147,37 @@ final class ResponseTracker {
      */
     ResponsePart accept(ByteBuf payload) {
         int length = payload.readableBytes();
-        int first = length == 0 ? 0 : payload.getUnsignedByte(payload.readerIndex());
-        if (skip(length, first)) {
+        int firstByte = length == 0 ? 0 : payload.getUnsignedByte(payload.readerIndex());
+        if (skip(length, firstByte)) {
             return part;
         }
         if (length == 0 && expected != Expected.TEXT) {
             throw new MalformedPacketException("empty packet in the response to command " + command);
         }
-        part = inspect(payload.slice(), first);
+        part = inspect(payload.slice(), firstByte);
         return part;
     }
 
-    private ResponsePart inspect(ByteBuf body, int first) {
+    private ResponsePart inspect(ByteBuf body, int firstByte) {
         if (expected == Expected.NOTHING) {
             throw new MalformedPacketException(
-                    "the server sent a packet that nobody asked for: starts with 0x" + Integer.toHexString(first));
+                    "the server sent a packet that nobody asked for: starts with 0x" + Integer.toHexString(firstByte));
         }
         if (expected == Expected.TEXT) {
             expected = Expected.NOTHING;
-            return first == ErrPacket.HEADER ? ResponsePart.ERROR : ResponsePart.TEXT;
+            return firstByte == ErrPacket.HEADER ? ResponsePart.ERROR : ResponsePart.TEXT;
         }
-        if (first == ErrPacket.HEADER) {
+        if (firstByte == ErrPacket.HEADER) {
             expected = Expected.NOTHING;
             return ResponsePart.ERROR;
         }
         return switch (expected) {
-            case FIRST -> onFirst(body, first);
+            case FIRST -> onFirst(body, firstByte);
             case PREPARED -> onPrepared(body);
             case DEFINITIONS_EOF -> onDefinitionsEof(body);
-            case AUTHENTICATION -> onAuthentication(body, first);
+            case AUTHENTICATION -> onAuthentication(body, firstByte);
             case SINGLE -> {
-                ResponsePart result = first == EofPacket.HEADER ? ResponsePart.ROWS_END : ResponsePart.OK;
+                ResponsePart result = firstByte == EofPacket.HEADER ? ResponsePart.ROWS_END : ResponsePart.OK;
                 finishStatement(body);
                 yield result;
             }
@@ -188,15 +188,15 @@ final class ResponseTracker {
         };
     }
 
-    private ResponsePart onFirst(ByteBuf body, int first) {
-        if (first == OkPacket.HEADER || first == EofPacket.HEADER) {
+    private ResponsePart onFirst(ByteBuf body, int firstByte) {
+        if (firstByte == OkPacket.HEADER || firstByte == EofPacket.HEADER) {
             finishStatement(body);
             return ResponsePart.OK;
         }
-        if (first == LocalFileRequest.HEADER) {
+        if (firstByte == LocalFileRequest.HEADER) {
             return ResponsePart.FILE_REQUEST; // An OK packet or an error follows the file.
         }
-        definitionsLeft = ResultSetHeader.read(body, capabilities).definitions();
+        definitionsLeft = ResultSetHeader.read(body, capabilities).definitionCount();
         expected = Expected.DEFINITIONS;
         afterDefinition();
         return ResponsePart.HEADER;
@@ -272,8 +272,8 @@ final class ResponseTracker {
         return ResponsePart.DEFINITIONS_END;
     }
 
-    private ResponsePart onAuthentication(ByteBuf body, int first) {
-        if (first == OkPacket.HEADER) {
+    private ResponsePart onAuthentication(ByteBuf body, int firstByte) {
+        if (firstByte == OkPacket.HEADER) {
             finishStatement(body);
             return ResponsePart.OK;
         }
@@ -294,10 +294,10 @@ final class ResponseTracker {
             Fields.readLengthEncodedInt(body);
             status = new ServerStatus(Fields.readInt2(body));
         }
-        boolean more = status.has(MORE_RESULTS)
+        boolean moreResults = status.has(MORE_RESULTS)
                 && expected != Expected.SINGLE
                 && expected != Expected.AUTHENTICATION
                 && expected != Expected.EVENTS;
-        expected = more ? Expected.FIRST : Expected.NOTHING;
+        expected = moreResults ? Expected.FIRST : Expected.NOTHING;
     }
 }

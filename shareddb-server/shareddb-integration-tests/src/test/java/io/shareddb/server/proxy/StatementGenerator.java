@@ -36,7 +36,7 @@ final class StatementGenerator {
         "[1, 2]",
         "{\"a\": 1}"
     };
-    private static final String[] ONE = {
+    private static final String[] UNARY_FUNCTIONS = {
         "ABS",
         "CEIL",
         "FLOOR",
@@ -76,7 +76,7 @@ final class StatementGenerator {
         "UNHEX",
         "OCT"
     };
-    private static final String[] TWO = {
+    private static final String[] BINARY_FUNCTIONS = {
         "CONCAT",
         "IFNULL",
         "NULLIF",
@@ -101,7 +101,7 @@ final class StatementGenerator {
         "PERIOD_ADD",
         "JSON_EXTRACT"
     };
-    private static final String[] THREE = {
+    private static final String[] TERNARY_FUNCTIONS = {
         "IF", "SUBSTRING", "REPLACE", "LPAD", "RPAD", "CONCAT_WS", "MAKEDATE", "ELT", "CONV", "FIELD"
     };
     private static final String[] OPERATORS = {
@@ -116,7 +116,7 @@ final class StatementGenerator {
 
     private final Random random;
     private final boolean prepared;
-    private final List<Parameter> bound = new ArrayList<>();
+    private final List<Parameter> boundParameters = new ArrayList<>();
 
     /** The value bound to a placeholder. */
     private record Parameter(int type, boolean unsigned, Bytes value) {}
@@ -127,8 +127,8 @@ final class StatementGenerator {
     }
 
     Corpus corpus() {
-        List<WireSession.Sent> statements = new ArrayList<>();
-        statements.add(new WireSession.Sent(
+        List<WireSession.SqlRequest> statements = new ArrayList<>();
+        statements.add(new WireSession.SqlRequest(
                 "CREATE TABLE g (id INT PRIMARY KEY AUTO_INCREMENT, i INT, u BIGINT UNSIGNED, d DECIMAL(12, 3), f DOUBLE,"
                         + " s VARCHAR(60) CHARACTER SET utf8mb4, c CHAR(10) CHARACTER SET latin1, b BLOB, dt DATETIME(3), da DATE, t TIME(2),"
                         + " y YEAR, e ENUM('a', 'b', 'c'), st SET('x', 'y', 'z'), j JSON, bi BIT(10), KEY (i), KEY (s))",
@@ -137,18 +137,18 @@ final class StatementGenerator {
         for (int i = 0; i < ROWS; i++) {
             rows.append(i == 0 ? "" : ", ").append(row());
         }
-        statements.add(new WireSession.Sent(rows.toString(), null));
+        statements.add(new WireSession.SqlRequest(rows.toString(), null));
         while (statements.size() < STATEMENTS) {
-            bound.clear();
+            boundParameters.clear();
             String sql = statement();
-            statements.add(new WireSession.Sent(sql, bound.isEmpty() ? null : encoded()));
+            statements.add(new WireSession.SqlRequest(sql, boundParameters.isEmpty() ? null : encodeParameters()));
         }
         return new Corpus("generated", false, statements);
     }
 
     private String row() {
         int n = random.nextInt(1000);
-        String text = "'" + one(TEXTS) + "'";
+        String text = "'" + pick(TEXTS) + "'";
         return random.nextInt(8) == 0
                 ? "(NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL)"
                 : "(NULL, " + (n - 500) + ", " + n + "00000000000, " + n + ".125, " + n + "e-3, " + text + ", 'c" + n
@@ -162,26 +162,26 @@ final class StatementGenerator {
     private String statement() {
         int kind = random.nextInt(100);
         if (kind < 42) {
-            String list = expression(3, false);
+            String selectList = expression(3, false);
             for (int i = random.nextInt(3); i > 0; i--) {
-                list += ", " + expression(2, false);
+                selectList += ", " + expression(2, false);
             }
-            return "SELECT " + list;
+            return "SELECT " + selectList;
         } else if (kind < 68) {
-            return "SELECT id, " + expression(2, true) + ", " + one(COLUMNS) + " FROM g WHERE " + expression(2, true)
+            return "SELECT id, " + expression(2, true) + ", " + pick(COLUMNS) + " FROM g WHERE " + expression(2, true)
                     + " ORDER BY id LIMIT " + (1 + random.nextInt(9));
         } else if (kind < 76) {
-            String call = one(AGGREGATES);
-            return "SELECT e, " + (call.endsWith(" ") ? call : call + "(") + one(COLUMNS)
+            String call = pick(AGGREGATES);
+            return "SELECT e, " + (call.endsWith(" ") ? call : call + "(") + pick(COLUMNS)
                     + ") AS a FROM g GROUP BY e HAVING a IS NOT NULL" + " ORDER BY e";
         } else if (kind < 80) {
-            return "SELECT a.id, b." + one(COLUMNS) + " FROM g a LEFT JOIN g b ON a.i = b.i + " + literal()
+            return "SELECT a.id, b." + pick(COLUMNS) + " FROM g a LEFT JOIN g b ON a.i = b.i + " + literal()
                     + " WHERE a.id < 9 ORDER BY a.id, b.id";
         } else if (kind < 84) {
             return "SELECT id, SUM(i) OVER (PARTITION BY e ORDER BY id) FROM g WHERE id > " + literal()
                     + " ORDER BY id LIMIT 20";
         } else if (kind < 88) {
-            return "UPDATE g SET " + one(COLUMNS) + " = " + expression(2, true) + " WHERE id = "
+            return "UPDATE g SET " + pick(COLUMNS) + " = " + expression(2, true) + " WHERE id = "
                     + (1 + random.nextInt(ROWS));
         } else if (kind < 90) {
             return "INSERT INTO g (i, s, f) VALUES (" + expression(1, false) + ", " + literal() + ", " + literal()
@@ -189,7 +189,7 @@ final class StatementGenerator {
         } else if (kind < 91) {
             return "DELETE FROM g WHERE id = " + (10 + random.nextInt(ROWS)) + " AND " + expression(1, true);
         } else if (kind < 94) {
-            return one(
+            return pick(
                     "SHOW COLUMNS FROM g",
                     "SHOW INDEX FROM g WHERE Key_name = 'PRIMARY' AND 0",
                     "SHOW TABLES",
@@ -198,7 +198,7 @@ final class StatementGenerator {
                     "SELECT FOUND_ROWS()",
                     "SELECT @@warning_count");
         } else if (kind < 96) {
-            return one(
+            return pick(
                     "SET sql_mode = 'STRICT_TRANS_TABLES'",
                     "SET sql_mode = ''",
                     "SET div_precision_increment = 6",
@@ -206,39 +206,41 @@ final class StatementGenerator {
                     "SET sql_mode = CONCAT(@@sql_mode, ',NO_ZERO_DATE')",
                     "SET group_concat_max_len = 100");
         }
-        String right = "SELECT " + expression(2, true) + " FROM g WHERE id IN (1, 2) ORDER BY 1";
-        int cut = 7 + random.nextInt(right.length() - 7);
-        bound.clear();
-        return right.replace("?", "7").substring(0, cut); // The truncated statement is usually invalid.
+        String validSql = "SELECT " + expression(2, true) + " FROM g WHERE id IN (1, 2) ORDER BY 1";
+        int cutOffset = 7 + random.nextInt(validSql.length() - 7);
+        boundParameters.clear();
+        return validSql.replace("?", "7").substring(0, cutOffset); // The truncated statement is usually invalid.
     }
 
-    private String expression(int depth, boolean columns) {
+    private String expression(int depth, boolean allowColumns) {
         int kind = depth == 0 ? random.nextInt(2) : random.nextInt(12);
         return switch (kind) {
             case 0 -> literal();
-            case 1 -> columns ? one(COLUMNS) : literal();
-            case 2, 3 -> one(ONE) + "(" + expression(depth - 1, columns) + ")";
-            case 4, 5 -> one(TWO) + "(" + expression(depth - 1, columns) + ", " + expression(depth - 1, columns) + ")";
+            case 1 -> allowColumns ? pick(COLUMNS) : literal();
+            case 2, 3 -> pick(UNARY_FUNCTIONS) + "(" + expression(depth - 1, allowColumns) + ")";
+            case 4, 5 ->
+                pick(BINARY_FUNCTIONS) + "(" + expression(depth - 1, allowColumns) + ", "
+                        + expression(depth - 1, allowColumns) + ")";
             case 6 ->
-                one(THREE) + "(" + expression(depth - 1, columns) + ", " + expression(depth - 1, columns) + ", "
-                        + expression(depth - 1, columns) + ")";
-            case 7 -> "CAST(" + expression(depth - 1, columns) + " AS " + one(CASTS) + ")";
+                pick(TERNARY_FUNCTIONS) + "(" + expression(depth - 1, allowColumns) + ", "
+                        + expression(depth - 1, allowColumns) + ", " + expression(depth - 1, allowColumns) + ")";
+            case 7 -> "CAST(" + expression(depth - 1, allowColumns) + " AS " + pick(CASTS) + ")";
             case 8 ->
-                "CASE WHEN " + expression(depth - 1, columns) + " THEN " + expression(depth - 1, columns) + " ELSE "
-                        + expression(depth - 1, columns) + " END";
-            case 9 -> expression(depth - 1, columns) + " IS NULL";
+                "CASE WHEN " + expression(depth - 1, allowColumns) + " THEN " + expression(depth - 1, allowColumns)
+                        + " ELSE " + expression(depth - 1, allowColumns) + " END";
+            case 9 -> expression(depth - 1, allowColumns) + " IS NULL";
             default ->
-                "(" + expression(depth - 1, columns) + " " + one(OPERATORS) + " " + expression(depth - 1, columns)
-                        + ")";
+                "(" + expression(depth - 1, allowColumns) + " " + pick(OPERATORS) + " "
+                        + expression(depth - 1, allowColumns) + ")";
         };
     }
 
     private String literal() {
         int kind = random.nextInt(9);
         int number = random.nextInt(200) - 100;
-        boolean binds = prepared && random.nextBoolean();
-        if (binds) {
-            bound.add(parameter(kind, number));
+        boolean usePlaceholder = prepared && random.nextBoolean();
+        if (usePlaceholder) {
+            boundParameters.add(parameter(kind, number));
             return "?";
         }
         return switch (kind) {
@@ -248,7 +250,7 @@ final class StatementGenerator {
             case 4 -> "NULL";
             case 5 -> "DATE '2024-02-2" + random.nextInt(10) + "'";
             case 6 -> "0x41" + (10 + random.nextInt(80));
-            default -> "'" + one(TEXTS) + "'";
+            default -> "'" + pick(TEXTS) + "'";
         };
     }
 
@@ -280,32 +282,32 @@ final class StatementGenerator {
                 return new Parameter(ColumnType.BLOB, false, Bytes.of(value));
             }
             default -> {
-                Fields.writeLengthEncodedString(value, one(TEXTS));
+                Fields.writeLengthEncodedString(value, pick(TEXTS));
                 return new Parameter(ColumnType.VAR_STRING, false, Bytes.of(value));
             }
         }
     }
 
     /** Encodes the NULL bitmap, types and values of the bound parameters. */
-    private Bytes encoded() {
+    private Bytes encodeParameters() {
         ByteBuf out = Unpooled.buffer();
-        byte[] nulls = new byte[(bound.size() + 7) / 8];
-        for (int i = 0; i < bound.size(); i++) {
-            if (bound.get(i).type() == ColumnType.NULL) {
+        byte[] nulls = new byte[(boundParameters.size() + 7) / 8];
+        for (int i = 0; i < boundParameters.size(); i++) {
+            if (boundParameters.get(i).type() == ColumnType.NULL) {
                 nulls[i / 8] |= (byte) (1 << (i % 8));
             }
         }
         out.writeBytes(nulls).writeByte(1);
-        for (Parameter parameter : bound) {
+        for (Parameter parameter : boundParameters) {
             out.writeByte(parameter.type()).writeByte(parameter.unsigned() ? 0x80 : 0);
         }
-        for (Parameter parameter : bound) {
+        for (Parameter parameter : boundParameters) {
             parameter.value().write(out);
         }
         return Bytes.of(out);
     }
 
-    private String one(String... choices) {
+    private String pick(String... choices) {
         return choices[random.nextInt(choices.length)];
     }
 }

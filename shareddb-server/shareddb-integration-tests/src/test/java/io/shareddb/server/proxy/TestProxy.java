@@ -4,8 +4,8 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
-import io.shareddb.proxy.mysql.auth.Whitelist;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A proxy backed by a {@link FakeCluster}. */
 final class TestProxy implements AutoCloseable {
-    static final PeerCredentials PEERS = PeerCredentials.of("the cluster's key", Optional.empty());
+    static final PeerCredentials PEER_CREDENTIALS = PeerCredentials.of("the cluster's key", Optional.empty());
 
     final FakeCluster cluster;
     final MySqlProxy proxy;
@@ -33,22 +33,22 @@ final class TestProxy implements AutoCloseable {
 
     TestProxy(ProxyConfig config, Accounts accounts) throws IOException {
         cluster = new FakeCluster();
-        proxy = MySqlProxy.start(config, cluster, cluster, accounts, PEERS);
+        proxy = MySqlProxy.start(config, cluster, cluster, accounts, PEER_CREDENTIALS);
     }
 
     /** Starts the proxy of a leader that uses {@code engine}. */
-    static TestProxy leading(ProxyEngine engine) throws IOException {
-        return leading(engine, config());
+    static TestProxy startLeader(ProxyEngine engine) throws IOException {
+        return startLeader(engine, config());
     }
 
-    static TestProxy leading(ProxyEngine engine, ProxyConfig config) throws IOException {
-        return leading(engine, config, Accounts.single(ProxyEngine.CLIENT));
+    static TestProxy startLeader(ProxyEngine engine, ProxyConfig config) throws IOException {
+        return startLeader(engine, config, Accounts.single(ProxyEngine.CLIENT));
     }
 
-    static TestProxy leading(ProxyEngine engine, ProxyConfig config, Accounts accounts) throws IOException {
+    static TestProxy startLeader(ProxyEngine engine, ProxyConfig config, Accounts accounts) throws IOException {
         TestProxy proxy = new TestProxy(config, accounts);
-        proxy.cluster.engine(engine.local());
-        proxy.cluster.leading(1);
+        proxy.cluster.engine(engine.localEngine());
+        proxy.cluster.becomeLeader(1);
         return proxy;
     }
 
@@ -56,24 +56,24 @@ final class TestProxy implements AutoCloseable {
      * Starts the proxy of a follower of {@code leader}. Nothing is replicated, so {@code engine} may be the leader's
      * engine.
      */
-    static TestProxy following(TestProxy leader, ProxyEngine engine) throws IOException {
-        return following(leader, engine, config());
+    static TestProxy startFollower(TestProxy leader, ProxyEngine engine) throws IOException {
+        return startFollower(leader, engine, config());
     }
 
-    static TestProxy following(TestProxy leader, ProxyEngine engine, ProxyConfig config) throws IOException {
-        return following(leader, engine, config, Accounts.single(ProxyEngine.CLIENT));
+    static TestProxy startFollower(TestProxy leader, ProxyEngine engine, ProxyConfig config) throws IOException {
+        return startFollower(leader, engine, config, Accounts.single(ProxyEngine.CLIENT));
     }
 
-    static TestProxy following(TestProxy leader, ProxyEngine engine, ProxyConfig config, Accounts accounts)
+    static TestProxy startFollower(TestProxy leader, ProxyEngine engine, ProxyConfig config, Accounts accounts)
             throws IOException {
         TestProxy proxy = new TestProxy(config, accounts);
-        proxy.cluster.engine(engine.local());
-        proxy.cluster.following(1, FakeCluster.B, leader.port());
+        proxy.cluster.engine(engine.localEngine());
+        proxy.cluster.becomeFollower(1, FakeCluster.B, leader.port());
         return proxy;
     }
 
     static ProxyConfig config() {
-        return ProxyConfig.of("127.0.0.1", 0, Whitelist.parse("127.0.0.1"))
+        return ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1"))
                 .withWaits(Duration.ofSeconds(2), Duration.ofMillis(200));
     }
 
@@ -95,26 +95,27 @@ final class TestProxy implements AutoCloseable {
     }
 
     /** Connects to the database {@code test} on the proxy or engine at {@code port}. */
-    static Connection connect(int port, Credentials as, String options) throws SQLException {
-        return connectTo(port, "test", as, options);
+    static Connection connect(int port, Credentials credentials, String options) throws SQLException {
+        return connectTo(port, "test", credentials, options);
     }
 
     /** Connects to {@code database}, or to no database if the name is empty. */
-    static Connection connectTo(int port, String database, Credentials as, String options) throws SQLException {
-        Properties account = new Properties();
-        account.setProperty("user", as.user());
-        account.setProperty("password", as.password());
+    static Connection connectTo(int port, String database, Credentials credentials, String options)
+            throws SQLException {
+        Properties properties = new Properties();
+        properties.setProperty("user", credentials.user());
+        properties.setProperty("password", credentials.password());
         return DriverManager.getConnection(
                 "jdbc:mysql://127.0.0.1:" + port + "/" + database + "?sslMode=DISABLED&allowPublicKeyRetrieval=true"
                         + options,
-                account);
+                properties);
     }
 
     static void eventually(Callable<Boolean> condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+        long deadlineNanos = System.nanoTime() + Duration.ofSeconds(10).toNanos();
         try {
             while (!condition.call()) {
-                if (System.nanoTime() > end) {
+                if (System.nanoTime() > deadlineNanos) {
                     throw new AssertionError("not within 10 s");
                 }
                 LockSupport.parkNanos(Duration.ofMillis(2).toNanos());

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.PemFiles;
 import io.shareddb.node.tls.CertificateFiles;
-import io.shareddb.node.tls.ClientCertificate;
 import io.shareddb.node.tls.PeerTls;
+import io.shareddb.node.tls.ServerCertificate;
 import io.shareddb.proxy.mysql.auth.ClientTls;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.testing.Tags;
@@ -34,23 +34,23 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 class TlsIT {
     private static final String STORE_PASSWORD = "changeit";
-    private static final NodeTls NODES = NodeTls.ofSecret("a", secret("the cluster's"), Optional.empty());
+    private static final NodeTls NODE_TLS = NodeTls.ofSecret("a", secret("the cluster's"), Optional.empty());
 
     @TempDir
     static Path directory;
 
     private static TwoNodes nodes;
-    private static ClientCertificate certificate;
-    private static ClientCertificate other;
+    private static ServerCertificate certificate;
+    private static ServerCertificate otherCertificate;
 
     @BeforeAll
     static void start() throws Exception {
-        certificate = selfMade("own");
-        other = selfMade("other");
+        certificate = createSelfSigned("own");
+        otherCertificate = createSelfSigned("other");
         nodes = TwoNodes.start(directory, TestProxy.config().with(ClientTls.of(certificate.context(), false)));
-        nodes.define("CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
+        nodes.executeOnBothEngines("CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a LONGTEXT)");
         for (ProxyEngine engine : List.of(nodes.leaderEngine, nodes.followerEngine)) {
-            engine.sequences(300_000);
+            engine.createSequenceTables(300_000);
         }
     }
 
@@ -58,33 +58,33 @@ class TlsIT {
     static void stop() {
         nodes.close();
         certificate.close();
-        other.close();
+        otherCertificate.close();
     }
 
     private static byte[] secret(String text) {
         return text.repeat(4).getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Path pem(String name) {
+    private static Path pemFile(String name) {
         return directory.resolve(name + ".crt");
     }
 
-    private static ClientCertificate selfMade(String name) throws Exception {
-        ClientCertificate made = ClientCertificate.selfMade(
-                new CertificateFiles(pem(name), directory.resolve(name + ".key")),
+    private static ServerCertificate createSelfSigned(String name) throws Exception {
+        ServerCertificate created = ServerCertificate.selfSigned(
+                new CertificateFiles(pemFile(name), directory.resolve(name + ".key")),
                 name,
                 List.of("localhost", "127.0.0.1"),
-                Optional.of(peer(NODES)));
+                Optional.of(peerTls(NODE_TLS)));
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        store.setCertificateEntry("ca", PemFiles.certificates(pem(name)).get(0));
-        try (OutputStream out = Files.newOutputStream(store(name))) {
+        store.setCertificateEntry("ca", PemFiles.readCertificates(pemFile(name)).get(0));
+        try (OutputStream out = Files.newOutputStream(trustStore(name))) {
             store.store(out, STORE_PASSWORD.toCharArray());
         }
-        return made;
+        return created;
     }
 
-    private static Path store(String name) {
+    private static Path trustStore(String name) {
         return directory.resolve(name + ".p12");
     }
 
@@ -95,9 +95,9 @@ class TlsIT {
         return DriverManager.getConnection("jdbc:mysql://127.0.0.1:" + proxy.port() + "/test" + options, account);
     }
 
-    private static String trusting(String name) {
+    private static String trustStoreOptions(String name) {
         return "&trustCertificateKeyStoreType=PKCS12&trustCertificateKeyStorePassword=" + STORE_PASSWORD
-                + "&trustCertificateKeyStoreUrl=" + store(name).toUri();
+                + "&trustCertificateKeyStoreUrl=" + trustStore(name).toUri();
     }
 
     @Test
@@ -108,24 +108,24 @@ class TlsIT {
                         + "/test?sslMode=verify-full&enabledSslProtocolSuites=" + protocol;
                 try (Connection connection =
                         DriverManager.getConnection(url, ProxyEngine.CLIENT.user(), ProxyEngine.CLIENT.password())) {
-                    assertThat(ProxyEngine.value(connection, "SELECT 1")).isEqualTo("1");
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
                 }
             }
         }
     }
 
     @Test
-    void connectorJ() throws Exception {
+    void connectorJConnectsInEveryTlsMode() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
             for (String mode : List.of("REQUIRED", "VERIFY_CA", "VERIFY_IDENTITY")) {
-                try (Connection connection =
-                                connect(proxy, "?sslMode=" + mode + (mode.equals("REQUIRED") ? "" : trusting("own")));
+                try (Connection connection = connect(
+                                proxy, "?sslMode=" + mode + (mode.equals("REQUIRED") ? "" : trustStoreOptions("own")));
                         Statement statement = connection.createStatement()) {
                     assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                             .isEqualTo(1);
                     int length =
                             mode.equals("REQUIRED") ? 20_000_000 : 100_000; // The modes differ only in the handshake.
-                    assertThat(ProxyEngine.value(connection, "SELECT REPEAT('y', " + length + ")"))
+                    assertThat(ProxyEngine.queryValue(connection, "SELECT REPEAT('y', " + length + ")"))
                             .hasSize(length);
                     statement.execute("SHOW SESSION STATUS LIKE 'Ssl_cipher'");
                     statement.getResultSet().next();
@@ -133,7 +133,7 @@ class TlsIT {
                     assertThat(statement.getResultSet().getString(2)).startsWith("TLS_AES_");
                 }
             }
-            assertThatThrownBy(() -> connect(proxy, "?sslMode=VERIFY_CA" + trusting("other")))
+            assertThatThrownBy(() -> connect(proxy, "?sslMode=VERIFY_CA" + trustStoreOptions("other")))
                     .isInstanceOf(SQLException.class);
             try (Connection connection = connect(proxy, "?sslMode=REQUIRED&tlsVersions=TLSv1.2");
                     Statement statement = connection.createStatement()) {
@@ -145,62 +145,62 @@ class TlsIT {
     }
 
     @Test
-    void clientsWithoutAreWelcomeUnlessItIsRequired() throws Exception {
+    void plaintextClientsAreAcceptedUnlessTlsIsRequired() throws Exception {
         try (Connection connection = nodes.leader.connect()) {
-            assertThat(ProxyEngine.value(connection, "SELECT 1")).isEqualTo("1");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
         }
         try (TestProxy strict = new TestProxy(TestProxy.config().with(ClientTls.of(certificate.context(), true)))) {
-            strict.cluster.engine(nodes.leaderEngine.local());
-            strict.cluster.leading(1);
+            strict.cluster.engine(nodes.leaderEngine.localEngine());
+            strict.cluster.becomeLeader(1);
             assertThatThrownBy(strict::connect)
                     .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                             .isEqualTo(3159));
             try (Connection connection = connect(strict, "?sslMode=REQUIRED")) {
-                assertThat(ProxyEngine.value(connection, "SELECT 1")).isEqualTo("1");
+                assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
             }
         }
         try (TestProxy plain = new TestProxy()) {
-            plain.cluster.engine(nodes.leaderEngine.local());
-            plain.cluster.leading(1);
+            plain.cluster.engine(nodes.leaderEngine.localEngine());
+            plain.cluster.becomeLeader(1);
             assertThatThrownBy(() -> connect(plain, "?sslMode=REQUIRED")).isInstanceOf(SQLException.class);
         }
     }
 
-    private static TestProxy follower(ClientTls tls, TestProxy leader) throws Exception {
+    private static TestProxy startFollower(ClientTls tls, TestProxy leader) throws Exception {
         TestProxy follower = new TestProxy(TestProxy.config().with(tls));
-        follower.cluster.engine(nodes.followerEngine.local());
-        follower.cluster.following(1, FakeCluster.B, leader.port());
+        follower.cluster.engine(nodes.followerEngine.localEngine());
+        follower.cluster.becomeFollower(1, FakeCluster.B, leader.port());
         return follower;
     }
 
-    private static PeerTls peer(NodeTls tls) {
+    private static PeerTls peerTls(NodeTls tls) {
         return new PeerTls(tls, PeerCredentials.USER);
     }
 
-    private static ClientTls towardsPeers(NodeTls tls) {
-        return new ClientTls(certificate.context(), false, peer(tls).client(), address -> false);
+    private static ClientTls withPeerTls(NodeTls tls) {
+        return new ClientTls(certificate.context(), false, peerTls(tls).clientContext(), address -> false);
     }
 
     @Test
-    void otherNodesSpeakTlsToNodesOfTheirCluster() throws Exception {
+    void peersUseTlsAndTrustOnlyTheirOwnCluster() throws Exception {
         NodeTls otherNode = NodeTls.ofSecret("b", secret("the cluster's"), Optional.empty());
-        NodeTls stranger = NodeTls.ofSecret("b", secret("another cluster's"), Optional.empty());
-        try (TestProxy follower = follower(towardsPeers(otherNode), nodes.leader);
+        NodeTls foreignNode = NodeTls.ofSecret("b", secret("another cluster's"), Optional.empty());
+        try (TestProxy follower = startFollower(withPeerTls(otherNode), nodes.leader);
                 Connection connection = connect(follower, "?sslMode=REQUIRED");
                 Statement statement = connection.createStatement()) {
             assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                     .isEqualTo(1);
         }
-        try (TestProxy follower = follower(towardsPeers(stranger), nodes.leader);
+        try (TestProxy follower = startFollower(withPeerTls(foreignNode), nodes.leader);
                 Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                     .hasMessageContaining("no leader");
         }
-        try (TestProxy clear = new TestProxy()) {
-            clear.cluster.engine(nodes.leaderEngine.local());
-            clear.cluster.leading(1);
-            try (TestProxy follower = follower(towardsPeers(otherNode), clear);
+        try (TestProxy plaintextLeader = new TestProxy()) {
+            plaintextLeader.cluster.engine(nodes.leaderEngine.localEngine());
+            plaintextLeader.cluster.becomeLeader(1);
+            try (TestProxy follower = startFollower(withPeerTls(otherNode), plaintextLeader);
                     Connection connection = follower.connect();
                     Statement statement = connection.createStatement()) {
                 assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
@@ -210,14 +210,14 @@ class TlsIT {
     }
 
     @Test
-    void manyRowsAndLongStatements() throws Exception {
+    void largeResultsAndStatementsPassOverTls() throws Exception {
         String large = "x".repeat(3 << 20);
         for (TestProxy proxy : nodes.proxies()) {
             try (Connection connection = connect(proxy, "?sslMode=REQUIRED&useServerPrepStmts=true");
                     var insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
                 insert.setString(1, large);
                 insert.executeUpdate();
-                assertThat(ProxyEngine.value(connection, "SELECT a FROM t WHERE id = LAST_INSERT_ID()"))
+                assertThat(ProxyEngine.queryValue(connection, "SELECT a FROM t WHERE id = LAST_INSERT_ID()"))
                         .isEqualTo(large);
                 int rows = 0;
                 try (var result = connection.createStatement().executeQuery("SELECT seq FROM seq_1_to_300000")) {
@@ -230,7 +230,7 @@ class TlsIT {
         }
     }
 
-    private static String program(TestProxy proxy, String program, String input, String... options) throws Exception {
+    private static String runClient(TestProxy proxy, String program, String input, String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 program,
                 "--no-defaults",
@@ -245,26 +245,26 @@ class TlsIT {
     }
 
     @Test
-    void mariadbClient() throws Exception {
+    void mariadbClientConnectsWithTls() throws Exception {
         Programs.require("mariadb", "--version");
         for (TestProxy proxy : nodes.proxies()) {
-            assertThat(program(proxy, "mariadb", "\\s\nINSERT INTO t (a) VALUES ('m'); SELECT 17;", "--ssl", "test"))
+            assertThat(runClient(proxy, "mariadb", "\\s\nINSERT INTO t (a) VALUES ('m'); SELECT 17;", "--ssl", "test"))
                     .contains("Cipher in use is TLS_AES_")
                     .endsWith("17\n");
-            assertThat(program(
+            assertThat(runClient(
                             proxy,
                             "mariadb",
                             "SELECT 18;",
                             "--ssl-verify-server-cert",
-                            "--ssl-ca=" + pem("own"),
+                            "--ssl-ca=" + pemFile("own"),
                             "test"))
                     .isEqualTo("18\n");
-            assertThat(program(
+            assertThat(runClient(
                             proxy,
                             "mariadb",
                             "SELECT 18;",
                             "--ssl-verify-server-cert",
-                            "--ssl-ca=" + pem("other"),
+                            "--ssl-ca=" + pemFile("other"),
                             "test"))
                     .contains("ERROR 2026");
         }
@@ -272,17 +272,17 @@ class TlsIT {
 
     @Test
     @Tag(Tags.COMPAT)
-    void mysqlClient() throws Exception {
+    void mysqlClientConnectsWithTls() throws Exception {
         String program = System.getProperty("shareddb.mysql.client", "mysql");
         Programs.require(program, "--version");
         for (TestProxy proxy : nodes.proxies()) {
-            assertThat(program(
+            assertThat(runClient(
                             proxy,
                             program,
                             "\\s\nSELECT 17;",
                             "--commands",
                             "--ssl-mode=VERIFY_CA",
-                            "--ssl-ca=" + pem("own")))
+                            "--ssl-ca=" + pemFile("own")))
                     .contains("Cipher in use is TLS_AES_")
                     .endsWith("17\n");
         }
@@ -290,7 +290,7 @@ class TlsIT {
 
     @Test
     @Tag(Tags.COMPAT)
-    void pymysql() throws Exception {
+    void pyMySqlConnectsWithTls() throws Exception {
         Programs.require("/usr/bin/python3", "-c", "import pymysql");
         for (TestProxy proxy : nodes.proxies()) {
             String script = """
@@ -301,20 +301,20 @@ class TlsIT {
                         cursor.execute("INSERT INTO t (a) VALUES ('p')")
                         cursor.execute("SHOW STATUS LIKE 'Ssl_version'")
                         print(cursor.fetchall())
-                    """.formatted(proxy.port(), ProxyEngine.CLIENT.user(), quoted(), pem("own"));
+                    """.formatted(proxy.port(), ProxyEngine.CLIENT.user(), quotedPassword(), pemFile("own"));
             assertThat(Programs.execute(directory, script, List.of("/usr/bin/python3", "-"))
                             .output())
                     .isEqualTo("(('Ssl_version', 'TLSv1.3'),)\n");
         }
     }
 
-    private static String quoted() {
+    private static String quotedPassword() {
         return "'" + ProxyEngine.CLIENT.password().replace("\\", "\\\\").replace("'", "\\'") + "'";
     }
 
     @Test
     @Tag(Tags.COMPAT)
-    void phpMysqli() throws Exception {
+    void phpMysqliConnectsWithTls() throws Exception {
         Programs.require("php", "-r", "exit(class_exists('mysqli') ? 0 : 1);");
         for (TestProxy proxy : nodes.proxies()) {
             String script = """
@@ -324,7 +324,7 @@ class TlsIT {
                     $c->real_connect('127.0.0.1', '%s', %s, 'test', %d, null, MYSQLI_CLIENT_SSL);
                     $c->query("INSERT INTO t (a) VALUES ('h')");
                     echo $c->query("SHOW STATUS LIKE 'Ssl_version'")->fetch_row()[1];
-                    """.formatted(pem("own"), ProxyEngine.CLIENT.user(), quoted(), proxy.port());
+                    """.formatted(pemFile("own"), ProxyEngine.CLIENT.user(), quotedPassword(), proxy.port());
             assertThat(Programs.execute(directory, script, List.of("php")).output())
                     .isEqualTo("TLSv1.3");
         }
@@ -332,7 +332,7 @@ class TlsIT {
 
     @Test
     @Tag(Tags.COMPAT)
-    void perlDbi() throws Exception {
+    void perlDbiConnectsWithTls() throws Exception {
         Programs.require("perl", "-MDBD::MariaDB", "-e", "1");
         for (TestProxy proxy : nodes.proxies()) {
             String script = """
@@ -341,7 +341,7 @@ class TlsIT {
                     my $c = DBI->connect("DBI:MariaDB:host=127.0.0.1;port=%d;database=test;mariadb_ssl=1;mariadb_ssl_ca_file=%s", '%s', %s, {RaiseError => 1});
                     $c->do("INSERT INTO t (a) VALUES ('d')");
                     print $c->selectrow_array("SHOW STATUS LIKE 'Ssl_version'"), "";
-                    """.formatted(proxy.port(), pem("own"), ProxyEngine.CLIENT.user(), quoted());
+                    """.formatted(proxy.port(), pemFile("own"), ProxyEngine.CLIENT.user(), quotedPassword());
             assertThat(Programs.execute(directory, script, List.of("perl")).output())
                     .endsWith("TLSv1.3");
         }

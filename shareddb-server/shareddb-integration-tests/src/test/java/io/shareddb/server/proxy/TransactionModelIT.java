@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.MARIADB) // The test queries @@in_transaction on the model.
 class TransactionModelIT {
     private static final int STEPS = Depth.rounds("shareddb.transactions.steps", 500, 20_000);
-    private static final String ROWS = "SELECT GROUP_CONCAT(id ORDER BY id) FROM t";
+    private static final String ROWS_QUERY = "SELECT GROUP_CONCAT(id ORDER BY id) FROM t";
 
     /** The errors with which an engine or a node reports a rollback, a shutdown or a leader change. */
     private static final List<Integer> MISLEADING_ERRORS = List.of(1047, 1053, 1180, 1205, 1213, 1290, 1614, 1927);
@@ -52,9 +52,9 @@ class TransactionModelIT {
     TransactionModelIT() throws IOException {
         ProxyConfig config = TestProxy.config()
                 .withWaits(Duration.ofSeconds(10), Duration.ofMillis(1))
-                .withPatience(Duration.ofSeconds(10), Duration.ofMillis(50));
-        leader = TestProxy.leading(engine, config);
-        follower = TestProxy.following(leader, engine, config);
+                .withInactivityTimeouts(Duration.ofSeconds(10), Duration.ofMillis(50));
+        leader = TestProxy.startLeader(engine, config);
+        follower = TestProxy.startFollower(leader, engine, config);
     }
 
     @BeforeAll
@@ -68,7 +68,7 @@ class TransactionModelIT {
     }
 
     @BeforeEach
-    void define() throws SQLException {
+    void createSchemas() throws SQLException {
         for (String database : List.of("model", "actual")) {
             engine.execute(
                     "CREATE OR REPLACE DATABASE " + database,
@@ -98,18 +98,18 @@ class TransactionModelIT {
                 Connection actual = TestProxy.connectTo(proxy.port(), "actual", ProxyEngine.CLIENT, "")) {
             for (int step = 0; step < STEPS; step++) {
                 switch (random.nextInt(40)) {
-                    case 0 -> idle(proxy);
+                    case 0 -> awaitIdleTimeout(proxy);
                     case 1 -> changeLeader(model, actual);
-                    default -> compare(model, actual, statement(random));
+                    default -> compare(model, actual, randomStatement(random));
                 }
-                assertThat(engine.value(ROWS.replace(" t", " actual.t")))
+                assertThat(engine.queryValue(ROWS_QUERY.replace(" t", " actual.t")))
                         .as(this::lastSteps)
-                        .isEqualTo(engine.value(ROWS.replace(" t", " model.t")));
+                        .isEqualTo(engine.queryValue(ROWS_QUERY.replace(" t", " model.t")));
             }
         }
     }
 
-    private static String statement(Random random) {
+    private static String randomStatement(Random random) {
         int id = random.nextInt(60);
         int error = MISLEADING_ERRORS.get(random.nextInt(MISLEADING_ERRORS.size()));
         String state = List.of("40001", "45000", "HY000", "XA102").get(random.nextInt(4));
@@ -129,23 +129,23 @@ class TransactionModelIT {
                 "CALL commits()",
                 "CALL rolls_back()",
                 "CREATE TABLE t (id INT)", // Fails after its implicit commit.
-                ROWS,
-                ROWS);
+                ROWS_QUERY,
+                ROWS_QUERY);
         return statements.get(random.nextInt(statements.size()));
     }
 
     private void compare(Connection model, Connection actual, String sql) {
         trace.add(sql);
-        assertThat(answer(actual, sql)).as(this::lastSteps).isEqualTo(answer(model, sql));
+        assertThat(execute(actual, sql)).as(this::lastSteps).isEqualTo(execute(model, sql));
     }
 
     /** Waits until the proxy has released the engine connection of a session that became idle later. */
-    private void idle(TestProxy proxy) throws SQLException {
+    private void awaitIdleTimeout(TestProxy proxy) throws SQLException {
         trace.add("(idle)");
         try (Connection other = proxy.connect()) {
-            ProxyEngine.value(other, "SELECT 1");
+            ProxyEngine.queryValue(other, "SELECT 1");
             long before = proxy.proxy.metrics().counters().rests();
-            ProxyEngine.value(other, "SELECT 1");
+            ProxyEngine.queryValue(other, "SELECT 1");
             TestProxy.eventually(() -> proxy.proxy.metrics().counters().rests() > before);
         }
     }
@@ -153,19 +153,20 @@ class TransactionModelIT {
     /** Changes the leader. The change may abort an open transaction, but then its commit must fail. */
     private void changeLeader(Connection model, Connection actual) throws SQLException {
         trace.add("(new leader, COMMIT)");
-        boolean open = ProxyEngine.value(model, "SELECT @@in_transaction").equals("1");
+        boolean inTransaction =
+                ProxyEngine.queryValue(model, "SELECT @@in_transaction").equals("1");
         epoch++;
-        leader.cluster.leaderless(true);
-        follower.cluster.leaderless(true);
-        leader.cluster.leading(epoch);
-        follower.cluster.following(epoch, FakeCluster.B, leader.port());
-        String commit = answer(actual, "COMMIT");
+        leader.cluster.loseLeader(true);
+        follower.cluster.loseLeader(true);
+        leader.cluster.becomeLeader(epoch);
+        follower.cluster.becomeFollower(epoch, FakeCluster.B, leader.port());
+        String commit = execute(actual, "COMMIT");
         boolean committed = commit.startsWith("OK");
-        assertThat(committed || open).as(() -> commit + lastSteps()).isTrue();
-        answer(model, committed ? "COMMIT" : "ROLLBACK");
+        assertThat(committed || inTransaction).as(() -> commit + lastSteps()).isTrue();
+        execute(model, committed ? "COMMIT" : "ROLLBACK");
     }
 
-    private static String answer(Connection connection, String sql) {
+    private static String execute(Connection connection, String sql) {
         try (Statement statement = connection.createStatement()) {
             if (!statement.execute(sql)) {
                 return "OK " + statement.getUpdateCount();

@@ -21,8 +21,8 @@ final class TwoNodes implements AutoCloseable {
     static TwoNodes start(Path directory, ProxyConfig config) throws Exception {
         ProxyEngine leaderEngine = ProxyEngine.started(directory.resolve("leader"));
         ProxyEngine followerEngine = ProxyEngine.started(directory.resolve("follower"));
-        TestProxy leader = TestProxy.leading(leaderEngine, config);
-        TestProxy follower = TestProxy.following(leader, followerEngine, config);
+        TestProxy leader = TestProxy.startLeader(leaderEngine, config);
+        TestProxy follower = TestProxy.startFollower(leader, followerEngine, config);
         return new TwoNodes(leaderEngine, followerEngine, leader, follower);
     }
 
@@ -32,7 +32,7 @@ final class TwoNodes implements AutoCloseable {
     }
 
     /** Executes {@code statements} on both engines, as the operator, so that both have the same tables. */
-    void define(String... statements) throws Exception {
+    void executeOnBothEngines(String... statements) throws Exception {
         for (ProxyEngine engine : List.of(leaderEngine, followerEngine)) {
             engine.execute("SET sql_log_bin = 0");
             engine.execute(statements);

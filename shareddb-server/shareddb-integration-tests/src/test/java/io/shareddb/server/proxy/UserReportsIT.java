@@ -49,32 +49,33 @@ class UserReportsIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void everyNodeAnswersAsOneServer(List<String> lines) throws Exception {
+    void everyNodeRespondsLikeAStandaloneServer(List<String> lines) throws Exception {
         for (int port : List.of(cluster.leader().mysqlPort(), cluster.follower().mysqlPort())) {
             try (Connection connection = connect(port, "", "")) {
-                assertThat(answer(connection, "CREATE OR REPLACE DATABASE c")).isEmpty();
+                assertThat(execute(connection, "CREATE OR REPLACE DATABASE c")).isEmpty();
             }
-            send(port, lines);
+            runCase(port, lines);
             cluster.assertEnginesEqual();
         }
     }
 
     @Test
-    void okPacketsTellTheSequenceNumberOnlyOnRequest() throws Exception {
+    void okPacketsIncludeTheSequenceNumberOnlyOnRequest() throws Exception {
         for (int port : ports()) {
             try (Connection connection = connect(port, "", "&trackSessionState=true")) {
-                assertThat(changes(connection, "CREATE OR REPLACE DATABASE tracked"))
+                assertThat(sessionStateChanges(connection, "CREATE OR REPLACE DATABASE tracked"))
                         .doesNotContain("shareddb_seq");
-                assertThat(changes(connection, "SET @a = 1")).isEmpty();
+                assertThat(sessionStateChanges(connection, "SET @a = 1")).isEmpty();
 
-                assertThat(answer(connection, "SET @@shareddb_track_seq = ON")).isEmpty();
-                assertThat(changes(connection, "DROP DATABASE tracked")).contains("shareddb_seq");
+                assertThat(execute(connection, "SET @@shareddb_track_seq = ON")).isEmpty();
+                assertThat(sessionStateChanges(connection, "DROP DATABASE tracked"))
+                        .contains("shareddb_seq");
             }
         }
     }
 
-    private static List<String> changes(Connection connection, String sql) throws SQLException {
-        assertThat(answer(connection, sql)).isEmpty();
+    private static List<String> sessionStateChanges(Connection connection, String sql) throws SQLException {
+        assertThat(execute(connection, sql)).isEmpty();
         return connection
                 .unwrap(MysqlConnection.class)
                 .getServerSessionStateController()
@@ -86,7 +87,7 @@ class UserReportsIT {
                 .toList();
     }
 
-    private static void send(int port, List<String> lines) throws SQLException {
+    private static void runCase(int port, List<String> lines) throws SQLException {
         Connection connection = connect(port, "c", "");
         try {
             for (String line : lines) {
@@ -96,7 +97,7 @@ class UserReportsIT {
                             connect(port, "c", line.substring(CONNECT.length()).strip());
                 } else {
                     String[] parts = line.split(" => ", -1);
-                    assertThat(answer(connection, parts[0]))
+                    assertThat(execute(connection, parts[0]))
                             .as("%s at port %d", parts[0], port)
                             .isEqualTo(parts.length > 1 ? parts[1] : "");
                 }
@@ -111,7 +112,7 @@ class UserReportsIT {
     }
 
     /** Executes {@code sql} and returns the values of the first result separated by spaces, or the error number. */
-    private static String answer(Connection connection, String sql) {
+    private static String execute(Connection connection, String sql) {
         List<String> values = new ArrayList<>();
         try (Statement statement = connection.createStatement()) {
             ResultSet rows = statement.execute(sql) ? statement.getResultSet() : null;

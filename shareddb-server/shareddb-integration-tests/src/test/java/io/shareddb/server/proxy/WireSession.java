@@ -51,7 +51,7 @@ final class WireSession implements AutoCloseable {
      */
     private static final int KEY_FLAGS = 0x400c;
 
-    private static final String SEQ = "shareddb_seq";
+    private static final String SEQ_VARIABLE = "shareddb_seq";
 
     private final Channel channel;
     private final Receiver receiver;
@@ -62,7 +62,7 @@ final class WireSession implements AutoCloseable {
      * @param parameters the encoded parameters, which follow the iteration count in COM_STMT_EXECUTE; null for the text
      *     protocol
      */
-    record Sent(String sql, @Nullable Bytes parameters) {
+    record SqlRequest(String sql, @Nullable Bytes parameters) {
         @Override
         public String toString() {
             return parameters == null ? sql : sql + "   with " + parameters;
@@ -105,8 +105,8 @@ final class WireSession implements AutoCloseable {
     }
 
     /** Returns the OK packet of the login as a line of text. */
-    String login() {
-        return receiver.line(receiver.session.ok());
+    String loginResponse() {
+        return receiver.format(receiver.session.ok());
     }
 
     /** Sends {@code sql} as text and returns the response. */
@@ -115,19 +115,19 @@ final class WireSession implements AutoCloseable {
     }
 
     /**
-     * Prepares, executes and closes {@code sent}, and returns the responses. Afterwards, {@link #hasWarnings} refers to
+     * Prepares, executes and closes {@code request}, and returns the responses. Afterwards, {@link #hasWarnings} refers to
      * the execution.
      */
-    List<String> prepared(Sent sent) throws Exception {
-        List<String> answer = new ArrayList<>(request(new ComStmtPrepare(SqlText.of(sent.sql()))));
+    List<String> executePrepared(SqlRequest request) throws Exception {
+        List<String> response = new ArrayList<>(request(new ComStmtPrepare(SqlText.of(request.sql()))));
         if (receiver.prepared == null) {
-            return answer;
+            return response;
         }
         long id = receiver.prepared.statementId();
-        Bytes parameters = sent.parameters() == null ? Bytes.EMPTY : sent.parameters();
-        answer.addAll(request(new ComStmtExecute(id, 0, 1, parameters)));
+        Bytes parameters = request.parameters() == null ? Bytes.EMPTY : request.parameters();
+        response.addAll(request(new ComStmtExecute(id, 0, 1, parameters)));
         send(new ComStmtClose(id));
-        return answer;
+        return response;
     }
 
     /** Returns whether the last response had warnings or an error for {@code SHOW WARNINGS}. */
@@ -136,9 +136,9 @@ final class WireSession implements AutoCloseable {
     }
 
     private List<String> request(Command command) throws Exception {
-        CompletableFuture<List<String>> answer = new CompletableFuture<>();
+        CompletableFuture<List<String>> response = new CompletableFuture<>();
         channel.eventLoop().execute(() -> {
-            receiver.begin(command.code(), answer);
+            receiver.begin(command.code(), response);
             if (!channel.isActive()) {
                 return;
             }
@@ -146,7 +146,7 @@ final class WireSession implements AutoCloseable {
             channel.writeAndFlush(command);
         });
         try {
-            return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new AssertionError("no answer within " + TIMEOUT_SECONDS + " s to " + command, e);
         }
@@ -173,7 +173,7 @@ final class WireSession implements AutoCloseable {
         private final Capabilities capabilities;
         private final ResponseTracker tracker;
         private List<String> lines = new ArrayList<>();
-        private CompletableFuture<List<String>> answer = new CompletableFuture<>();
+        private CompletableFuture<List<String>> response = new CompletableFuture<>();
         private volatile @Nullable PrepareOk prepared;
         private volatile boolean warnings;
         private boolean closed;
@@ -186,30 +186,30 @@ final class WireSession implements AutoCloseable {
 
         void begin(int command, CompletableFuture<List<String>> next) {
             lines = new ArrayList<>();
-            answer = next;
+            response = next;
             prepared = null;
             warnings = false;
             tracker.begin(command);
             if (closed) {
                 lines.add("connection closed");
-                end();
+                complete();
             }
         }
 
-        private void end() {
-            answer.complete(lines);
+        private void complete() {
+            response.complete(lines);
         }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf payload = (ByteBuf) message;
             try {
-                lines.add(line(tracker.accept(payload), payload));
+                lines.add(format(tracker.accept(payload), payload));
             } finally {
                 payload.release();
             }
             if (tracker.isComplete()) {
-                end();
+                complete();
             }
         }
 
@@ -217,7 +217,7 @@ final class WireSession implements AutoCloseable {
          * Formats an OK packet. Omits the optimizer's flags, which depend on statistics, and the differences in session
          * tracking that {@code docs/reference/limits.md} lists.
          */
-        private String line(OkPacket ok) {
+        private String format(OkPacket ok) {
             List<SessionChange> changes =
                     ok.changes().stream().filter(this::isCompared).toList();
             ServerStatus status = ok.status().without(StatusFlag.NO_INDEX_USED).without(StatusFlag.NO_GOOD_INDEX_USED);
@@ -230,16 +230,16 @@ final class WireSession implements AutoCloseable {
         private boolean isCompared(SessionChange change) {
             boolean mysql = !session.greeting().serverVersion().contains("MariaDB");
             return !(change instanceof SessionChange.SystemVariable variable
-                            && variable.name().equals(SEQ))
+                            && variable.name().equals(SEQ_VARIABLE))
                     && !(mysql && change instanceof SessionChange.TransactionState);
         }
 
-        private String line(ResponsePart part, ByteBuf payload) {
+        private String format(ResponsePart part, ByteBuf payload) {
             switch (part) {
                 case OK, ROWS_END -> {
                     OkPacket ok = OkPacket.readEnd(payload, capabilities);
                     warnings |= ok.warnings() > 0;
-                    return part + " " + line(ok);
+                    return part + " " + format(ok);
                 }
                 case ERROR -> {
                     ErrPacket error = ErrPacket.read(payload);
@@ -247,10 +247,10 @@ final class WireSession implements AutoCloseable {
                     return "ERROR " + error.number() + " " + error.sqlState() + " " + error.message();
                 }
                 case PREPARED -> {
-                    PrepareOk found = PrepareOk.read(payload);
-                    prepared = found;
-                    return "PREPARED columns=" + found.columns() + " parameters=" + found.parameters() + " warnings="
-                            + found.warnings();
+                    PrepareOk prepareOk = PrepareOk.read(payload);
+                    prepared = prepareOk;
+                    return "PREPARED columns=" + prepareOk.columns() + " parameters=" + prepareOk.parameters()
+                            + " warnings=" + prepareOk.warnings();
                 }
                 case DEFINITION -> {
                     ColumnDefinition column = ColumnDefinition.read(payload, capabilities);
@@ -264,7 +264,7 @@ final class WireSession implements AutoCloseable {
                             : line;
                 }
                 case ROW -> {
-                    return "ROW " + readable(payload);
+                    return "ROW " + escape(payload);
                 }
                 case DEFINITIONS_END -> {
                     // Omits the query plan flags. The engine already sends them here, but the proxy receives them only
@@ -278,7 +278,7 @@ final class WireSession implements AutoCloseable {
             }
         }
 
-        private static String readable(ByteBuf payload) {
+        private static String escape(ByteBuf payload) {
             String text = payload.toString(StandardCharsets.ISO_8859_1);
             StringBuilder out = new StringBuilder(text.length());
             for (int i = 0; i < text.length(); i++) {
@@ -292,7 +292,7 @@ final class WireSession implements AutoCloseable {
         public void channelInactive(ChannelHandlerContext ctx) {
             closed = true;
             lines.add("connection closed");
-            end();
+            complete();
         }
 
         @Override

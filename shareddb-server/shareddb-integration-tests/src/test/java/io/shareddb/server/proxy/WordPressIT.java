@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * installed.
  */
 class WordPressIT {
-    private static final Path PACKAGED = Path.of("/usr/share/wordpress");
+    private static final Path PACKAGE_DIRECTORY = Path.of("/usr/share/wordpress");
     private static final String PASSWORD = "a long enough password";
     private static final int POSTS = 8;
 
@@ -53,28 +53,28 @@ class WordPressIT {
     @Test
     @Tag(Tags.COMPAT)
     void isInstalledAndUsedThroughAFollower() throws Exception {
-        assertThat(PACKAGED).as("the package wordpress is installed").isDirectory();
+        assertThat(PACKAGE_DIRECTORY).as("the package wordpress is installed").isDirectory();
         Programs.require("php", "-r", "exit(class_exists('mysqli') ? 0 : 1);");
         try (ProxyEngine engine = ProxyEngine.started(directory.resolve("engine"));
                 TestProxy leader = new TestProxy();
                 TestProxy follower = new TestProxy(TestProxy.config().with(Consistency.EVENTUAL))) {
-            leader.cluster.engine(engine.local());
-            leader.cluster.leading(1);
-            follower.cluster.engine(engine.local());
-            follower.cluster.following(1, FakeCluster.B, leader.port());
+            leader.cluster.engine(engine.localEngine());
+            leader.cluster.becomeLeader(1);
+            follower.cluster.engine(engine.localEngine());
+            follower.cluster.becomeFollower(1, FakeCluster.B, leader.port());
             engine.execute("CREATE DATABASE wordpress");
-            Path site = site(directory.resolve("site"), follower.port());
-            webPort = FreePorts.block(1);
-            Process php = serve(site, directory.resolve("php.txt"));
+            Path site = createSite(directory.resolve("site"), follower.port());
+            webPort = FreePorts.allocate(1);
+            Process php = startPhpServer(site, directory.resolve("php.txt"));
             try {
-                use();
+                installAndUseSite();
             } catch (AssertionError | IOException e) {
                 throw new AssertionError("PHP said: " + Files.readString(directory.resolve("php.txt")), e);
             } finally {
                 php.descendants().forEach(ProcessHandle::destroy); // The workers would outlive the PHP server.
                 php.destroy();
             }
-            assertThat(engine.value("SELECT COUNT(*) FROM wordpress.wp_posts WHERE post_status = 'publish'"
+            assertThat(engine.queryValue("SELECT COUNT(*) FROM wordpress.wp_posts WHERE post_status = 'publish'"
                             + " AND post_title LIKE 'Post %'"))
                     .isEqualTo(String.valueOf(POSTS - 1));
             ProxyMetrics.Counters counters = follower.proxy.metrics().counters();
@@ -83,14 +83,14 @@ class WordPressIT {
     }
 
     /** Creates a site with the packaged code and a test configuration. */
-    private static Path site(Path site, int mysqlPort) throws IOException {
+    private static Path createSite(Path site, int mysqlPort) throws IOException {
         Files.createDirectories(site.resolve("wp-content"));
-        for (String whole : List.of("wp-includes", "wp-content/plugins", "wp-content/languages")) {
-            if (Files.exists(PACKAGED.resolve(whole))) {
-                Files.createSymbolicLink(site.resolve(whole), PACKAGED.resolve(whole));
+        for (String linkedDirectory : List.of("wp-includes", "wp-content/plugins", "wp-content/languages")) {
+            if (Files.exists(PACKAGE_DIRECTORY.resolve(linkedDirectory))) {
+                Files.createSymbolicLink(site.resolve(linkedDirectory), PACKAGE_DIRECTORY.resolve(linkedDirectory));
             }
         }
-        copy(PACKAGED.resolve("wp-admin"), site.resolve("wp-admin"));
+        copy(PACKAGE_DIRECTORY.resolve("wp-admin"), site.resolve("wp-admin"));
         Path theme = Files.createDirectories(
                 site.resolve("wp-content/themes/plain")); // The stock themes are separate packages.
         Files.writeString(theme.resolve("style.css"), "/* Theme Name: Plain */");
@@ -106,7 +106,7 @@ class WordPressIT {
                     }
                 }
                 """);
-        try (Stream<Path> files = Files.list(PACKAGED)) {
+        try (Stream<Path> files = Files.list(PACKAGE_DIRECTORY)) {
             for (Path file : files.filter(path -> path.toString().endsWith(".php"))
                     .filter(path -> !path.endsWith("wp-config.php"))
                     .toList()) {
@@ -151,7 +151,7 @@ class WordPressIT {
         }
     }
 
-    private Process serve(Path site, Path output) throws IOException {
+    private Process startPhpServer(Path site, Path output) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                         "php", "-d", "mysqli.default_socket=", "-S", "127.0.0.1:" + webPort, "-t", site.toString())
                 .redirectErrorStream(true)
@@ -163,8 +163,8 @@ class WordPressIT {
         return php;
     }
 
-    private void use() throws IOException, InterruptedException {
-        assertThat(form(
+    private void installAndUseSite() throws IOException, InterruptedException {
+        assertThat(postForm(
                         "/wp-admin/install.php?step=2",
                         Map.of(
                                 "weblog_title", "Grüße",
@@ -176,13 +176,13 @@ class WordPressIT {
                                 "language", "")))
                 .contains("Success!");
         get("/wp-login.php");
-        assertThat(form("/wp-login.php", Map.of("log", "admin", "pwd", PASSWORD, "testcookie", "1")))
+        assertThat(postForm("/wp-login.php", Map.of("log", "admin", "pwd", PASSWORD, "testcookie", "1")))
                 .contains("Dashboard");
         String nonce = get("/wp-admin/admin-ajax.php?action=rest-nonce").strip();
         assertThat(nonce).matches("[0-9a-f]{10}");
         int id = 0;
         for (int i = 0; i < POSTS; i++) {
-            id = rest(
+            id = callRestApi(
                             nonce,
                             "/wp/v2/posts",
                             Map.of("title", "Post " + i, "content", "It's post №" + i + " \\ 🐬", "status", "publish"))
@@ -191,7 +191,7 @@ class WordPressIT {
             assertThat(get("/?p=" + id)).contains("Post " + i).contains("№" + i + " \\ 🐬");
             assertThat(get("/")).contains("Post " + i);
         }
-        assertThat(form(
+        assertThat(postForm(
                         "/wp-comments-post.php",
                         Map.of(
                                 "comment",
@@ -201,12 +201,12 @@ class WordPressIT {
                                 "comment_parent",
                                 "0")))
                 .contains("A comment, at once");
-        rest(nonce, "/wp/v2/posts/" + id, Map.of("title", "Post changed"));
+        callRestApi(nonce, "/wp/v2/posts/" + id, Map.of("title", "Post changed"));
         assertThat(get("/?p=" + id)).contains("Post changed").contains("A comment, at once");
         assertThat(get("/?s=changed")).contains("Post changed");
-        rest(nonce, "/wp/v2/settings", Map.of("title", "Another title"));
+        callRestApi(nonce, "/wp/v2/settings", Map.of("title", "Another title"));
         assertThat(get("/")).contains("Another title");
-        rest(nonce, "/wp/v2/posts/" + id + "&force=true&_method=DELETE", Map.of());
+        callRestApi(nonce, "/wp/v2/posts/" + id + "&force=true&_method=DELETE", Map.of());
         assertThat(get("/?p=" + id)).doesNotContain("Post changed");
         assertThat(get("/wp-admin/edit.php")).contains("Post 0");
     }
@@ -228,7 +228,7 @@ class WordPressIT {
         return send(HttpRequest.newBuilder(uri(path)));
     }
 
-    private String form(String path, Map<String, String> fields) throws IOException, InterruptedException {
+    private String postForm(String path, Map<String, String> fields) throws IOException, InterruptedException {
         String body = fields.entrySet().stream()
                 .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
@@ -237,13 +237,13 @@ class WordPressIT {
                 .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    private JsonNode rest(String nonce, String route, Map<String, String> fields)
+    private JsonNode callRestApi(String nonce, String route, Map<String, String> fields)
             throws IOException, InterruptedException {
-        JsonNode answer = json.readTree(send(HttpRequest.newBuilder(uri("/index.php?rest_route=" + route))
+        JsonNode body = json.readTree(send(HttpRequest.newBuilder(uri("/index.php?rest_route=" + route))
                 .header("Content-Type", "application/json")
                 .header("X-WP-Nonce", nonce)
                 .POST(HttpRequest.BodyPublishers.ofString(json.writeValueAsString(new HashMap<>(fields))))));
-        assertThat(answer.has("code")).as("%s", answer).isFalse();
-        return answer;
+        assertThat(body.has("code")).as("%s", body).isFalse();
+        return body;
     }
 }

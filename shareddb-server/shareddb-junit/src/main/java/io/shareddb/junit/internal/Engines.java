@@ -29,7 +29,7 @@ public final class Engines {
             SELECT CONCAT(QUOTE(User), '@', QUOTE(Host)) FROM mysql.user WHERE Host <> '' AND User NOT IN
             ('mariadb.sys', 'mysql.sys', 'mysql.session', 'mysql.infoschema', 'shareddb_operator', 'PUBLIC')
             """;
-    private static final List<String> DEFINITIONS = List.of(
+    private static final List<String> SCHEMA_QUERIES = List.of(
             "SELECT CONCAT('trigger ', trigger_schema, '.', trigger_name), CONCAT_WS('|', event_manipulation, action_timing,"
                     + " action_statement, definer) FROM information_schema.triggers WHERE trigger_schema <> 'sys'",
             "SELECT CONCAT(routine_type, ' ', routine_schema, '.', routine_name), CONCAT_WS('|', routine_definition, definer,"
@@ -38,20 +38,20 @@ public final class Engines {
                     + " information_schema.views WHERE table_schema NOT IN ('sys', 'mysql')",
             "SELECT CONCAT('column ', table_schema, '.', table_name, '.', column_name), CONCAT_WS('|', ordinal_position,"
                     + " column_type, is_nullable, column_default, collation_name, extra) FROM information_schema.columns WHERE"
-                    + " table_schema NOT IN " + Content.SYSTEM,
+                    + " table_schema NOT IN " + Content.SYSTEM_DATABASES,
             "SELECT CONCAT_WS('.', 'index', table_schema, table_name, index_name, seq_in_index),"
                     + " CONCAT_WS('|', column_name, non_unique, sub_part) FROM information_schema.statistics"
-                    + " WHERE table_schema NOT IN " + Content.SYSTEM,
+                    + " WHERE table_schema NOT IN " + Content.SYSTEM_DATABASES,
             "SELECT CONCAT('event ', event_schema, '.', event_name),"
                     + " CONCAT_WS('|', event_definition, interval_value, interval_field) FROM information_schema.events");
-    private static final Pattern NUMBERED = Pattern.compile("(?m)^ +([`\"].+?[`\"]) .* AUTO_INCREMENT");
-    private static final Pattern COUNTER = Pattern.compile("(?m)^\\).*? AUTO_INCREMENT=(\\d+)");
+    private static final Pattern AUTO_INCREMENT_COLUMN = Pattern.compile("(?m)^ +([`\"].+?[`\"]) .* AUTO_INCREMENT");
+    private static final Pattern AUTO_INCREMENT_COUNTER = Pattern.compile("(?m)^\\).*? AUTO_INCREMENT=(\\d+)");
 
     private Engines() {}
 
     /** Returns the clients' accounts as {@code 'user'@'host'}. */
     public static List<String> accounts(Statement statement) throws SQLException {
-        return column(statement, ACCOUNTS + "AND NOT " + Content.HEALTH_CHECK);
+        return column(statement, ACCOUNTS + "AND NOT " + Content.HEALTH_CHECK_ACCOUNTS);
     }
 
     /**
@@ -61,9 +61,9 @@ public final class Engines {
         Map<String, String> content = new TreeMap<>();
         try (Statement statement = connection.createStatement()) {
             for (String table : column(statement, TABLES)) {
-                String definition = secondColumn(statement, "SHOW CREATE TABLE " + table);
-                content.put("table " + table, checksum(statement, table, definition));
-                if (hasCounterBehindRows(statement, table, definition)) {
+                String ddl = secondColumn(statement, "SHOW CREATE TABLE " + table);
+                content.put("table " + table, checksum(statement, table, ddl));
+                if (hasCounterBehindRows(statement, table, ddl)) {
                     content.put("counter of " + table, "would repeat an id");
                 }
             }
@@ -72,8 +72,8 @@ public final class Engines {
                         "rights of " + account,
                         column(statement, "SHOW GRANTS FOR " + account).toString());
             }
-            for (String definitions : DEFINITIONS) {
-                try (ResultSet rows = statement.executeQuery(definitions)) {
+            for (String schemaQuery : SCHEMA_QUERIES) {
+                try (ResultSet rows = statement.executeQuery(schemaQuery)) {
                     while (rows.next()) {
                         content.put(rows.getString(1), rows.getString(2));
                     }
@@ -87,8 +87,8 @@ public final class Engines {
      * Returns the checksum of a table. Tables with generated columns are read row by row, because {@code CHECKSUM
      * TABLE} may not compute those columns.
      */
-    private static String checksum(Statement statement, String table, String definition) throws SQLException {
-        if (!definition.contains("GENERATED ALWAYS")) {
+    private static String checksum(Statement statement, String table, String ddl) throws SQLException {
+        if (!ddl.contains("GENERATED ALWAYS")) {
             return secondColumn(statement, "CHECKSUM TABLE " + table);
         }
         long sum = 0;
@@ -115,15 +115,14 @@ public final class Engines {
      * Returns whether the {@code AUTO_INCREMENT} counter would repeat an existing id. The counters themselves may
      * differ between engines, because a rolled-back insert consumes ids on the leader only.
      */
-    private static boolean hasCounterBehindRows(Statement statement, String table, String definition)
-            throws SQLException {
-        Matcher numbered = NUMBERED.matcher(definition);
-        Matcher counter = COUNTER.matcher(definition);
+    private static boolean hasCounterBehindRows(Statement statement, String table, String ddl) throws SQLException {
+        Matcher idColumn = AUTO_INCREMENT_COLUMN.matcher(ddl);
+        Matcher counter = AUTO_INCREMENT_COUNTER.matcher(ddl);
         String next = counter.find() ? counter.group(1) : "1";
-        return numbered.find()
+        return idColumn.find()
                 && !column(
                                 statement,
-                                "SELECT 1 FROM " + table + " WHERE " + numbered.group(1) + " >= " + next + " LIMIT 1")
+                                "SELECT 1 FROM " + table + " WHERE " + idColumn.group(1) + " >= " + next + " LIMIT 1")
                         .isEmpty();
     }
 

@@ -13,38 +13,38 @@ import java.util.List;
  * ports against other JVMs by listening on the first port of that range until it exits.
  */
 public final class FreePorts {
-    private static final int LOWEST = 15_000;
-    private static final int END = 31_000;
-    private static final int RANGE = 500;
+    private static final int FIRST_PORT = 15_000;
+    private static final int END_PORT = 31_000;
+    private static final int RANGE_SIZE = 500;
 
     // The following fields are guarded by the class lock.
     private static final List<ServerSocket> claims = new ArrayList<>();
-    private static int next;
+    private static int nextPort;
     private static int rangeEnd;
-    private static int reused;
+    private static int reuseCount;
 
     private FreePorts() {}
 
     /** Returns the first of {@code count} consecutive free ports; {@code count} is 1 to 499. */
-    public static synchronized int block(int count) {
-        for (int tried = 0; tried < END - LOWEST; tried += count) {
-            if (next + count > rangeEnd) {
+    public static synchronized int allocate(int count) {
+        for (int tried = 0; tried < END_PORT - FIRST_PORT; tried += count) {
+            if (nextPort + count > rangeEnd) {
                 int start = nextRange();
-                next = start + 1;
-                rangeEnd = start + RANGE;
+                nextPort = start + 1;
+                rangeEnd = start + RANGE_SIZE;
             }
-            int first = next;
-            next += count;
+            int first = nextPort;
+            nextPort += count;
             if (allFree(first, count)) {
                 return first;
             }
         }
-        throw new AssertionError("no " + count + " consecutive free ports from " + LOWEST + " to " + END);
+        throw new AssertionError("no " + count + " consecutive free ports from " + FIRST_PORT + " to " + END_PORT);
     }
 
     /** Claims a new range. If all ranges are claimed, this JVM reuses its own, the oldest first. */
     private static int nextRange() {
-        for (int start = LOWEST; start < END; start += RANGE) {
+        for (int start = FIRST_PORT; start < END_PORT; start += RANGE_SIZE) {
             try {
                 claims.add(listen(start));
                 return start;
@@ -53,9 +53,9 @@ public final class FreePorts {
             }
         }
         if (claims.isEmpty()) {
-            throw new AssertionError("other processes have claimed all ports from " + LOWEST + " to " + END);
+            throw new AssertionError("other processes have claimed all ports from " + FIRST_PORT + " to " + END_PORT);
         }
-        return claims.get(reused++ % claims.size()).getLocalPort();
+        return claims.get(reuseCount++ % claims.size()).getLocalPort();
     }
 
     private static boolean allFree(int first, int count) {

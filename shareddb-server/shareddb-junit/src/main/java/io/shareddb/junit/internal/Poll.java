@@ -20,40 +20,40 @@ public final class Poll {
      *
      * @throws AssertionError on timeout, with the exception of the last attempt as its cause
      */
-    public static void until(String what, Duration limit, Callable<Boolean> condition) {
-        until(() -> what, limit, condition);
+    public static void until(String description, Duration timeout, Callable<Boolean> condition) {
+        until(() -> description, timeout, condition);
     }
 
     /** Waits until {@code condition} is true, and computes the description only if the wait fails. */
-    public static void until(Supplier<String> what, Duration limit, Callable<Boolean> condition) {
-        value(what, limit, () -> condition.call() ? Optional.of(true) : Optional.empty());
+    public static void until(Supplier<String> description, Duration timeout, Callable<Boolean> condition) {
+        value(description, timeout, () -> condition.call() ? Optional.of(true) : Optional.empty());
     }
 
     /**
-     * Polls {@code question} until it returns a value, and returns that value.
+     * Polls {@code query} until it returns a value, and returns that value.
      *
      * @throws AssertionError on timeout or interruption
      */
-    public static <T> T value(Supplier<String> what, Duration limit, Callable<Optional<T>> question) {
-        long deadline = System.nanoTime() + limit.toNanos();
-        long pause = FIRST_PAUSE.toNanos();
-        Exception last = null;
+    public static <T> T value(Supplier<String> description, Duration timeout, Callable<Optional<T>> query) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        long pauseNanos = FIRST_PAUSE.toNanos();
+        Exception lastFailure = null;
         do {
             try {
-                Optional<T> answer = question.call();
-                if (answer.isPresent()) {
-                    return answer.get();
+                Optional<T> result = query.call();
+                if (result.isPresent()) {
+                    return result.get();
                 }
-                last = null;
+                lastFailure = null;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted while waiting: " + what.get(), e);
+                throw new AssertionError("interrupted while waiting: " + description.get(), e);
             } catch (Exception e) {
-                last = e;
+                lastFailure = e;
             }
-            LockSupport.parkNanos(pause);
-            pause = Math.min(2 * pause, MAX_PAUSE.toNanos());
+            LockSupport.parkNanos(pauseNanos);
+            pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE.toNanos());
         } while (System.nanoTime() < deadline && !Thread.currentThread().isInterrupted());
-        throw new AssertionError("not within " + limit.toMillis() + " ms: " + what.get(), last);
+        throw new AssertionError("not within " + timeout.toMillis() + " ms: " + description.get(), lastFailure);
     }
 }

@@ -8,26 +8,26 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs programs and sends signals to processes. Stateless. */
 public final class Processes {
-    private static final int LIMIT_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private Processes() {}
 
     /** Sends SIGKILL, and waits for the process to exit. Does nothing if {@code pid} is 0. */
     public static void kill(long pid) {
         signal("KILL", pid);
-        Poll.until("process " + pid + " is gone", Duration.ofSeconds(10), () -> !alive(pid));
+        Poll.until("process " + pid + " is gone", Duration.ofSeconds(10), () -> !isAlive(pid));
     }
 
     /** Sends SIGSEGV, and waits for the process to exit. */
     public static void crash(long pid) {
         if (pid > 0) {
             signal("SEGV", pid);
-            Poll.until("process " + pid + " is gone", Duration.ofSeconds(30), () -> !alive(pid));
+            Poll.until("process " + pid + " is gone", Duration.ofSeconds(30), () -> !isAlive(pid));
         }
     }
 
     /** Sends SIGSTOP. */
-    public static void stop(long pid) {
+    public static void suspend(long pid) {
         signal("STOP", pid);
     }
 
@@ -42,11 +42,11 @@ public final class Processes {
     }
 
     /** Returns whether the process is running. A zombie does not count as running. */
-    public static boolean alive(long pid) {
-        return pid > 0 && ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false) && !ended(pid);
+    public static boolean isAlive(long pid) {
+        return pid > 0 && ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false) && !isZombie(pid);
     }
 
-    private static boolean ended(long pid) {
+    private static boolean isZombie(long pid) {
         try {
             String state = Files.readString(Path.of("/proc", String.valueOf(pid), "stat"));
             return state.substring(state.lastIndexOf(')')).startsWith(") Z");
@@ -56,7 +56,7 @@ public final class Processes {
     }
 
     /** Returns whether the command line of the process contains a path in {@code directory}. */
-    public static boolean mentions(long pid, Path directory) {
+    public static boolean commandLineContains(long pid, Path directory) {
         try {
             return Files.readString(Path.of("/proc", String.valueOf(pid), "cmdline"))
                     .contains(directory + "/");
@@ -71,18 +71,18 @@ public final class Processes {
      *
      * @return whether the limit was set
      */
-    public static boolean limitFiles(long pid, long bytes) {
-        return succeed("prlimit", "--pid", String.valueOf(pid), "--fsize=" + bytes + ":");
+    public static boolean limitFileSize(long pid, long bytes) {
+        return tryRun("prlimit", "--pid", String.valueOf(pid), "--fsize=" + bytes + ":");
     }
 
     /** Runs a command, and returns whether the program exists and exits with code 0 within 30 seconds. */
-    public static boolean succeed(String... command) {
+    public static boolean tryRun(String... command) {
         try {
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            return process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
+            return process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
         } catch (IOException e) {
             return false; // The program does not exist.
         } catch (InterruptedException e) {

@@ -48,7 +48,7 @@ abstract class ApiCommand implements Callable<Integer> {
     abstract int run(ManagementClient cluster, Output output) throws InterruptedException, IOException;
 
     /** Returns the output format to use if {@code --output} is not given. */
-    OutputFormat usualFormat(Terminal terminal) {
+    OutputFormat defaultFormat(Terminal terminal) {
         return OutputFormat.table;
     }
 
@@ -56,20 +56,21 @@ abstract class ApiCommand implements Callable<Integer> {
     public final Integer call() throws InterruptedException {
         Terminal terminal = Terminal.of(spec);
         try {
-            return run(connection.open(terminal), new Output(format.orElseGet(() -> usualFormat(terminal)), terminal));
+            return run(
+                    connection.open(terminal), new Output(format.orElseGet(() -> defaultFormat(terminal)), terminal));
         } catch (ApiException e) {
             throw new CommandException(exitCode(e), String.valueOf(e.getMessage()));
         } catch (UnreachableException e) {
             throw new CommandException(
-                    e.sent() ? ExitCodes.FAILED : ExitCodes.UNREACHABLE, String.valueOf(e.getMessage()));
+                    e.possiblyDelivered() ? ExitCodes.FAILED : ExitCodes.UNREACHABLE, String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new CommandException(ExitCodes.FAILED, IoErrors.describe(e));
         }
     }
 
-    private static int exitCode(ApiException answer) {
-        boolean unknown = answer.code().contains("(08"); // SQLSTATE class 08 means that the outcome is unknown.
-        return unknown ? ExitCodes.FAILED : exitCode(answer.status());
+    private static int exitCode(ApiException error) {
+        boolean outcomeUnknown = error.code().contains("(08"); // SQLSTATE class 08 means that the outcome is unknown.
+        return outcomeUnknown ? ExitCodes.FAILED : exitCode(error.status());
     }
 
     static int exitCode(int status) {

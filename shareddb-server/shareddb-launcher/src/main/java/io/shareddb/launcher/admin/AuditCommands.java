@@ -6,8 +6,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 final class AuditCommands {
     private static final List<Column> COLUMNS = List.of(
             Column.of("NUMBER", "/number"),
-            Column.of("AT", "/at").as(Figures::time),
+            Column.of("AT", "/at").formattedWith(ValueFormats::time),
             Column.of("USER", "/user"),
             Column.of("ADDRESS", "/address"),
             Column.of("ACTION", "/action"),
@@ -42,7 +42,7 @@ final class AuditCommands {
                 "audit", "List, export and verify the audit log.", new Listing(), new Export(), new Verify());
     }
 
-    private static Reader export(ManagementClient cluster) throws InterruptedException, IOException {
+    private static Reader openExport(ManagementClient cluster) throws InterruptedException, IOException {
         return new InputStreamReader(
                 cluster.stream(ApiRequest.get("/v1/audit/export").accepting("text/plain")), StandardCharsets.UTF_8);
     }
@@ -60,8 +60,8 @@ final class AuditCommands {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/audit").with("limit", limit));
-            output.list(answer, answer.path("items"), COLUMNS);
+            JsonNode response = cluster.call(ApiRequest.get("/v1/audit").withParameter("limit", limit));
+            output.printList(response, response.path("items"), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -71,7 +71,7 @@ final class AuditCommands {
     static final class Export extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
-            try (BufferedReader lines = new BufferedReader(export(cluster))) {
+            try (BufferedReader lines = new BufferedReader(openExport(cluster))) {
                 lines.lines().forEach(output.terminal()::print);
             }
             return ExitCodes.OK;
@@ -97,13 +97,13 @@ final class AuditCommands {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
             AuditChain.Result result;
-            try (Reader log = file == null ? export(cluster) : Files.newBufferedReader(file)) {
+            try (Reader log = file == null ? openExport(cluster) : Files.newBufferedReader(file)) {
                 result = AuditChain.verify(log); // Verify locally, so that the result does not depend on the node.
             }
-            String whole = result.entries() + " entries are intact. The hash of the last entry is " + result.hash();
-            output.answer(
+            String summary = result.entries() + " entries are intact. The hash of the last entry is " + result.hash();
+            output.printMessage(
                     ManagementClient.JSON.valueToTree(result),
-                    result.problem() == null ? whole : whole + System.lineSeparator() + result.problem());
+                    result.problem() == null ? summary : summary + System.lineSeparator() + result.problem());
             return result.problem() == null ? ExitCodes.OK : ExitCodes.CHECK_FAILED;
         }
     }

@@ -6,8 +6,8 @@ import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import io.shareddb.protocol.auth.Digests;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -35,16 +35,16 @@ import picocli.CommandLine.Parameters;
 
 /** The commands of {@code shareddb backup}. */
 final class BackupCommands {
-    private static final String ALL = "/v1/backups";
-    private static final String WHICH = "The ID of the backup, or its name if the name is unique.";
+    private static final String BACKUPS_PATH = "/v1/backups";
+    private static final String BACKUP_DESCRIPTION = "The ID of the backup, or its name if the name is unique.";
     private static final List<Column> COLUMNS = List.of(
             Column.of("ID", "/id"),
             Column.of("NAME", "/name"),
-            Column.of("CREATED", "/at").as(Figures::time),
+            Column.of("CREATED", "/at").formattedWith(ValueFormats::time),
             Column.of("SEQ", "/seq"),
-            Column.of("SIZE", "/bytes").as(Figures::bytes),
+            Column.of("SIZE", "/bytes").formattedWith(ValueFormats::bytes),
             Column.of("VERIFIED", "/verification/state"),
-            Column.of("LOCATIONS", "/locations").as(BackupCommands::joined));
+            Column.of("LOCATIONS", "/locations").formattedWith(BackupCommands::joinWithCommas));
 
     private BackupCommands() {}
 
@@ -62,7 +62,7 @@ final class BackupCommands {
     }
 
     static String path(String backup) {
-        return ALL + "/" + ApiRequest.encode(backup);
+        return BACKUPS_PATH + "/" + ApiRequest.encode(backup);
     }
 
     /** Describes the range of point-in-time recovery, the last backup and the next one. */
@@ -70,25 +70,25 @@ final class BackupCommands {
         JsonNode coverage = overview.path("coverage");
         JsonNode next = overview.at("/schedule/next");
         return (coverage.isObject()
-                        ? "Point-in-time recovery is possible back to " + Figures.time(coverage.path("from"))
+                        ? "Point-in-time recovery is possible back to " + ValueFormats.time(coverage.path("from"))
                                 + " (transaction " + coverage.path("fromSeq").asText() + ")."
                         : "Point-in-time recovery is not available: it needs a backup within the transaction history.")
                 + overview.path("items")
                         .valueStream()
                         .filter(item -> item.hasNonNull("seq"))
                         .findFirst()
-                        .map(last -> " Last backup: " + Figures.time(last.path("at")) + ".")
+                        .map(last -> " Last backup: " + ValueFormats.time(last.path("at")) + ".")
                         .orElse(" No reachable node has a backup of this cluster.")
                 + (next.isTextual()
-                        ? " Next backup: " + Figures.time(next) + "."
+                        ? " Next backup: " + ValueFormats.time(next) + "."
                         : " No backup is scheduled (BACKUP_AT is off).");
     }
 
-    private static String joined(JsonNode texts) {
+    private static String joinWithCommas(JsonNode texts) {
         return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
     }
 
-    private static String verified(JsonNode backup) {
+    private static String verifiedMessage(JsonNode backup) {
         return (backup.path("id").asText() + " is verified. "
                         + backup.at("/verification/reason").asText(""))
                 .strip();
@@ -99,11 +99,11 @@ final class BackupCommands {
     static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get(ALL));
-            output.list(answer, answer.path("items"), COLUMNS);
-            if (output.forPeople()) {
-                output.terminal().print(System.lineSeparator() + summary(answer));
-                answer.path("warnings").forEach(warning -> output.terminal().print(warning.asText()));
+            JsonNode response = cluster.call(ApiRequest.get(BACKUPS_PATH));
+            output.printList(response, response.path("items"), COLUMNS);
+            if (output.isHumanReadable()) {
+                output.terminal().print(System.lineSeparator() + summary(response));
+                response.path("warnings").forEach(warning -> output.terminal().print(warning.asText()));
             }
             return ExitCodes.OK;
         }
@@ -126,26 +126,26 @@ final class BackupCommands {
 
         @Override
         ApiRequest request() {
-            return ApiRequest.change("POST", ALL, Map.of("name", name, "node", node, "verify", verify));
+            return ApiRequest.change("POST", BACKUPS_PATH, Map.of("name", name, "node", node, "verify", verify));
         }
 
         @Override
-        boolean isLong() {
+        boolean isLongRunning() {
             return true;
         }
 
         @Override
-        String sentence(JsonNode backup) {
+        String successMessage(JsonNode backup) {
             return backup.path("id").asText() + " contains the data up to transaction "
-                    + backup.path("seq").asText() + ": " + Figures.bytes(backup.path("bytes")) + " on "
-                    + joined(backup.path("locations"));
+                    + backup.path("seq").asText() + ": " + ValueFormats.bytes(backup.path("bytes")) + " on "
+                    + joinWithCommas(backup.path("locations"));
         }
     }
 
     /** {@code shareddb backup verify}. */
     @Command(name = "verify", description = "Verify the rows and checksums of a backup in a scratch engine.")
     static final class Verify extends ChangeCommand {
-        @Parameters(paramLabel = "BACKUP", description = WHICH)
+        @Parameters(paramLabel = "BACKUP", description = BACKUP_DESCRIPTION)
         private String backup = "";
 
         @Override
@@ -154,20 +154,20 @@ final class BackupCommands {
         }
 
         @Override
-        boolean isLong() {
+        boolean isLongRunning() {
             return true;
         }
 
         @Override
-        String sentence(JsonNode result) {
-            return verified(result);
+        String successMessage(JsonNode result) {
+            return verifiedMessage(result);
         }
     }
 
     /** {@code shareddb backup delete}. */
     @Command(name = "delete", description = "Delete a backup from its node and from the bucket.")
     static final class Delete extends ChangeCommand {
-        @Parameters(paramLabel = "BACKUP", description = WHICH)
+        @Parameters(paramLabel = "BACKUP", description = BACKUP_DESCRIPTION)
         private String backup = "";
 
         @Mixin
@@ -180,11 +180,11 @@ final class BackupCommands {
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(output, "This permanently deletes the backup " + backup + ".");
+            confirmation.require(output, "This permanently deletes the backup " + backup + ".");
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return backup + " is deleted";
         }
     }
@@ -195,42 +195,43 @@ final class BackupCommands {
             description = {"Download the file of a backup.", "Run the command again to resume an interrupted download."
             })
     static final class Download extends ApiCommand {
-        @Parameters(paramLabel = "BACKUP", description = WHICH)
+        @Parameters(paramLabel = "BACKUP", description = BACKUP_DESCRIPTION)
         private String backup = "";
 
         @Option(
                 names = "--to",
                 paramLabel = "PATH",
                 description = "The target file or directory. Default: the current directory.")
-        private Path to = Path.of("");
+        private Path destination = Path.of("");
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
             JsonNode manifest = cluster.call(ApiRequest.get(path(backup)));
-            Path target = Files.isDirectory(to)
-                    ? to.resolve(Path.of(manifest.path("file").asText()).getFileName())
-                    : to;
-            Path part = Path.of(target + ".part");
-            if (Files.notExists(part)) {
+            Path target = Files.isDirectory(destination)
+                    ? destination.resolve(
+                            Path.of(manifest.path("file").asText()).getFileName())
+                    : destination;
+            Path partialFile = Path.of(target + ".part");
+            if (Files.notExists(partialFile)) {
                 Files.move(
-                        Files.createTempFile(part.toAbsolutePath().getParent(), "", ""),
-                        part); // A temporary file is readable only by its owner.
+                        Files.createTempFile(partialFile.toAbsolutePath().getParent(), "", ""),
+                        partialFile); // A temporary file is readable only by its owner.
             }
-            if (Files.size(part) < manifest.path("bytes").asLong()) {
+            if (Files.size(partialFile) < manifest.path("bytes").asLong()) {
                 try (InputStream in = cluster.stream(ApiRequest.get(path(backup) + "/file")
-                                .header("Range", "bytes=" + Files.size(part) + "-"));
-                        OutputStream out = Files.newOutputStream(part, StandardOpenOption.APPEND)) {
+                                .withHeader("Range", "bytes=" + Files.size(partialFile) + "-"));
+                        OutputStream out = Files.newOutputStream(partialFile, StandardOpenOption.APPEND)) {
                     in.transferTo(out);
                 }
             }
-            if (!sha256(part).equals(manifest.path("sha256").asText())) {
-                Files.delete(part);
+            if (!sha256(partialFile).equals(manifest.path("sha256").asText())) {
+                Files.delete(partialFile);
                 throw new IOException(
                         "the downloaded file does not match the backup's checksum and was deleted. Run the"
                                 + " command again.");
             }
-            Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
-            output.answer(manifest, target.toString());
+            Files.move(partialFile, target, StandardCopyOption.REPLACE_EXISTING);
+            output.printMessage(manifest, target.toString());
             return ExitCodes.OK;
         }
 
@@ -265,18 +266,18 @@ final class BackupCommands {
         @Override
         ApiRequest request() {
             try {
-                return ApiRequest.change("POST", ALL + "/upload", HttpRequest.BodyPublishers.ofFile(file))
-                        .with("name", file.getFileName())
-                        .with("database", database)
-                        .within(Duration.ofDays(1));
+                return ApiRequest.change("POST", BACKUPS_PATH + "/upload", HttpRequest.BodyPublishers.ofFile(file))
+                        .withParameter("name", file.getFileName())
+                        .withParameter("database", database)
+                        .withTimeout(Duration.ofDays(1));
             } catch (FileNotFoundException e) {
                 throw new CommandException(ExitCodes.USAGE, file + " (expected: a readable file)");
             }
         }
 
         @Override
-        String sentence(JsonNode result) {
-            return verified(result);
+        String successMessage(JsonNode result) {
+            return verifiedMessage(result);
         }
     }
 
@@ -287,10 +288,10 @@ final class BackupCommands {
                 names = "--at",
                 paramLabel = "TIMES",
                 description = "The times of day in UTC, such as 03:00 or 03:00,15:00, or off.")
-        private Optional<String> at = Optional.empty();
+        private Optional<String> times = Optional.empty();
 
         @Option(names = "--keep", paramLabel = "COUNT", description = "The number of scheduled backups to keep.")
-        private Optional<Integer> keep = Optional.empty();
+        private Optional<Integer> keepCount = Optional.empty();
 
         @Option(
                 names = "--verify",
@@ -303,17 +304,17 @@ final class BackupCommands {
         @Override
         ApiRequest request() {
             Map<String, Object> body = new HashMap<>();
-            at.ifPresent(value -> body.put("at", value));
-            keep.ifPresent(value -> body.put("keep", value));
+            times.ifPresent(value -> body.put("at", value));
+            keepCount.ifPresent(value -> body.put("keep", value));
             verify.ifPresent(value -> body.put("verify", value));
             if (body.isEmpty()) {
                 throw new CommandException(ExitCodes.USAGE, "no option was given (expected: --at, --keep or --verify)");
             }
-            return ApiRequest.change("PUT", ALL + "/schedule", body);
+            return ApiRequest.change("PUT", BACKUPS_PATH + "/schedule", body);
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return "The backup schedule is saved.";
         }
     }

@@ -6,8 +6,8 @@ import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands of {@code shareddb branch}. */
 final class BranchCommands {
-    private static final String ALL = "/v1/branches";
+    private static final String BRANCHES_PATH = "/v1/branches";
     private static final List<Column> COLUMNS = List.of(
             Column.of("ID", "/id"),
             Column.of("NODE", "/node"),
@@ -29,7 +29,7 @@ final class BranchCommands {
             Column.of("PORT", "/port"),
             Column.of("USER", "/user"),
             Column.of("PASSWORD", "/password"),
-            Column.of("EXPIRES", "/expiresAt").as(Figures::time));
+            Column.of("EXPIRES", "/expiresAt").formattedWith(ValueFormats::time));
 
     private BranchCommands() {}
 
@@ -51,47 +51,48 @@ final class BranchCommands {
                 names = "--at",
                 paramLabel = "SEQ|TIME|BACKUP",
                 description = "The transaction, time or backup to copy. Default: the current state.")
-        private @Nullable String at;
+        private @Nullable String restorePoint;
 
         @Option(
                 names = "--for",
                 paramLabel = "PERIOD",
                 description = "The lifetime of the branch, such as 30m, 2h or 7d. Default: 1h.")
-        private String life = "1h";
+        private String lifetime = "1h";
 
         @Option(names = "--wait", description = "Has no effect, because this command always waits.")
         private boolean unusedWait;
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            if (!life.matches("\\d{1,7}[smhd]")) {
+            if (!lifetime.matches("\\d{1,7}[smhd]")) {
                 throw new CommandException(
-                        ExitCodes.USAGE, "--for: " + life + " (expected: a period such as 30m, 2h or 7d)");
+                        ExitCodes.USAGE, "--for: " + lifetime + " (expected: a period such as 30m, 2h or 7d)");
             }
             Map<String, Object> body = new HashMap<>();
-            body.put("at", at == null ? null : Figures.withZone(at));
+            body.put("at", restorePoint == null ? null : ValueFormats.toIsoInstant(restorePoint));
             body.put(
                     "seconds",
-                    Duration.parse((life.endsWith("d") ? "P" : "PT") + life).toSeconds());
-            JsonNode started =
-                    cluster.call(ApiRequest.change("POST", ALL, body)).path("operation");
-            JsonNode id = new OperationWatch(cluster, output.terminal())
-                    .awaitDone(started)
+                    Duration.parse((lifetime.endsWith("d") ? "P" : "PT") + lifetime)
+                            .toSeconds());
+            JsonNode operation =
+                    cluster.call(ApiRequest.change("POST", BRANCHES_PATH, body)).path("operation");
+            JsonNode id = new OperationPoller(cluster, output.terminal())
+                    .awaitSuccess(operation)
                     .at("/result/id");
-            JsonNode branch = cluster.call(ApiRequest.get(ALL))
+            JsonNode branch = cluster.call(ApiRequest.get(BRANCHES_PATH))
                     .path("items")
                     .valueStream()
                     .filter(item -> item.path("id").equals(id))
                     .findFirst()
                     .orElseThrow(() -> new CommandException(
                             ExitCodes.FAILED, id.asText() + " has already expired or was deleted"));
-            output.answer(
+            output.printMessage(
                     branch,
                     "%s runs on %s until %s:%n  mysql -h %s -P %s -u %s -p%s"
                             .formatted(
                                     id.asText(),
                                     branch.path("node").asText(),
-                                    Figures.time(branch.path("expiresAt")),
+                                    ValueFormats.time(branch.path("expiresAt")),
                                     branch.path("host").asText(),
                                     branch.path("port"),
                                     branch.path("user").asText(),
@@ -105,8 +106,8 @@ final class BranchCommands {
     static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get(ALL));
-            output.list(answer, answer.path("items"), COLUMNS);
+            JsonNode response = cluster.call(ApiRequest.get(BRANCHES_PATH));
+            output.printList(response, response.path("items"), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -122,16 +123,16 @@ final class BranchCommands {
 
         @Override
         ApiRequest request() {
-            return ApiRequest.change("DELETE", ALL + "/" + ApiRequest.encode(id), null);
+            return ApiRequest.change("DELETE", BRANCHES_PATH + "/" + ApiRequest.encode(id), null);
         }
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(output, "This permanently deletes all data in the branch " + id + ".");
+            confirmation.require(output, "This permanently deletes all data in the branch " + id + ".");
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return id + " is deleted";
         }
     }

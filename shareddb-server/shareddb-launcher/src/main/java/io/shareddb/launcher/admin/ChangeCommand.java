@@ -20,44 +20,45 @@ abstract class ChangeCommand extends ApiCommand {
     abstract ApiRequest request();
 
     /** Returns the success message for {@code result}, which may be a Jackson {@code MissingNode}. */
-    abstract String sentence(JsonNode result);
+    abstract String successMessage(JsonNode result);
 
     /** Runs before the request is sent. A destructive command asks for confirmation here. */
     void confirm(Output output) {}
 
     /** Prints the details of a dry run, after its checks. */
-    void showDetails(JsonNode preview, Output output) {}
+    void printDryRunDetails(JsonNode preview, Output output) {}
 
     /** Returns whether the operation is long-running. If so, the command waits for it only with {@code --wait}. */
-    boolean isLong() {
+    boolean isLongRunning() {
         return false;
     }
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
         if (dryRun) {
-            JsonNode preview = cluster.call(request().with("dryRun", true));
+            JsonNode preview = cluster.call(request().withParameter("dryRun", true));
             if (preview.has("operation")) {
-                JsonNode done = new OperationWatch(cluster, output.terminal()).awaitDone(preview.path("operation"));
-                preview = cluster.call(
-                        ApiRequest.get("/v1/previews/" + done.at("/result/id").asText()));
+                JsonNode completed =
+                        new OperationPoller(cluster, output.terminal()).awaitSuccess(preview.path("operation"));
+                preview = cluster.call(ApiRequest.get(
+                        "/v1/previews/" + completed.at("/result/id").asText()));
             }
-            int exitCode = report(preview, output);
-            showDetails(preview, output);
+            int exitCode = printDryRun(preview, output);
+            printDryRunDetails(preview, output);
             return exitCode;
         }
         confirm(output);
-        JsonNode answer = cluster.call(
-                request().header("Idempotency-Key", UUID.randomUUID().toString()));
-        JsonNode operation = answer.path("operation");
+        JsonNode response = cluster.call(
+                request().withHeader("Idempotency-Key", UUID.randomUUID().toString()));
+        JsonNode operation = response.path("operation");
         if (!operation.isObject()) {
-            output.answer(answer, sentence(answer));
-        } else if (wait || !isLong()) {
-            JsonNode ended = new OperationWatch(cluster, output.terminal()).awaitDone(operation);
-            return finish(ended, cluster, output);
+            output.printMessage(response, successMessage(response));
+        } else if (wait || !isLongRunning()) {
+            JsonNode ended = new OperationPoller(cluster, output.terminal()).awaitSuccess(operation);
+            return printResult(ended, cluster, output);
         } else {
             String id = operation.path("id").asText();
-            output.answer(
+            output.printMessage(
                     operation,
                     operation.path("title").asText() + ": started. To follow it, run: shareddb operation show " + id
                             + " --wait");
@@ -66,21 +67,21 @@ abstract class ChangeCommand extends ApiCommand {
     }
 
     /** Prints the result of a completed operation and returns the exit code. */
-    int finish(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
-        output.answer(operation, sentence(operation.path("result")));
+    int printResult(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
+        output.printMessage(operation, successMessage(operation.path("result")));
         return ExitCodes.OK;
     }
 
-    private static int report(JsonNode answer, Output output) {
-        boolean allowed = answer.path("allowed").asBoolean();
+    private static int printDryRun(JsonNode response, Output output) {
+        boolean allowed = response.path("allowed").asBoolean();
         StringBuilder text = new StringBuilder(
                 allowed ? "The change is possible. This dry run changed nothing." : "The change is not possible.");
-        answer.path("checks").forEach(check -> text.append(System.lineSeparator())
+        response.path("checks").forEach(check -> text.append(System.lineSeparator())
                 .append("  ")
                 .append(check.path("level").asText())
                 .append(": ")
                 .append(check.path("text").asText()));
-        output.answer(answer, text.toString());
+        output.printMessage(response, text.toString());
         return allowed ? ExitCodes.OK : ExitCodes.REFUSED;
     }
 }

@@ -6,8 +6,8 @@ import io.shareddb.launcher.client.EventStream;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -22,13 +22,13 @@ import picocli.CommandLine.Option;
         })
 final class ChangeStreamCommand extends ApiCommand {
     private static final List<Column> COLUMNS = List.of(
-            Column.of("SEQ", "/seq").as(JsonNode::asText),
+            Column.of("SEQ", "/seq").formattedWith(JsonNode::asText),
             Column.of("TYPE", "/type"),
-            Column.of("AT", "/at").as(Figures::time),
+            Column.of("AT", "/at").formattedWith(ValueFormats::time),
             Column.of("DATABASE", "/database"),
             Column.of("TABLE", "/table"),
-            Column.of("BEFORE", "/before").as(JsonNode::toString),
-            Column.of("AFTER", "/after").as(JsonNode::toString),
+            Column.of("BEFORE", "/before").formattedWith(JsonNode::toString),
+            Column.of("AFTER", "/after").formattedWith(JsonNode::toString),
             Column.of("SQL", "/sql"),
             Column.of("REASON", "/reason"));
 
@@ -36,10 +36,10 @@ final class ChangeStreamCommand extends ApiCommand {
             names = "--since",
             paramLabel = "SEQ",
             description = "The first transaction to print. Default: only new transactions, as with --follow.")
-    private Optional<Long> from = Optional.empty();
+    private Optional<Long> fromSeq = Optional.empty();
 
     @Option(names = "--until", paramLabel = "SEQ", description = "The last transaction to print.")
-    private Optional<Long> to = Optional.empty();
+    private Optional<Long> toSeq = Optional.empty();
 
     @Option(
             names = "--table",
@@ -56,10 +56,10 @@ final class ChangeStreamCommand extends ApiCommand {
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
         ApiRequest request = ApiRequest.get("/v1/changes")
-                .with("from", from.orElse(null))
-                .with("to", to.orElse(null))
-                .with("tables", tables.isEmpty() ? null : String.join(",", tables))
-                .with("follow", String.valueOf(follow || from.isEmpty()));
+                .withParameter("from", fromSeq.orElse(null))
+                .withParameter("to", toSeq.orElse(null))
+                .withParameter("tables", tables.isEmpty() ? null : String.join(",", tables))
+                .withParameter("follow", String.valueOf(follow || fromSeq.isEmpty()));
         new EventStream(cluster, request, "").follow(new Printer(output));
         return ExitCodes.OK;
     }
@@ -67,37 +67,37 @@ final class ChangeStreamCommand extends ApiCommand {
     /** Prints each record once, although the node resends an interrupted transaction from its start. */
     private static final class Printer implements EventStream.Listener {
         private final Output output;
-        private long received; // Both counters refer to the records of the current transaction.
-        private long printed;
+        private long receivedCount; // Both counters refer to the records of the current transaction.
+        private long printedCount;
 
         Printer(Output output) {
             this.output = output;
         }
 
         @Override
-        public boolean event(String name, JsonNode record) {
+        public boolean onEvent(String name, JsonNode record) {
             String type = record.path("type").asText();
-            boolean print =
+            boolean shouldPrint =
                     switch (type) {
                         case "position" -> false;
-                        case "schema", "end" -> output.json();
-                        default -> ++received > printed;
+                        case "schema", "end" -> output.isJson();
+                        default -> ++receivedCount > printedCount;
                     };
-            if (print) {
-                output.line(record, COLUMNS);
+            if (shouldPrint) {
+                output.printItem(record, COLUMNS);
             }
-            printed = Math.max(printed, received);
+            printedCount = Math.max(printedCount, receivedCount);
             if (type.equals("commit")) {
-                received = 0;
-                printed = 0;
+                receivedCount = 0;
+                printedCount = 0;
             }
-            return !type.equals("end") && !output.terminal().closed();
+            return !type.equals("end") && !output.terminal().isOutputClosed();
         }
 
         @Override
-        public void interrupted(String reason) {
-            received = 0;
-            output.terminal().message(reason + "; reconnecting");
+        public void onInterrupted(String reason) {
+            receivedCount = 0;
+            output.terminal().printToStderr(reason + "; reconnecting");
         }
     }
 }

@@ -9,8 +9,8 @@ import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +67,7 @@ final class ClusterCommands {
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return result.path("leader").asText(String.valueOf(node)) + " is the leader";
         }
     }
@@ -98,18 +98,18 @@ final class ClusterCommands {
         private boolean repair;
 
         @Option(names = "--last", description = "Show the report of the last self-check instead of starting one.")
-        private boolean last;
+        private boolean showLast;
 
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            if (last && repair) {
+            if (showLast && repair) {
                 throw new CommandException(
                         ExitCodes.USAGE, "--last and --repair were both given (expected: only one of them)");
             }
-            return last ? print(cluster.call(ApiRequest.get(PATH)), output) : super.run(cluster, output);
+            return showLast ? print(cluster.call(ApiRequest.get(PATH)), output) : super.run(cluster, output);
         }
 
         @Override
@@ -120,23 +120,23 @@ final class ClusterCommands {
         @Override
         void confirm(Output output) {
             if (repair) {
-                confirmation.ask(output, "This replaces the data of every node that differs from the majority.");
+                confirmation.require(output, "This replaces the data of every node that differs from the majority.");
             }
         }
 
         @Override
-        boolean isLong() {
+        boolean isLongRunning() {
             return true;
         }
 
         @Override
-        String sentence(JsonNode result) {
-            return (last ? result.path("endedAt").asText() + ": " : "")
+        String successMessage(JsonNode result) {
+            return (showLast ? result.path("endedAt").asText() + ": " : "")
                     + result.path("summary").asText();
         }
 
         @Override
-        int finish(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
+        int printResult(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode result = operation.path("result");
             try {
                 JsonNode report = cluster.call(ApiRequest.get(PATH));
@@ -147,44 +147,44 @@ final class ClusterCommands {
         }
 
         private int print(JsonNode report, Output output) {
-            output.answer(report, sentence(report));
-            output.section(
+            output.printMessage(report, successMessage(report));
+            output.printSection(
                     report.path("differences"),
                     List.of(
                             Column.of("KIND", "/kind"),
                             Column.of("NAME", "/name"),
                             Column.of("DIFFERS IN", "/aspect"),
-                            Column.of("MINORITY", "/minority").as(Check::names),
-                            Column.of("MAJORITY", "/majority").as(Check::names)));
-            output.section(
-                    rows(report),
+                            Column.of("MINORITY", "/minority").formattedWith(Check::formatNames),
+                            Column.of("MAJORITY", "/majority").formattedWith(Check::formatNames)));
+            output.printSection(
+                    differingRows(report),
                     List.of(
                             Column.of("TABLE", "/table"),
                             Column.of("KEY", "/key"),
                             Column.of("NODE", "/node"),
                             Column.of("COUNT", "/count"),
-                            Column.of("VALUES", "/values").as(JsonNode::asText)));
-            output.section(
+                            Column.of("VALUES", "/values").formattedWith(JsonNode::asText)));
+            output.printSection(
                     report.path("skipped"),
                     List.of(
                             Column.of("NOT COMPARED", "/name"),
-                            Column.of("REASON", "/reason").as(JsonNode::asText)));
+                            Column.of("REASON", "/reason").formattedWith(JsonNode::asText)));
             return Set.of("equal", "repaired").contains(report.path("outcome").asText())
                     ? ExitCodes.OK
                     : ExitCodes.CHECK_FAILED;
         }
 
-        private static JsonNode rows(JsonNode report) {
+        private static JsonNode differingRows(JsonNode report) {
             ArrayNode lines = JsonNodeFactory.instance.arrayNode();
             for (JsonNode difference : report.path("differences")) {
                 String table = difference.path("name").asText();
                 for (JsonNode row : difference.path("rows")) {
                     row.path("versions").forEach(version -> lines.addObject()
                             .put("table", table)
-                            .put("key", pairs(row.path("key")))
+                            .put("key", formatPairs(row.path("key")))
                             .put("node", version.path("node").asText())
                             .put("count", version.path("count").asLong())
-                            .put("values", pairs(version.path("values"))));
+                            .put("values", formatPairs(version.path("values"))));
                 }
                 if (difference.path("moreRows").asBoolean()) {
                     lines.addObject().put("table", table).put("key", "(more rows differ)");
@@ -193,13 +193,13 @@ final class ClusterCommands {
             return lines;
         }
 
-        private static String pairs(JsonNode values) {
+        private static String formatPairs(JsonNode values) {
             return values.propertyStream()
                     .map(column -> column.getKey() + "=" + column.getValue())
                     .collect(Collectors.joining(", "));
         }
 
-        private static String names(JsonNode nodes) {
+        private static String formatNames(JsonNode nodes) {
             return nodes.isEmpty()
                     ? "none"
                     : nodes.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
@@ -227,88 +227,91 @@ final class ClusterCommands {
                 required = true,
                 paramLabel = "SEQ|TIME|BACKUP",
                 description = "A sequence number, a time such as 2026-12-01T10:00Z, or the ID or name of a backup.")
-        private String at = "";
+        private String restorePoint = "";
 
         @Option(
                 names = "--table",
                 split = ",",
                 paramLabel = "DATABASE[.TABLE]",
                 description = "Restore only these databases or tables.")
-        private List<String> only = new ArrayList<>();
+        private List<String> tables = new ArrayList<>();
 
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
         @Override
         ApiRequest request() {
-            boolean seq = isSeq();
-            return seq || isTime()
+            boolean bySeq = isSeq();
+            return bySeq || isTime()
                     ? ApiRequest.change(
-                            "POST", "/v1/restore", Map.of(seq ? "toSeq" : "toTime", Figures.withZone(at), "only", only))
-                    : ApiRequest.change("POST", BackupCommands.path(at) + "/restore", Map.of("only", only));
+                            "POST",
+                            "/v1/restore",
+                            Map.of(bySeq ? "toSeq" : "toTime", ValueFormats.toIsoInstant(restorePoint), "only", tables))
+                    : ApiRequest.change("POST", BackupCommands.path(restorePoint) + "/restore", Map.of("only", tables));
         }
 
         @Override
-        boolean isLong() {
+        boolean isLongRunning() {
             return true;
         }
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(
+            confirmation.require(
                     output,
-                    "This restores " + (only.isEmpty() ? "all data" : "the data of " + String.join(", ", only)) + " to "
-                            + target() + ".");
+                    "This restores " + (tables.isEmpty() ? "all data" : "the data of " + String.join(", ", tables))
+                            + " to " + describeTarget() + ".");
         }
 
         @Override
-        void showDetails(JsonNode preview, Output output) {
-            if (!output.forPeople()) {
+        void printDryRunDetails(JsonNode preview, Output output) {
+            if (!output.isHumanReadable()) {
                 return;
             }
-            output.section(preview.path("tables"), COLUMNS);
+            output.printSection(preview.path("tables"), COLUMNS);
             List<String> lines = new ArrayList<>(List.of(""));
             for (JsonNode table : preview.path("tables")) {
                 if (!table.path("examples").isEmpty()) {
                     lines.add(table.path("name").asText() + " " + table.path("columns") + ", first rows:");
                 }
                 table.path("examples")
-                        .forEach(
-                                row -> lines.add("  " + shown(row.path("before")) + " -> " + shown(row.path("after"))));
+                        .forEach(row -> lines.add(
+                                "  " + formatRow(row.path("before")) + " -> " + formatRow(row.path("after"))));
             }
-            preview.path("definitions").forEach(definition -> lines.add(definition.asText()));
-            lines.add("The restore will take about " + Figures.seconds(preview.path("seconds")) + ".");
+            preview.path("definitions").forEach(ddl -> lines.add(ddl.asText()));
+            lines.add("The restore will take about " + ValueFormats.seconds(preview.path("seconds")) + ".");
             lines.forEach(line -> output.terminal().print(line.replaceAll("\\p{Cc}", "?")));
         }
 
-        private static String shown(JsonNode row) {
+        private static String formatRow(JsonNode row) {
             return row.isArray() ? row.toString() : "no row";
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             if (result.path("tables").isEmpty() && result.path("definitions").isEmpty()) {
-                return "The data already matches " + target() + ", so nothing was changed.";
+                return "The data already matches " + describeTarget() + ", so nothing was changed.";
             }
-            return "Restored the data to " + target() + ". The restore was committed as transaction "
+            return "Restored the data to " + describeTarget() + ". The restore was committed as transaction "
                     + result.path("seq").asText() + "." + System.lineSeparator()
                     + "To reverse it, run: shareddb cluster restore --at "
-                    + result.path("undoSeq").asText() + (only.isEmpty() ? "" : " --table " + String.join(",", only));
+                    + result.path("undoSeq").asText()
+                    + (tables.isEmpty() ? "" : " --table " + String.join(",", tables));
         }
 
         private boolean isSeq() {
-            return at.matches("\\d+");
+            return restorePoint.matches("\\d+");
         }
 
         private boolean isTime() {
-            return at.matches("\\d{4}-.*:.*");
+            return restorePoint.matches("\\d{4}-.*:.*");
         }
 
-        private String target() {
+        private String describeTarget() {
             if (isSeq()) {
-                return "its state after transaction " + at;
+                return "its state after transaction " + restorePoint;
             }
-            return (isTime() ? "its state at " : "its state in backup ") + at;
+            return (isTime() ? "its state at " : "its state in backup ") + restorePoint;
         }
     }
 }

@@ -13,12 +13,12 @@ public final class CommandGroup implements Runnable {
 
     private CommandGroup() {}
 
-    /** Returns a group whose help lists {@code verbs} in the given order. */
-    public static CommandLine of(String noun, String summary, Object... verbs) {
+    /** Returns a group whose help lists {@code subcommands} in the given order. */
+    public static CommandLine of(String name, String summary, Object... subcommands) {
         CommandLine group = new CommandLine(new CommandGroup());
-        group.getCommandSpec().name(noun).usageMessage().description(summary);
-        for (Object verb : verbs) {
-            group.addSubcommand(verb);
+        group.getCommandSpec().name(name).usageMessage().description(summary);
+        for (Object subcommand : subcommands) {
+            group.addSubcommand(subcommand);
         }
         return group;
     }

@@ -16,16 +16,16 @@ final class Confirmation {
      * @param consequence a full sentence that describes the effect of the change
      * @throws CommandException if the user declines or there is no terminal
      */
-    void ask(Output output, String consequence) {
+    void require(Output output, String consequence) {
         if (yes) {
             return;
         }
-        String typed = output.terminal()
-                .ask(consequence + " Type yes to continue: ")
+        String input = output.terminal()
+                .prompt(consequence + " Type yes to continue: ")
                 .orElseThrow(() -> new CommandException(
                         ExitCodes.USAGE,
                         consequence + " Nothing was changed. Add --yes to confirm without a terminal."));
-        if (!typed.strip().equalsIgnoreCase("yes")) {
+        if (!input.strip().equalsIgnoreCase("yes")) {
             throw new CommandException(ExitCodes.REFUSED, "the change was not confirmed, so nothing was changed");
         }
     }

@@ -62,19 +62,19 @@ final class ConnectionOptions {
 
     ManagementClient open(Terminal terminal) throws IOException {
         try {
-            Map<String, String> variables = System.getenv();
-            Profile saved = profile(variables);
-            Path trusted = ca == null ? saved.value("ca").map(Path::of).orElse(null) : ca;
+            Map<String, String> environment = System.getenv();
+            Profile savedProfile = loadProfile(environment);
+            Path caFile = ca == null ? savedProfile.value("ca").map(Path::of).orElse(null) : ca;
             Optional<SSLContext> tls =
-                    trusted == null ? Optional.empty() : Optional.of(TrustedCertificates.read(trusted));
-            return new ManagementClient(nodes(variables, saved, terminal), tls);
+                    caFile == null ? Optional.empty() : Optional.of(TrustedCertificates.read(caFile));
+            return new ManagementClient(nodes(environment, savedProfile, terminal), tls);
         } catch (IllegalArgumentException e) {
             throw new CommandException(ExitCodes.USAGE, String.valueOf(e.getMessage()));
         }
     }
 
-    private Profile profile(Map<String, String> variables) throws IOException {
-        String name = profile == null ? variables.getOrDefault("SHAREDDB_PROFILE", "") : profile;
+    private Profile loadProfile(Map<String, String> environment) throws IOException {
+        String name = profile == null ? environment.getOrDefault("SHAREDDB_PROFILE", "") : profile;
         if (name.isEmpty()) {
             return Profile.NONE;
         }
@@ -84,25 +84,25 @@ final class ConnectionOptions {
                         : Path.of(System.getProperty("user.home"), ".config", "shareddb", name + ".properties"));
     }
 
-    List<NodeAddress> nodes(Map<String, String> variables, Profile saved, Terminal terminal) {
-        String authorization = authorization(variables, saved, terminal);
-        List<String> given = urls;
-        if (given.isEmpty()) {
-            String text = Optional.ofNullable(variables.get("SHAREDDB_URL"))
+    List<NodeAddress> nodes(Map<String, String> environment, Profile savedProfile, Terminal terminal) {
+        String authorization = authorization(environment, savedProfile, terminal);
+        List<String> configured = urls;
+        if (configured.isEmpty()) {
+            String text = Optional.ofNullable(environment.get("SHAREDDB_URL"))
                     .filter(url -> !url.isBlank())
-                    .or(() -> saved.value("url"))
-                    .orElseGet(() -> localUrl(variables));
-            given = List.of(text.split(","));
+                    .or(() -> savedProfile.value("url"))
+                    .orElseGet(() -> localUrl(environment));
+            configured = List.of(text.split(","));
         }
-        return given.stream()
+        return configured.stream()
                 .map(url -> new NodeAddress(url.strip(), authorization))
                 .toList();
     }
 
     /** Returns the URL of the local node. In a container, a command sees the same environment variables as the node. */
-    private static String localUrl(Map<String, String> variables) {
+    private static String localUrl(Map<String, String> environment) {
         String port = Stream.of(Setting.PREFIX + Setting.ADMIN_PORT, Setting.ADMIN_PORT.name())
-                .map(name -> variables.getOrDefault(name, "").strip())
+                .map(name -> environment.getOrDefault(name, "").strip())
                 .filter(value -> value.matches("[0-9]{1,5}")) // Kubernetes may set such a variable to tcp://HOST:PORT.
                 .findFirst()
                 .orElse(Setting.ADMIN_PORT.defaultText());
@@ -113,34 +113,36 @@ final class ConnectionOptions {
      * Returns the authorization header value, or an empty string if no credentials are configured. In that case the
      * client tries the node's local token.
      */
-    private String authorization(Map<String, String> variables, Profile saved, Terminal terminal) {
+    private String authorization(Map<String, String> environment, Profile savedProfile, Terminal terminal) {
         if (token != null) {
-            return NodeAddress.token(token);
+            return NodeAddress.bearerAuthorization(token);
         }
         if (user != null) {
-            return NodeAddress.password(user, password(user, variables.get("SHAREDDB_PASSWORD"), terminal));
+            return NodeAddress.basicAuthorization(user, password(user, environment.get("SHAREDDB_PASSWORD"), terminal));
         }
-        String known = variables.getOrDefault("SHAREDDB_TOKEN", "");
-        if (!known.isEmpty()) {
-            return NodeAddress.token(known);
+        String environmentToken = environment.getOrDefault("SHAREDDB_TOKEN", "");
+        if (!environmentToken.isEmpty()) {
+            return NodeAddress.bearerAuthorization(environmentToken);
         }
-        String name = variables.getOrDefault("SHAREDDB_USER", "");
+        String name = environment.getOrDefault("SHAREDDB_USER", "");
         if (!name.isEmpty()) {
-            return NodeAddress.password(name, password(name, variables.get("SHAREDDB_PASSWORD"), terminal));
+            return NodeAddress.basicAuthorization(name, password(name, environment.get("SHAREDDB_PASSWORD"), terminal));
         }
-        return saved.value("token")
-                .map(NodeAddress::token)
-                .or(() -> saved.value("user")
-                        .map(account -> NodeAddress.password(
+        return savedProfile
+                .value("token")
+                .map(NodeAddress::bearerAuthorization)
+                .or(() -> savedProfile
+                        .value("user")
+                        .map(account -> NodeAddress.basicAuthorization(
                                 account,
-                                password(account, saved.value("password").orElse(null), terminal))))
+                                password(account, savedProfile.value("password").orElse(null), terminal))))
                 .orElse("");
     }
 
-    private static String password(String user, @Nullable String given, Terminal terminal) {
-        return given != null
-                ? given
-                : terminal.password("Password for " + user + ": ")
+    private static String password(String user, @Nullable String configured, Terminal terminal) {
+        return configured != null
+                ? configured
+                : terminal.promptPassword("Password for " + user + ": ")
                         .orElseThrow(() -> new CommandException(
                                 ExitCodes.USAGE,
                                 "SHAREDDB_PASSWORD: not set (expected: the password of " + user

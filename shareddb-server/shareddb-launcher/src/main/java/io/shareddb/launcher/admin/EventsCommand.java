@@ -6,8 +6,8 @@ import io.shareddb.launcher.client.EventStream;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,19 +18,19 @@ import picocli.CommandLine.Option;
 @Command(name = "list", description = "List the recent events of the cluster, oldest first.")
 final class EventsCommand extends ApiCommand {
     private static final List<Column> COLUMNS = List.of(
-            Column.of("AT", "/at").as(Figures::time),
+            Column.of("AT", "/at").formattedWith(ValueFormats::time),
             Column.of("LEVEL", "/level"),
             Column.of("NODE", "/node"),
-            Column.of("EVENT", "/text").as(JsonNode::asText),
-            Column.of("DETAIL", "/detail").as(JsonNode::asText),
-            Column.of("NODE POSITIONS", "/votes").as(EventsCommand::votes));
+            Column.of("EVENT", "/text").formattedWith(JsonNode::asText),
+            Column.of("DETAIL", "/detail").formattedWith(JsonNode::asText),
+            Column.of("NODE POSITIONS", "/votes").formattedWith(EventsCommand::formatPositions));
 
     /** Formats the last transaction of each node at the time of a leader change. */
-    private static String votes(JsonNode votes) {
-        List<String> known = new ArrayList<>();
-        votes.forEach(vote ->
-                known.add(vote.path("node").asText() + ": " + vote.path("seq").asText("unknown")));
-        return String.join(", ", known);
+    private static String formatPositions(JsonNode votes) {
+        List<String> positions = new ArrayList<>();
+        votes.forEach(vote -> positions.add(
+                vote.path("node").asText() + ": " + vote.path("seq").asText("unknown")));
+        return String.join(", ", positions);
     }
 
     @Option(
@@ -40,29 +40,29 @@ final class EventsCommand extends ApiCommand {
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
-        JsonNode answer = cluster.call(ApiRequest.get("/v1/events"));
+        JsonNode response = cluster.call(ApiRequest.get("/v1/events"));
         List<JsonNode> events = new ArrayList<>();
-        answer.path("items").forEach(events::add);
+        response.path("items").forEach(events::add);
         Collections.reverse(events); // Print the oldest event first, as in a log.
         if (!follow) {
-            output.list(answer, events, COLUMNS);
+            output.printList(response, events, COLUMNS);
             return ExitCodes.OK;
         }
-        events.forEach(event -> output.line(event, COLUMNS));
-        String last =
+        events.forEach(event -> output.printItem(event, COLUMNS));
+        String lastEventId =
                 events.isEmpty() ? "" : events.get(events.size() - 1).path("id").asText();
-        new EventStream(cluster, last).follow(new EventStream.Listener() {
+        new EventStream(cluster, lastEventId).follow(new EventStream.Listener() {
             @Override
-            public boolean event(String name, JsonNode data) {
+            public boolean onEvent(String name, JsonNode data) {
                 if (name.equals("event")) {
-                    output.line(data, COLUMNS);
+                    output.printItem(data, COLUMNS);
                 }
                 return true;
             }
 
             @Override
-            public void interrupted(String reason) {
-                output.terminal().message(reason + "; reconnecting");
+            public void onInterrupted(String reason) {
+                output.terminal().printToStderr(reason + "; reconnecting");
             }
         });
         return ExitCodes.OK;

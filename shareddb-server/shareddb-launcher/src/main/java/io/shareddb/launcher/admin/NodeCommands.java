@@ -5,8 +5,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -25,16 +25,16 @@ final class NodeCommands {
             Column.of("VERSION", "/version"),
             Column.of("ENGINE", "/engine/product"),
             Column.of("", "/engine/version"),
-            Column.of("STARTED", "/startedAt").as(Figures::time),
+            Column.of("STARTED", "/startedAt").formattedWith(ValueFormats::time),
             Column.of("READS/S", "/readsPerSecond"),
-            Column.of("DATA", "/disk/dataBytes").as(Figures::bytes),
-            Column.of("RAFT LOG", "/disk/logBytes").as(Figures::bytes),
-            Column.of("DISK", "/disk/totalBytes").as(Figures::bytes));
-    private static final List<Column> STAGES = List.of(
+            Column.of("DATA", "/disk/dataBytes").formattedWith(ValueFormats::bytes),
+            Column.of("RAFT LOG", "/disk/logBytes").formattedWith(ValueFormats::bytes),
+            Column.of("DISK", "/disk/totalBytes").formattedWith(ValueFormats::bytes));
+    private static final List<Column> STAGE_COLUMNS = List.of(
             Column.of("COMMIT STAGE", "/name"),
-            Column.of("P50", "/p50").as(Figures::millis),
-            Column.of("P99", "/p99").as(Figures::millis));
-    private static final List<Column> SETTINGS =
+            Column.of("P50", "/p50").formattedWith(ValueFormats::millis),
+            Column.of("P99", "/p99").formattedWith(ValueFormats::millis));
+    private static final List<Column> SETTING_COLUMNS =
             List.of(Column.of("SETTING", "/name"), Column.of("VALUE", "/value"), Column.of("OTHER NODES", "/others"));
 
     private NodeCommands() {}
@@ -58,7 +58,7 @@ final class NodeCommands {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode nodes = cluster.call(ApiRequest.get("/v1/cluster")).path("nodes");
-            output.list(nodes, nodes, COLUMNS);
+            output.printList(nodes, nodes, COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -71,11 +71,11 @@ final class NodeCommands {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node)));
-            output.fields(answer);
-            if (output.forPeople()) {
-                output.section(answer.path("stages"), STAGES);
-                output.section(answer.path("settings"), SETTINGS);
+            JsonNode response = cluster.call(ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node)));
+            output.printFields(response);
+            if (output.isHumanReadable()) {
+                output.printSection(response.path("stages"), STAGE_COLUMNS);
+                output.printSection(response.path("settings"), SETTING_COLUMNS);
             }
             return ExitCodes.OK;
         }
@@ -101,12 +101,12 @@ final class NodeCommands {
         }
 
         @Override
-        boolean isLong() {
+        boolean isLongRunning() {
             return true;
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return address + " has joined the cluster";
         }
     }
@@ -116,7 +116,7 @@ final class NodeCommands {
         @Parameters(paramLabel = "NODE", description = "The name of the node.")
         String node = "";
 
-        ApiRequest toNode(String method, String action) {
+        ApiRequest nodeRequest(String method, String action) {
             return ApiRequest.change(method, "/v1/nodes/" + ApiRequest.encode(node) + action, null);
         }
     }
@@ -142,17 +142,17 @@ final class NodeCommands {
 
         @Override
         ApiRequest request() {
-            ApiRequest removal = toNode("DELETE", "");
-            return force ? removal.with("force", true) : removal;
+            ApiRequest removal = nodeRequest("DELETE", "");
+            return force ? removal.withParameter("force", true) : removal;
         }
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(output, "This permanently removes " + node + " from the cluster.");
+            confirmation.require(output, "This permanently removes " + node + " from the cluster.");
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return node + " is removed";
         }
     }
@@ -169,11 +169,11 @@ final class NodeCommands {
     static final class Drain extends NodeChange {
         @Override
         ApiRequest request() {
-            return toNode("POST", "/drain");
+            return nodeRequest("POST", "/drain");
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return node + " is drained";
         }
     }
@@ -183,11 +183,11 @@ final class NodeCommands {
     static final class Resume extends NodeChange {
         @Override
         ApiRequest request() {
-            return toNode("POST", "/resume");
+            return nodeRequest("POST", "/resume");
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return node + " is resumed";
         }
     }
@@ -205,21 +205,22 @@ final class NodeCommands {
 
         @Override
         ApiRequest request() {
-            return toNode("POST", "/reseed");
+            return nodeRequest("POST", "/reseed");
         }
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(output, "This deletes the data of " + node + " and copies it again from another node.");
+            confirmation.require(
+                    output, "This deletes the data of " + node + " and copies it again from another node.");
         }
 
         @Override
-        boolean isLong() {
+        boolean isLongRunning() {
             return true;
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return node + " is reseeded";
         }
     }

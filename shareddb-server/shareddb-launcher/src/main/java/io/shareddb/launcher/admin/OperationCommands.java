@@ -5,8 +5,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -19,9 +19,9 @@ final class OperationCommands {
             Column.of("ID", "/id"),
             Column.of("OPERATION", "/title"),
             Column.of("STATE", "/state"),
-            Column.of("PROGRESS", "/percent").as(percent -> percent.asText() + "%"),
+            Column.of("PROGRESS", "/percent").formattedWith(percent -> percent.asText() + "%"),
             Column.of("PHASE", "/phase"),
-            Column.of("STARTED", "/startedAt").as(Figures::time),
+            Column.of("STARTED", "/startedAt").formattedWith(ValueFormats::time),
             Column.of("STARTED BY", "/by"));
 
     private OperationCommands() {}
@@ -40,8 +40,8 @@ final class OperationCommands {
     static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/operations"));
-            output.list(answer, answer.path("items"), COLUMNS);
+            JsonNode response = cluster.call(ApiRequest.get("/v1/operations"));
+            output.printList(response, response.path("items"), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -59,9 +59,9 @@ final class OperationCommands {
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode operation = cluster.call(ApiRequest.get(path(id)));
             if (wait) {
-                operation = new OperationWatch(cluster, output.terminal()).awaitDone(operation);
+                operation = new OperationPoller(cluster, output.terminal()).awaitSuccess(operation);
             }
-            output.list(operation, List.of(operation), COLUMNS);
+            output.printList(operation, List.of(operation), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -74,7 +74,7 @@ final class OperationCommands {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            output.answer(cluster.call(ApiRequest.change("DELETE", path(id), null)), id + " is cancelled");
+            output.printMessage(cluster.call(ApiRequest.change("DELETE", path(id), null)), id + " is cancelled");
             return ExitCodes.OK;
         }
     }

@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
             "  shareddb query --output csv < report.sql > report.csv"
         })
 final class QueryCommand extends ApiCommand {
-    private static final Duration FIRST_ROW = Duration.ofSeconds(10); // This is added to the statement's time limit.
+    private static final Duration FIRST_ROW_TIMEOUT =
+            Duration.ofSeconds(10); // This is added to the statement's time limit.
 
     @Parameters(arity = "0..1", paramLabel = "SQL", description = "The statement. Default: standard input.")
     private @Nullable String sql;
@@ -86,15 +87,15 @@ final class QueryCommand extends ApiCommand {
     private int timeoutSeconds;
 
     @Override
-    OutputFormat usualFormat(Terminal terminal) {
-        return terminal.read() ? OutputFormat.table : OutputFormat.tsv;
+    OutputFormat defaultFormat(Terminal terminal) {
+        return terminal.isStdoutTerminal() ? OutputFormat.table : OutputFormat.tsv;
     }
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
         Map<String, @Nullable Object> body = new HashMap<>();
-        body.put("sql", sql == null ? StandardInput.text() : sql);
-        body.put("parameters", values());
+        body.put("sql", sql == null ? StandardInput.readAll() : sql);
+        body.put("parameters", parameterValues());
         body.put("database", database);
         body.put("write", write);
         body.put("consistency", consistency);
@@ -103,10 +104,10 @@ final class QueryCommand extends ApiCommand {
         body.put("timeoutSeconds", timeoutSeconds);
         ApiRequest request = ApiRequest.change("POST", "/v1/query", body)
                 .accepting("application/x-ndjson")
-                .within(FIRST_ROW.plusSeconds(timeoutSeconds));
+                .withTimeout(FIRST_ROW_TIMEOUT.plusSeconds(timeoutSeconds));
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(cluster.stream(request), StandardCharsets.UTF_8))) {
-            new QueryResult(output).print(lines);
+            new QueryResultPrinter(output).print(lines);
             return ExitCodes.OK;
         } catch (ApiException e) {
             if (e.code().equals("read-only")) {
@@ -118,11 +119,11 @@ final class QueryCommand extends ApiCommand {
         }
     }
 
-    private Map<String, Object> values() {
+    private Map<String, Object> parameterValues() {
         Map<String, Object> values = new HashMap<>();
         parameters.forEach((name, text) -> {
             if (name.endsWith(":")) {
-                values.put(name.substring(0, name.length() - 1), json(name, text));
+                values.put(name.substring(0, name.length() - 1), parseJson(name, text));
             } else {
                 values.put(name, text);
             }
@@ -130,7 +131,7 @@ final class QueryCommand extends ApiCommand {
         return values;
     }
 
-    private static JsonNode json(String name, String text) {
+    private static JsonNode parseJson(String name, String text) {
         try {
             return ManagementClient.JSON.readTree(text);
         } catch (JsonProcessingException e) {

@@ -5,8 +5,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +22,9 @@ final class SecretCommands {
     private static final List<Column> COLUMNS = List.of(
             Column.of("SECRET", "/name"),
             Column.of("VERSION", "/version"),
-            Column.of("CHANGED", "/changedAt").as(Figures::time),
+            Column.of("CHANGED", "/changedAt").formattedWith(ValueFormats::time),
             Column.of("CHANGED BY", "/changedBy"),
-            Column.of("READ", "/readAt").as(Figures::time),
+            Column.of("READ", "/readAt").formattedWith(ValueFormats::time),
             Column.of("READ BY", "/readBy"));
 
     private SecretCommands() {}
@@ -48,8 +48,8 @@ final class SecretCommands {
     static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/secrets"));
-            output.list(answer, answer.path("items"), COLUMNS);
+            JsonNode response = cluster.call(ApiRequest.get("/v1/secrets"));
+            output.printList(response, response.path("items"), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -68,8 +68,8 @@ final class SecretCommands {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get(path(name)).with("version", version));
-            output.answer(answer, answer.path("value").asText());
+            JsonNode response = cluster.call(ApiRequest.get(path(name)).withParameter("version", version));
+            output.printMessage(response, response.path("value").asText());
             return ExitCodes.OK;
         }
     }
@@ -88,11 +88,13 @@ final class SecretCommands {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
-            String value = output.terminal().typed()
-                    ? output.terminal().password("Value of " + name + ": ").orElse("")
-                    : StandardInput.text().replaceFirst("\r?\n$", "");
-            JsonNode answer = cluster.call(ApiRequest.change("PUT", path(name), Map.of("value", value)));
-            output.answer(answer, name + " is saved");
+            String value = output.terminal().isStdinTerminal()
+                    ? output.terminal()
+                            .promptPassword("Value of " + name + ": ")
+                            .orElse("")
+                    : StandardInput.readAll().replaceFirst("\r?\n$", "");
+            JsonNode response = cluster.call(ApiRequest.change("PUT", path(name), Map.of("value", value)));
+            output.printMessage(response, name + " is saved");
             return ExitCodes.OK;
         }
     }
@@ -113,11 +115,11 @@ final class SecretCommands {
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(output, "This permanently deletes the secret " + name + ".");
+            confirmation.require(output, "This permanently deletes the secret " + name + ".");
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return name + " is deleted";
         }
     }

@@ -5,8 +5,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,14 +31,14 @@ final class SessionCommands {
                 Column.of("NODE", "/node"),
                 Column.of("DATABASE", "/database"),
                 Column.of("STATE", "/state"),
-                Column.of("TIME", "/seconds").as(Figures::seconds),
+                Column.of("TIME", "/seconds").formattedWith(ValueFormats::seconds),
                 Column.of("BLOCKED BY", "/blockedBy"),
                 Column.of("STATEMENT", "/statement"));
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode sessions = cluster.call(ApiRequest.get("/v1/sessions"));
-            output.list(sessions, sessions.path("items"), COLUMNS);
+            output.printList(sessions, sessions.path("items"), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -50,16 +50,17 @@ final class SessionCommands {
         private String id = "";
 
         @Option(names = "--query", description = "Cancel the current statement, and keep the session open.")
-        private boolean query;
+        private boolean queryOnly;
 
         @Override
         ApiRequest request() {
-            return ApiRequest.change("DELETE", "/v1/sessions/" + ApiRequest.encode(id) + (query ? "/query" : ""), null);
+            return ApiRequest.change(
+                    "DELETE", "/v1/sessions/" + ApiRequest.encode(id) + (queryOnly ? "/query" : ""), null);
         }
 
         @Override
-        String sentence(JsonNode result) {
-            return query ? "The statement of session " + id + " is cancelled." : "Session " + id + " is closed.";
+        String successMessage(JsonNode result) {
+            return queryOnly ? "The statement of session " + id + " is cancelled." : "Session " + id + " is closed.";
         }
     }
 }

@@ -6,8 +6,8 @@ import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ final class SettingCommands {
             Column.of("VALUE", "/value"),
             Column.of("DEFAULT", "/default"),
             Column.of("SOURCE", "/source"),
-            Column.of("NEEDS RESTART", "/restart").as(Figures::yes),
+            Column.of("NEEDS RESTART", "/restart").formattedWith(ValueFormats::yesNo),
             Column.of("DESCRIPTION", "/description"));
 
     private SettingCommands() {}
@@ -41,9 +41,9 @@ final class SettingCommands {
                 new CheckAddress());
     }
 
-    private static List<JsonNode> settings(JsonNode answer) {
+    private static List<JsonNode> flattenSettings(JsonNode response) {
         List<JsonNode> settings = new ArrayList<>();
-        answer.path("groups").forEach(group -> group.path("settings").forEach(settings::add));
+        response.path("groups").forEach(group -> group.path("settings").forEach(settings::add));
         return settings;
     }
 
@@ -55,17 +55,17 @@ final class SettingCommands {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/settings"));
+            JsonNode response = cluster.call(ApiRequest.get("/v1/settings"));
             if (name == null) {
-                output.list(answer, settings(answer), COLUMNS);
+                output.printList(response, flattenSettings(response), COLUMNS);
                 return ExitCodes.OK;
             }
-            JsonNode found = settings(answer).stream()
+            JsonNode found = flattenSettings(response).stream()
                     .filter(setting -> setting.path("name").asText().equalsIgnoreCase(name))
                     .findFirst()
                     .orElseThrow(() -> new CommandException(
                             ExitCodes.REFUSED, name + " (expected: a name from 'shareddb setting list')"));
-            output.list(found, List.of(found), COLUMNS);
+            output.printList(found, List.of(found), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -82,7 +82,7 @@ final class SettingCommands {
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return String.join(", ", values.keySet()) + (values.size() == 1 ? " is changed" : " are changed");
         }
     }
@@ -101,7 +101,7 @@ final class SettingCommands {
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return String.join(", ", names) + (names.size() == 1 ? " is" : " are") + " reset";
         }
     }
@@ -109,20 +109,20 @@ final class SettingCommands {
     /** {@code shareddb setting access}. */
     @Command(name = "access", description = "List the addresses that may connect, and the certificates in use.")
     static final class Access extends ApiCommand {
-        private static final List<Column> RULES = List.of(
+        private static final List<Column> RULE_COLUMNS = List.of(
                 Column.of("ADDRESS", "/address"),
                 Column.of("PORTS", "/ports"),
                 Column.of("DESCRIPTION", "/description"));
-        private static final List<Column> CERTIFICATES = List.of(
+        private static final List<Column> CERTIFICATE_COLUMNS = List.of(
                 Column.of("CERTIFICATE", "/name"),
                 Column.of("ISSUER", "/issuer"),
-                Column.of("EXPIRES", "/expires").as(Figures::time));
+                Column.of("EXPIRES", "/expires").formattedWith(ValueFormats::time));
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/access"));
-            output.list(answer, answer.path("rules"), RULES);
-            output.section(answer.path("certificates"), CERTIFICATES);
+            JsonNode response = cluster.call(ApiRequest.get("/v1/access"));
+            output.printList(response, response.path("rules"), RULE_COLUMNS);
+            output.printSection(response.path("certificates"), CERTIFICATE_COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -135,15 +135,15 @@ final class SettingCommands {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/access/check").with("address", address));
+            JsonNode response = cluster.call(ApiRequest.get("/v1/access/check").withParameter("address", address));
             List<String> ports = new ArrayList<>();
-            answer.path("ports").forEach(port -> ports.add(port.asText()));
-            output.answer(
-                    answer,
+            response.path("ports").forEach(port -> ports.add(port.asText()));
+            output.printMessage(
+                    response,
                     ports.isEmpty()
                             ? address + " may not connect"
                             : address + " may connect to " + String.join(", ", ports) + " because of the rule "
-                                    + answer.path("rule").asText());
+                                    + response.path("rule").asText());
             return ports.isEmpty() ? ExitCodes.REFUSED : ExitCodes.OK;
         }
     }

@@ -8,7 +8,7 @@ final class StandardInput {
     private StandardInput() {}
 
     /** Reads all input and decodes it as UTF-8. */
-    static String text() throws IOException {
+    static String readAll() throws IOException {
         return new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
     }
 }

@@ -5,8 +5,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -20,17 +20,17 @@ import picocli.CommandLine.Option;
             "Statements that differ only in their values count as one."
         })
 final class StatementsCommand extends ApiCommand {
-    private static final List<Column> KINDS = List.of(
+    private static final List<Column> SUMMARY_COLUMNS = List.of(
             Column.of("COUNT", "/count"),
-            Column.of("TOTAL", "/totalSeconds").as(Figures::seconds),
-            Column.of("P50", "/p50").as(Figures::millis),
-            Column.of("P99", "/p99").as(Figures::millis),
+            Column.of("TOTAL", "/totalSeconds").formattedWith(ValueFormats::seconds),
+            Column.of("P50", "/p50").formattedWith(ValueFormats::millis),
+            Column.of("P99", "/p99").formattedWith(ValueFormats::millis),
             Column.of("ERRORS", "/errors"),
             Column.of("DATABASE", "/database"),
             Column.of("STATEMENT", "/text"));
-    private static final List<Column> SLOW = List.of(
-            Column.of("AT", "/at").as(Figures::time),
-            Column.of("DURATION", "/millis").as(Figures::millis),
+    private static final List<Column> SLOW_COLUMNS = List.of(
+            Column.of("AT", "/at").formattedWith(ValueFormats::time),
+            Column.of("DURATION", "/millis").formattedWith(ValueFormats::millis),
             Column.of("USER", "/user"),
             Column.of("NODE", "/node"),
             Column.of("ROWS READ", "/rowsRead"),
@@ -50,9 +50,9 @@ final class StatementsCommand extends ApiCommand {
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
-        JsonNode answer = cluster.call(
-                ApiRequest.get(slow ? "/v1/statements/slow" : "/v1/statements").with("range", since));
-        output.list(answer, answer.path("items"), slow ? SLOW : KINDS);
+        JsonNode response = cluster.call(
+                ApiRequest.get(slow ? "/v1/statements/slow" : "/v1/statements").withParameter("range", since));
+        output.printList(response, response.path("items"), slow ? SLOW_COLUMNS : SUMMARY_COLUMNS);
         return ExitCodes.OK;
     }
 }

@@ -36,35 +36,36 @@ final class StatusCommand extends ApiCommand {
             names = "--history",
             paramLabel = "PERIOD",
             description = "Show the throughput, latency and lag over a period, such as 1h or 7d.")
-    private @Nullable String history;
+    private @Nullable String historyPeriod;
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
-        if (history != null) {
-            MetricsTable.print(cluster.call(ApiRequest.get("/v1/metrics").with("range", history)), output);
+        if (historyPeriod != null) {
+            MetricsTable.print(
+                    cluster.call(ApiRequest.get("/v1/metrics").withParameter("range", historyPeriod)), output);
             return ExitCodes.OK;
         }
         while (follow) {
             String text;
             try {
-                text = ClusterSummary.of(cluster.call(ApiRequest.get("/v1/cluster")), output.terminal());
+                text = ClusterSummary.format(cluster.call(ApiRequest.get("/v1/cluster")), output.terminal());
             } catch (ApiException | UnreachableException e) { // Keep polling, because the node may recover.
                 text = String.valueOf(e.getMessage());
             }
-            output.terminal().screen(text);
+            output.terminal().redraw(text);
             TimeUnit.SECONDS.sleep(1);
         }
-        JsonNode answer = cluster.call(ApiRequest.get("/v1/cluster"));
-        if (output.forPeople()) {
-            output.terminal().print(ClusterSummary.of(answer, output.terminal()));
-            printCoverage(cluster, output);
+        JsonNode response = cluster.call(ApiRequest.get("/v1/cluster"));
+        if (output.isHumanReadable()) {
+            output.terminal().print(ClusterSummary.format(response, output.terminal()));
+            printBackupSummary(cluster, output);
         } else {
-            output.list(answer, answer.path("nodes"), ClusterSummary.NODES);
+            output.printList(response, response.path("nodes"), ClusterSummary.NODE_COLUMNS);
         }
-        return ClusterSummary.led(answer) ? ExitCodes.OK : ExitCodes.UNREACHABLE;
+        return ClusterSummary.hasLeader(response) ? ExitCodes.OK : ExitCodes.UNREACHABLE;
     }
 
-    private static void printCoverage(ManagementClient cluster, Output output) throws InterruptedException {
+    private static void printBackupSummary(ManagementClient cluster, Output output) throws InterruptedException {
         String text;
         try {
             text = BackupCommands.summary(cluster.call(ApiRequest.get("/v1/backups")));
@@ -78,22 +79,22 @@ final class StatusCommand extends ApiCommand {
     static final class MetricsTable {
         private MetricsTable() {}
 
-        static void print(JsonNode answer, Output output) {
+        static void print(JsonNode response, Output output) {
             List<Column> columns = new ArrayList<>();
-            columns.add(Column.of("TIME", "/time").as(io.shareddb.launcher.terminal.Figures::time));
+            columns.add(Column.of("TIME", "/time").formattedWith(io.shareddb.launcher.terminal.ValueFormats::time));
             List<String> names = new ArrayList<>();
-            answer.path("series").fieldNames().forEachRemaining(names::add);
+            response.path("series").fieldNames().forEachRemaining(names::add);
             names.forEach(name -> columns.add(Column.of(heading(name), "/" + name)));
             ArrayNode rows = ManagementClient.JSON.createArrayNode();
-            JsonNode times = answer.path("times");
+            JsonNode times = response.path("times");
             for (int i = 0; i < times.size(); i++) {
                 ObjectNode row = rows.addObject();
                 row.put("time", Instant.ofEpochSecond(times.get(i).asLong()).toString());
                 for (String name : names) {
-                    row.set(name, answer.path("series").path(name).path(i));
+                    row.set(name, response.path("series").path(name).path(i));
                 }
             }
-            output.list(answer, rows, columns);
+            output.printList(response, rows, columns);
         }
 
         private static String heading(String series) {

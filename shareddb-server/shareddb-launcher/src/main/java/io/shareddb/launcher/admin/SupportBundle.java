@@ -21,7 +21,7 @@ import java.util.zip.ZipOutputStream;
 final class SupportBundle implements AutoCloseable {
     private final ZipOutputStream zip;
     private final ManagementClient cluster;
-    private final List<String> missing = new ArrayList<>();
+    private final List<String> missingParts = new ArrayList<>();
 
     /** Creates a bundle that writes to {@code out}. Closing the bundle also closes {@code out}. */
     SupportBundle(OutputStream out, ManagementClient cluster) {
@@ -35,13 +35,13 @@ final class SupportBundle implements AutoCloseable {
      * @return the response, or a {@link MissingNode} if the API returned an error
      * @throws UnreachableException if no node responds
      */
-    JsonNode add(String name, String path) throws IOException, InterruptedException {
+    JsonNode addJson(String name, String path) throws IOException, InterruptedException {
         try {
-            JsonNode answer = cluster.call(ApiRequest.get(path));
-            write(name, answer.toPrettyString());
-            return answer;
+            JsonNode response = cluster.call(ApiRequest.get(path));
+            write(name, response.toPrettyString());
+            return response;
         } catch (ApiException e) {
-            miss(name, String.valueOf(e.getMessage()));
+            recordMissing(name, String.valueOf(e.getMessage()));
             return MissingNode.getInstance();
         }
     }
@@ -50,20 +50,20 @@ final class SupportBundle implements AutoCloseable {
         try (InputStream text = cluster.stream(ApiRequest.get(path).accepting("text/plain"))) {
             write(name, new String(text.readAllBytes(), StandardCharsets.UTF_8));
         } catch (ApiException e) {
-            miss(name, String.valueOf(e.getMessage()));
+            recordMissing(name, String.valueOf(e.getMessage()));
         }
     }
 
     void addNode(String node) throws IOException, InterruptedException {
         try {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node) + "/diagnostics"));
+            JsonNode response = cluster.call(ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node) + "/diagnostics"));
             Map<String, String> files = new HashMap<>();
-            answer.path("files")
+            response.path("files")
                     .properties()
                     .forEach(file -> files.put(file.getKey(), file.getValue().asText()));
             addFiles(node, files);
         } catch (ApiException | UnreachableException e) {
-            miss(node, String.valueOf(e.getMessage()));
+            recordMissing(node, String.valueOf(e.getMessage()));
         }
     }
 
@@ -73,12 +73,12 @@ final class SupportBundle implements AutoCloseable {
         }
     }
 
-    void miss(String what, String why) {
-        missing.add(what + " is missing: " + why);
+    void recordMissing(String part, String reason) {
+        missingParts.add(part + " is missing: " + reason);
     }
 
-    List<String> missing() {
-        return missing;
+    List<String> missingParts() {
+        return missingParts;
     }
 
     private void write(String name, String text) throws IOException {
@@ -89,8 +89,8 @@ final class SupportBundle implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (!missing.isEmpty()) {
-            write("missing.txt", String.join("\n", missing) + "\n");
+        if (!missingParts.isEmpty()) {
+            write("missing.txt", String.join("\n", missingParts) + "\n");
         }
         zip.close();
     }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
                     + " addresses and tables, so review the file before you publish it."
         })
 final class SupportBundleCommand extends ApiCommand {
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     @Parameters(
@@ -50,20 +50,21 @@ final class SupportBundleCommand extends ApiCommand {
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
-        Path target = file == null ? Path.of("shareddb-support-" + TIME.format(Instant.now()) + ".zip") : file;
+        Path target =
+                file == null ? Path.of("shareddb-support-" + TIMESTAMP_FORMAT.format(Instant.now()) + ".zip") : file;
         try (SupportBundle bundle = new SupportBundle(Files.newOutputStream(target), cluster)) {
             try {
-                JsonNode nodes = bundle.add("cluster.json", "/v1/cluster").path("nodes");
-                bundle.add("settings.json", "/v1/settings");
-                bundle.add("events.json", "/v1/events");
-                bundle.add("operations.json", "/v1/operations");
-                bundle.add("metrics.json", "/v1/metrics?range=1h");
+                JsonNode nodes = bundle.addJson("cluster.json", "/v1/cluster").path("nodes");
+                bundle.addJson("settings.json", "/v1/settings");
+                bundle.addJson("events.json", "/v1/events");
+                bundle.addJson("operations.json", "/v1/operations");
+                bundle.addJson("metrics.json", "/v1/metrics?range=1h");
                 bundle.addText("metrics.txt", "/metrics");
                 for (JsonNode node : nodes) {
                     bundle.addNode(node.path("id").asText());
                 }
             } catch (UnreachableException e) {
-                bundle.miss("The cluster status", String.valueOf(e.getMessage()));
+                bundle.recordMissing("The cluster status", String.valueOf(e.getMessage()));
                 for (NodeLayout node : NodeDirectories.of(directory).nodes()) {
                     bundle.addFiles(
                             node.directory().toAbsolutePath().getFileName().toString(),
@@ -71,7 +72,7 @@ final class SupportBundleCommand extends ApiCommand {
                 }
             }
             output.terminal().print(target.toString());
-            bundle.missing().forEach(output.terminal()::message);
+            bundle.missingParts().forEach(output.terminal()::printToStderr);
         }
         return ExitCodes.OK;
     }

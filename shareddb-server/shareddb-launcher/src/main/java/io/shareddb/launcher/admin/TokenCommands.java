@@ -5,8 +5,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,9 +25,9 @@ final class TokenCommands {
             Column.of("NAME", "/name"),
             Column.of("SCOPE", "/scope"),
             Column.of("CREATED BY", "/createdBy"),
-            Column.of("CREATED", "/createdAt").as(Figures::time),
-            Column.of("EXPIRES", "/expiresAt").as(Figures::time),
-            Column.of("LAST USED", "/usedAt").as(Figures::time));
+            Column.of("CREATED", "/createdAt").formattedWith(ValueFormats::time),
+            Column.of("EXPIRES", "/expiresAt").formattedWith(ValueFormats::time),
+            Column.of("LAST USED", "/usedAt").formattedWith(ValueFormats::time));
 
     private TokenCommands() {}
 
@@ -40,8 +40,8 @@ final class TokenCommands {
     static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.get("/v1/tokens"));
-            output.list(answer, answer.path("items"), COLUMNS);
+            JsonNode response = cluster.call(ApiRequest.get("/v1/tokens"));
+            output.printList(response, response.path("items"), COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -90,8 +90,8 @@ final class TokenCommands {
             body.put("name", name);
             body.put("scope", scope.name().toLowerCase(Locale.ROOT));
             body.put("days", days);
-            JsonNode answer = cluster.call(ApiRequest.change("POST", "/v1/tokens", body));
-            output.answer(answer, answer.path("token").asText());
+            JsonNode response = cluster.call(ApiRequest.change("POST", "/v1/tokens", body));
+            output.printMessage(response, response.path("token").asText());
             return ExitCodes.OK;
         }
     }
@@ -108,7 +108,7 @@ final class TokenCommands {
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             return id + " is revoked";
         }
     }

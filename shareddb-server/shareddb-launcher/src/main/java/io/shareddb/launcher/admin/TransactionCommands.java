@@ -8,8 +8,8 @@ import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,13 +23,13 @@ import picocli.CommandLine.Parameters;
 
 /** The commands of {@code shareddb transaction}. */
 final class TransactionCommands {
-    private static final List<Column> TRANSACTIONS = List.of(
+    private static final List<Column> TRANSACTION_COLUMNS = List.of(
             Column.of("SEQ", "/seq"),
-            Column.of("AT", "/at").as(Figures::time),
+            Column.of("AT", "/at").formattedWith(ValueFormats::time),
             Column.of("ACCOUNT", "/by"),
             Column.of("ROWS", "/rows"),
             Column.of("CHANGES", "/summary"));
-    private static final List<Column> ROWS = List.of(
+    private static final List<Column> CHANGE_COLUMNS = List.of(
             Column.of("TABLE", "/table"),
             Column.of("CHANGE", "/kind"),
             Column.of("KEY", "/key"),
@@ -37,8 +37,10 @@ final class TransactionCommands {
             Column.of("BEFORE", "/before"),
             Column.of("AFTER", "/after"));
 
-    private static final List<Column> ROW_HISTORY =
-            Stream.concat(TRANSACTIONS.stream().limit(3), ROWS.stream().skip(1)).toList();
+    private static final List<Column> ROW_HISTORY_COLUMNS = Stream.concat(
+                    TRANSACTION_COLUMNS.stream().limit(3),
+                    CHANGE_COLUMNS.stream().skip(1))
+            .toList();
 
     private TransactionCommands() {}
 
@@ -60,7 +62,7 @@ final class TransactionCommands {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode transaction = cluster.call(ApiRequest.get("/v1/transactions/" + ApiRequest.encode(seq)));
-            output.list(transaction, values(transaction.path("changes")), ROWS);
+            output.printList(transaction, changedValues(transaction.path("changes")), CHANGE_COLUMNS);
             return ExitCodes.OK;
         }
     }
@@ -117,52 +119,51 @@ final class TransactionCommands {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
 
-            JsonNode page = cluster.call(search(before));
+            JsonNode page = cluster.call(searchRequest(before));
             while (!page.path("complete").asBoolean(true) && page.path("items").isEmpty()) {
-                page = cluster.call(search(page.path("before").asText()));
+                page = cluster.call(searchRequest(page.path("before").asText()));
             }
-            ArrayNode shown = JsonNodeFactory.instance.arrayNode();
+            ArrayNode tableRows = JsonNodeFactory.instance.arrayNode();
             for (JsonNode item : page.path("items")) {
                 if (key.isEmpty()) {
-                    shown.add(heading(item)
-                            .put("rows", item.path("rows").asLong())
-                            .put("summary", summary(item)));
+                    tableRows.add(
+                            newRow(item).put("rows", item.path("rows").asLong()).put("summary", summary(item)));
                 } else {
-                    values(item.path("changes"))
-                            .forEach(value -> shown.add(heading(item).<ObjectNode>setAll((ObjectNode) value)));
+                    changedValues(item.path("changes"))
+                            .forEach(value -> tableRows.add(newRow(item).<ObjectNode>setAll((ObjectNode) value)));
                 }
             }
-            output.list(page, shown, key.isEmpty() ? TRANSACTIONS : ROW_HISTORY);
+            output.printList(page, tableRows, key.isEmpty() ? TRANSACTION_COLUMNS : ROW_HISTORY_COLUMNS);
             return ExitCodes.OK;
         }
 
-        private ApiRequest search(String olderThan) {
-            boolean time = since.contains("T");
+        private ApiRequest searchRequest(String olderThan) {
+            boolean sinceIsTimestamp = since.contains("T");
             return ApiRequest.get("/v1/transactions")
-                    .with("range", time || since.isEmpty() ? null : since)
-                    .with("from", time ? since : null)
-                    .with("to", given(until))
-                    .with("table", given(table))
-                    .with("key", given(key))
-                    .with("account", given(account))
-                    .with("kind", given(kind))
-                    .with("text", given(text))
-                    .with("before", given(olderThan));
+                    .withParameter("range", sinceIsTimestamp || since.isEmpty() ? null : since)
+                    .withParameter("from", sinceIsTimestamp ? since : null)
+                    .withParameter("to", emptyToNull(until))
+                    .withParameter("table", emptyToNull(table))
+                    .withParameter("key", emptyToNull(key))
+                    .withParameter("account", emptyToNull(account))
+                    .withParameter("kind", emptyToNull(kind))
+                    .withParameter("text", emptyToNull(text))
+                    .withParameter("before", emptyToNull(olderThan));
         }
     }
 
-    private static ObjectNode heading(JsonNode transaction) {
+    private static ObjectNode newRow(JsonNode transaction) {
         JsonNode origin = transaction.path("origin");
-        String by =
+        String client =
                 origin.path("account").asText() + "@" + origin.path("address").asText();
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("seq", transaction.path("seq").asText())
                 .put("at", transaction.path("at").asText())
-                .put("by", origin.isObject() ? by : "");
+                .put("by", origin.isObject() ? client : "");
     }
 
-    private static @Nullable String given(String option) {
+    private static @Nullable String emptyToNull(String option) {
         return option.isEmpty() ? null : option;
     }
 
@@ -171,39 +172,39 @@ final class TransactionCommands {
      */
     private static String summary(JsonNode transaction) {
         StringBuilder summary = new StringBuilder();
-        for (JsonNode changed : transaction.path("tables")) {
+        for (JsonNode changedTable : transaction.path("tables")) {
             summary.append(summary.isEmpty() ? "" : ", ")
-                    .append(changed.path("name").asText());
-            count(summary, " +", changed.path("inserted").asLong());
-            count(summary, " ~", changed.path("updated").asLong());
-            count(summary, " -", changed.path("deleted").asLong());
+                    .append(changedTable.path("name").asText());
+            appendCount(summary, " +", changedTable.path("inserted").asLong());
+            appendCount(summary, " ~", changedTable.path("updated").asLong());
+            appendCount(summary, " -", changedTable.path("deleted").asLong());
         }
         return transaction.path("statement").isTextual()
                 ? transaction.path("statement").asText()
                 : summary.toString();
     }
 
-    private static void count(StringBuilder summary, String sign, long rows) {
+    private static void appendCount(StringBuilder summary, String sign, long rows) {
         if (rows > 0) {
             summary.append(sign).append(rows);
         }
     }
 
     /** Returns one table row for each column value that changed. */
-    private static ArrayNode values(JsonNode changes) {
+    private static ArrayNode changedValues(JsonNode changes) {
         ArrayNode values = JsonNodeFactory.instance.arrayNode();
         for (JsonNode change : changes) {
             for (int i = 0; i < change.path("columns").size(); i++) {
-                JsonNode old = change.path("before").path(i);
-                JsonNode now = change.path("after").path(i);
-                if (!old.equals(now)) {
+                JsonNode oldValue = change.path("before").path(i);
+                JsonNode newValue = change.path("after").path(i);
+                if (!oldValue.equals(newValue)) {
                     ObjectNode line = values.addObject()
                             .put("table", change.path("table").asText())
                             .put("kind", change.path("kind").asText())
                             .put("key", change.path("key").asText())
                             .put("column", change.path("columns").path(i).asText());
-                    line.set("before", old.isMissingNode() ? line.nullNode() : old);
-                    line.set("after", now.isMissingNode() ? line.nullNode() : now);
+                    line.set("before", oldValue.isMissingNode() ? line.nullNode() : oldValue);
+                    line.set("after", newValue.isMissingNode() ? line.nullNode() : newValue);
                 }
             }
         }
@@ -249,7 +250,7 @@ final class TransactionCommands {
         }
 
         @Override
-        String sentence(JsonNode result) {
+        String successMessage(JsonNode result) {
             long rows = result.path("rows").asLong();
             return "Transaction " + seq + " is undone. The undo changed " + rows + (rows == 1 ? " row" : " rows")
                     + " and was committed as transaction " + result.path("seq").asText() + ".";

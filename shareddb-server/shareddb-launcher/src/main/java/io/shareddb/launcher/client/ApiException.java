@@ -25,7 +25,7 @@ public final class ApiException extends RuntimeException {
         JsonNode problem;
         try {
             problem = JsonMapper.builder().build().readTree(body);
-        // The response came from another kind of server, or from a proxy in front of the node.
+            // The response came from another kind of server, or from a proxy in front of the node.
         } catch (JsonProcessingException e) {
             return new ApiException(status, "", "HTTP " + status);
         }

@@ -14,20 +14,21 @@ import org.jspecify.annotations.Nullable;
  * @param path the path and query, for example {@code /v1/nodes/node2/drain?dryRun=true}
  * @param body a {@code BodyPublisher}, an object to serialize as JSON, or null for no body
  * @param headers the headers to send in addition to those that the client adds
- * @param limit the maximum time to wait for the start of the response
+ * @param timeout the maximum time to wait for the start of the response
  */
 public record ApiRequest(
-        String method, String path, @Nullable Object body, Map<String, String> headers, Duration limit) {
-    private static final Map<String, String> JSON = Map.of("Accept", "application/json");
-    private static final Duration READ = Duration.ofSeconds(10);
-    private static final Duration CHANGE = Duration.ofSeconds(40); // The server itself waits for up to 30 seconds.
+        String method, String path, @Nullable Object body, Map<String, String> headers, Duration timeout) {
+    private static final Map<String, String> ACCEPT_JSON = Map.of("Accept", "application/json");
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CHANGE_TIMEOUT =
+            Duration.ofSeconds(40); // The server itself waits for up to 30 seconds.
 
     public ApiRequest {
         headers = Map.copyOf(headers);
     }
 
     public static ApiRequest get(String path) {
-        return new ApiRequest("GET", path, null, JSON, READ);
+        return new ApiRequest("GET", path, null, ACCEPT_JSON, READ_TIMEOUT);
     }
 
     /**
@@ -36,11 +37,11 @@ public record ApiRequest(
      * @param body the request body, or null for none
      */
     public static ApiRequest change(String method, String path, @Nullable Object body) {
-        return new ApiRequest(method, path, body, JSON, CHANGE);
+        return new ApiRequest(method, path, body, ACCEPT_JSON, CHANGE_TIMEOUT);
     }
 
     /** Returns a copy with an additional query parameter, or this request if {@code value} is null. */
-    public ApiRequest with(String name, @Nullable Object value) {
+    public ApiRequest withParameter(String name, @Nullable Object value) {
         return value == null
                 ? this
                 : new ApiRequest(
@@ -48,27 +49,27 @@ public record ApiRequest(
                         path + (path.indexOf('?') < 0 ? '?' : '&') + name + '=' + encode(String.valueOf(value)),
                         body,
                         headers,
-                        limit);
+                        timeout);
     }
 
     /** Returns a copy with the given header set. */
-    public ApiRequest header(String name, String value) {
-        Map<String, String> all = new HashMap<>(headers);
-        all.put(name, value);
-        return new ApiRequest(method, path, body, all, limit);
+    public ApiRequest withHeader(String name, String value) {
+        Map<String, String> merged = new HashMap<>(headers);
+        merged.put(name, value);
+        return new ApiRequest(method, path, body, merged, timeout);
     }
 
     /** Returns a copy that accepts {@code mediaType} instead of JSON. */
     public ApiRequest accepting(String mediaType) {
-        return header("Accept", mediaType);
+        return withHeader("Accept", mediaType);
     }
 
-    public ApiRequest within(Duration duration) {
+    public ApiRequest withTimeout(Duration duration) {
         return new ApiRequest(method, path, body, headers, duration);
     }
 
     /** Returns whether the request can be retried on another node even if the first node may have received it. */
-    boolean repeatable() {
+    boolean isRetryable() {
         return method.equals("GET");
     }
 

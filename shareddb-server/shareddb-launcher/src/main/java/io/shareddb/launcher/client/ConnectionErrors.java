@@ -20,16 +20,16 @@ final class ConnectionErrors {
     /** Returns the reason and, where one is known, the remedy. */
     static String describe(NodeAddress node, ApiRequest request, IOException failure) {
         String cannotConnect = "cannot connect to " + node + ": ";
-        if (has(failure, UnresolvedAddressException.class) || has(failure, UnknownHostException.class)) {
+        if (isCausedBy(failure, UnresolvedAddressException.class) || isCausedBy(failure, UnknownHostException.class)) {
             return cannotConnect + "the host name " + URI.create(node.url()).getHost() + " is unknown.";
         }
         if (failure instanceof HttpConnectTimeoutException) {
             return cannotConnect + "the connection timed out. Check the address and the firewall.";
         }
         if (failure instanceof HttpTimeoutException) {
-            return node + " did not respond within " + request.limit().toSeconds() + " s.";
+            return node + " did not respond within " + request.timeout().toSeconds() + " s.";
         }
-        if (has(failure, CertificateException.class)) {
+        if (isCausedBy(failure, CertificateException.class)) {
             return cannotConnect
                     + "its certificate is not trusted, has expired or is for another host. If the node uses"
                     + " its self-signed certificate, copy DATA_DIR/client.crt from the node and add --ca"
@@ -39,7 +39,7 @@ final class ConnectionErrors {
             return cannotConnect + "the TLS handshake failed. Check that the port is the ADMIN_PORT of a node, and that"
                     + " ADMIN_TLS is not off.";
         }
-        if (has(failure, NoRouteToHostException.class)) {
+        if (isCausedBy(failure, NoRouteToHostException.class)) {
             return cannotConnect + "there is no route to the host.";
         }
         if (failure instanceof ConnectException) {
@@ -49,7 +49,7 @@ final class ConnectionErrors {
         return "the connection to " + node + " closed before the response was complete.";
     }
 
-    private static boolean has(Throwable failure, Class<? extends Throwable> type) {
+    private static boolean isCausedBy(Throwable failure, Class<? extends Throwable> type) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(type::isInstance);
     }
 }

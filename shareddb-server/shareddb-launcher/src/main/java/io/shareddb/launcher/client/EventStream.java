@@ -19,32 +19,32 @@ import java.util.concurrent.TimeUnit;
  */
 public final class EventStream {
     /** The idle time after which a stream is closed. A healthy node sends data every second. */
-    private static final Duration SILENCE = Duration.ofSeconds(15);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final ManagementClient client;
     private final ApiRequest source;
-    private String lastId;
+    private String lastEventId;
 
     /**
      * Creates a stream of {@code GET /v1/events}. The stream does not connect until {@link #follow} is called.
      *
-     * @param lastId the ID of the last event received, or an empty string for new events only
+     * @param lastEventId the ID of the last event received, or an empty string for new events only
      */
-    public EventStream(ManagementClient client, String lastId) {
-        this(client, ApiRequest.get("/v1/events"), lastId);
+    public EventStream(ManagementClient client, String lastEventId) {
+        this(client, ApiRequest.get("/v1/events"), lastEventId);
     }
 
     /**
      * Creates a stream of the events that {@code source} returns.
      *
-     * @param lastId the ID of the last event received, or an empty string for none
+     * @param lastEventId the ID of the last event received, or an empty string for none
      */
-    public EventStream(ManagementClient client, ApiRequest source, String lastId) {
+    public EventStream(ManagementClient client, ApiRequest source, String lastEventId) {
         this.client = client;
         this.source = source;
-        this.lastId = lastId;
+        this.lastEventId = lastEventId;
     }
 
     /** Receives the events on the thread that calls {@link EventStream#follow}. */
@@ -55,10 +55,10 @@ public final class EventStream {
          * @param name the event type: {@code event}, {@code operation} or {@code status}
          * @return whether to continue reading
          */
-        boolean event(String name, JsonNode data);
+        boolean onEvent(String name, JsonNode data);
 
         /** Called when the connection is lost, before the stream reconnects. */
-        void interrupted(String reason);
+        void onInterrupted(String reason);
     }
 
     /**
@@ -79,14 +79,14 @@ public final class EventStream {
             } catch (IOException e) {
                 reason = "the stream timed out";
             } catch (UnreachableException | ApiException e) {
-                if (!connected || (e instanceof ApiException answer && isFinal(answer))) {
+                if (!connected || (e instanceof ApiException error && isPermanent(error))) {
                     throw e;
                 }
                 reason = String.valueOf(e.getMessage());
             }
-            listener.interrupted(reason);
+            listener.onInterrupted(reason);
             client.preferNextNode();
-            TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+            TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL.toMillis());
         }
     }
 
@@ -94,13 +94,13 @@ public final class EventStream {
      * Returns whether a retry is pointless. A node that is busy, or lags behind the previous node, may serve the stream
      * later.
      */
-    private static boolean isFinal(ApiException answer) {
-        return answer.status() < 500 && answer.status() != 409 && answer.status() != 429;
+    private static boolean isPermanent(ApiException error) {
+        return error.status() < 500 && error.status() != 409 && error.status() != 429;
     }
 
     private ApiRequest request() {
         ApiRequest request = source.accepting("text/event-stream");
-        return lastId.isEmpty() ? request : request.header("Last-Event-ID", lastId);
+        return lastEventId.isEmpty() ? request : request.withHeader("Last-Event-ID", lastEventId);
     }
 
     /**
@@ -109,48 +109,48 @@ public final class EventStream {
      * @return true if the stream ended, false if the listener asked to stop
      */
     private boolean read(InputStream body, Listener listener) throws IOException {
-        try (SilenceGuard guard = new SilenceGuard(body);
+        try (ReadTimeoutGuard guard = new ReadTimeoutGuard(body);
                 BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
             String name = "message";
-            String id = lastId;
+            String id = lastEventId;
             StringBuilder data = new StringBuilder();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                guard.heard();
+                guard.reset();
                 if (line.isEmpty()) {
-                    if (data.length() > 0 && !listener.event(name, ManagementClient.JSON.readTree(data.toString()))) {
+                    if (data.length() > 0 && !listener.onEvent(name, ManagementClient.JSON.readTree(data.toString()))) {
                         return false;
                     }
                     name = "message";
                     data.setLength(0);
                     // Advance only after a complete event, because the stream may break in the middle of one.
-                    lastId = id;
+                    lastEventId = id;
                 } else if (line.startsWith("data:")) {
-                    data.append(value(line)).append('\n');
+                    data.append(fieldValue(line)).append('\n');
                 } else if (line.startsWith("event:")) {
-                    name = value(line);
+                    name = fieldValue(line);
                 } else if (line.startsWith("id:")) {
-                    id = value(line);
+                    id = fieldValue(line);
                 }
             }
             return true;
         }
     }
 
-    private static String value(String line) {
+    private static String fieldValue(String line) {
         String value = line.substring(line.indexOf(':') + 1);
         return value.startsWith(" ") ? value.substring(1) : value;
     }
 
     /** Closes a stream after the read timeout, because a failed machine does not close its connections. Thread-safe. */
-    private static final class SilenceGuard implements AutoCloseable {
+    private static final class ReadTimeoutGuard implements AutoCloseable {
         private final Timer timer = new Timer("silence", true);
-        private volatile long heardNanos = System.nanoTime();
+        private volatile long lastReadNanos = System.nanoTime();
 
-        SilenceGuard(InputStream stream) {
-            TimerTask look = new TimerTask() {
+        ReadTimeoutGuard(InputStream stream) {
+            TimerTask timeoutCheck = new TimerTask() {
                 @Override
                 public void run() {
-                    if (System.nanoTime() - heardNanos > SILENCE.toNanos()) {
+                    if (System.nanoTime() - lastReadNanos > READ_TIMEOUT.toNanos()) {
                         try {
                             stream.close();
                         } catch (IOException e) {
@@ -159,11 +159,11 @@ public final class EventStream {
                     }
                 }
             };
-            timer.schedule(look, PAUSE.toMillis(), PAUSE.toMillis());
+            timer.schedule(timeoutCheck, RETRY_INTERVAL.toMillis(), RETRY_INTERVAL.toMillis());
         }
 
-        void heard() {
-            heardNanos = System.nanoTime();
+        void reset() {
+            lastReadNanos = System.nanoTime();
         }
 
         @Override

@@ -26,7 +26,7 @@ import javax.net.ssl.SSLException;
 /** Calls the API of a cluster, and tries the next node if one is unreachable. The client never repeats a change that
  * a node may have received. Thread-safe. */
 public final class ManagementClient {
-    private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     /** The JSON mapper. Reads floating-point numbers as {@code BigDecimal}, so that the output is never rounded. */
     public static final JsonMapper JSON = JsonMapper.builder()
@@ -35,7 +35,7 @@ public final class ManagementClient {
 
     private final List<NodeAddress> nodes;
     private final HttpClient http;
-    private volatile int current; // The index of the node that responded last.
+    private volatile int preferredIndex; // The index of the node that responded last.
 
     /**
      * Creates a client, which connects at the first request.
@@ -46,7 +46,7 @@ public final class ManagementClient {
     public ManagementClient(List<NodeAddress> nodes, Optional<SSLContext> tls) {
         this.nodes = List.copyOf(nodes);
         HttpClient.Builder builder =
-                HttpClient.newBuilder().connectTimeout(CONNECT).version(HttpClient.Version.HTTP_1_1);
+                HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).version(HttpClient.Version.HTTP_1_1);
         tls.ifPresent(builder::sslContext);
         http = builder.build();
     }
@@ -59,15 +59,16 @@ public final class ManagementClient {
      * @throws UnreachableException if no node responds, or the response is not JSON
      */
     public JsonNode call(ApiRequest request) throws InterruptedException {
-        HttpResponse<String> answer = send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
-        if (answer.statusCode() >= 300) {
-            throw ApiException.of(answer.statusCode(), answer.body());
+        HttpResponse<String> response = send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
+        if (response.statusCode() >= 300) {
+            throw ApiException.of(response.statusCode(), response.body());
         }
         try {
-            return JSON.readTree(answer.body());
+            return JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
             throw new UnreachableException(
-                    nodes.get(current) + " did not respond with JSON (expected: the ADMIN_PORT of a Shared DB node)",
+                    nodes.get(preferredIndex)
+                            + " did not respond with JSON (expected: the ADMIN_PORT of a Shared DB node)",
                     true);
         }
     }
@@ -79,40 +80,40 @@ public final class ManagementClient {
      * @throws UnreachableException if no node responds
      */
     public InputStream stream(ApiRequest request) throws InterruptedException, IOException {
-        HttpResponse<InputStream> answer = send(request, BodyHandlers.ofInputStream());
-        if (answer.statusCode() >= 300) {
-            try (InputStream body = answer.body()) {
-                throw ApiException.of(answer.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        HttpResponse<InputStream> response = send(request, BodyHandlers.ofInputStream());
+        if (response.statusCode() >= 300) {
+            try (InputStream body = response.body()) {
+                throw ApiException.of(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
-        return answer.body();
+        return response.body();
     }
 
     /** Makes the next request start with the next node in the list. */
     void preferNextNode() {
-        int failed = current;
-        current = (failed + 1) % nodes.size();
+        int failedIndex = preferredIndex;
+        preferredIndex = (failedIndex + 1) % nodes.size();
     }
 
     private <T> HttpResponse<T> send(ApiRequest request, HttpResponse.BodyHandler<T> handler)
             throws InterruptedException {
-        StringJoiner problems = new StringJoiner(System.lineSeparator());
-        int first = current;
-        for (int tried = 0; tried < nodes.size(); tried++) {
-            int index = (first + tried) % nodes.size();
+        StringJoiner errors = new StringJoiner(System.lineSeparator());
+        int first = preferredIndex;
+        for (int attempt = 0; attempt < nodes.size(); attempt++) {
+            int index = (first + attempt) % nodes.size();
             NodeAddress node = nodes.get(index);
             try {
-                HttpResponse<T> answer = LocalClient.send(http, toHttp(request, node), handler);
-                current = index;
-                return answer;
+                HttpResponse<T> response = LocalClient.send(http, toHttp(request, node), handler);
+                preferredIndex = index;
+                return response;
             } catch (IOException e) {
-                problems.add(ConnectionErrors.describe(node, request, e));
-                if (!request.repeatable() && mayHaveArrived(e)) {
-                    throw new UnreachableException(problems + " The change may still take effect.", true);
+                errors.add(ConnectionErrors.describe(node, request, e));
+                if (!request.isRetryable() && mayHaveArrived(e)) {
+                    throw new UnreachableException(errors + " The change may still take effect.", true);
                 }
             }
         }
-        throw new UnreachableException(problems.toString(), false);
+        throw new UnreachableException(errors.toString(), false);
     }
 
     private static boolean mayHaveArrived(IOException failure) {
@@ -123,7 +124,7 @@ public final class ManagementClient {
 
     private static HttpRequest toHttp(ApiRequest request, NodeAddress node) {
         HttpRequest.Builder http =
-                HttpRequest.newBuilder(URI.create(node.url() + request.path())).timeout(request.limit());
+                HttpRequest.newBuilder(URI.create(node.url() + request.path())).timeout(request.timeout());
         request.headers().forEach(http::header);
         if (!node.authorization().isEmpty()) {
             http.header("Authorization", node.authorization());

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param authorization the value of the {@code Authorization} header, or an empty string for none; never logged
  */
 public record NodeAddress(String url, String authorization) {
-    private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "[::1]");
+    private static final Set<String> LOOPBACK_HOSTS = Set.of("127.0.0.1", "localhost", "[::1]");
 
     /**
      * Validates the URL.
@@ -26,7 +26,7 @@ public record NodeAddress(String url, String authorization) {
         if (parsed.getHost() == null || !Set.of("http", "https").contains(scheme)) {
             throw new IllegalArgumentException(url + " (expected: http://HOST:PORT or https://HOST:PORT)");
         }
-        if (!authorization.isEmpty() && scheme.equals("http") && !LOOPBACK.contains(parsed.getHost())) {
+        if (!authorization.isEmpty() && scheme.equals("http") && !LOOPBACK_HOSTS.contains(parsed.getHost())) {
             throw new IllegalArgumentException(
                     url + " (expected: an https URL or a tunnel to 127.0.0.1, because plain HTTP would expose the"
                             + " password or API token)");
@@ -42,11 +42,11 @@ public record NodeAddress(String url, String authorization) {
         }
     }
 
-    public static String token(String token) {
+    public static String bearerAuthorization(String token) {
         return "Bearer " + token;
     }
 
-    public static String password(String user, String password) {
+    public static String basicAuthorization(String user, String password) {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 

@@ -46,14 +46,14 @@ public record Profile(Map<String, String> values) {
             }
             values.put(key, properties.getProperty(key).strip());
         }
-        if ((values.containsKey("token") || values.containsKey("password")) && othersMayRead(file)) {
+        if ((values.containsKey("token") || values.containsKey("password")) && isReadableByOthers(file)) {
             throw new IllegalArgumentException(
                     file + " contains credentials, but other users can read it. Run chmod 600 on the file.");
         }
         return new Profile(values);
     }
 
-    private static boolean othersMayRead(Path file) throws IOException {
+    private static boolean isReadableByOthers(Path file) throws IOException {
         if (!Files.getFileStore(file).supportsFileAttributeView("posix")) {
             return false;
         }

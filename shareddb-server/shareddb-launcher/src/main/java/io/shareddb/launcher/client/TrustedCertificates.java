@@ -22,12 +22,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** Trusts the certificates of a PEM file. A certificate authority is trusted for the host names that it certifies. A
  * node's own certificate is trusted under every name, because a node cannot know all of its names. Immutable. */
 public final class TrustedCertificates extends X509ExtendedTrustManager {
-    private final Collection<? extends Certificate> known;
-    private final X509ExtendedTrustManager authorities;
+    private final Collection<? extends Certificate> certificates;
+    private final X509ExtendedTrustManager delegate;
 
-    private TrustedCertificates(Collection<? extends Certificate> known, X509ExtendedTrustManager authorities) {
-        this.known = known;
-        this.authorities = authorities;
+    private TrustedCertificates(Collection<? extends Certificate> certificates, X509ExtendedTrustManager delegate) {
+        this.certificates = certificates;
+        this.delegate = delegate;
     }
 
     /**
@@ -37,22 +37,22 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
      */
     public static SSLContext read(Path file) throws IOException {
         try (InputStream pem = Files.newInputStream(file)) {
-            Collection<? extends Certificate> known =
+            Collection<? extends Certificate> certificates =
                     CertificateFactory.getInstance("X.509").generateCertificates(pem);
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (Certificate certificate : known) {
+            for (Certificate certificate : certificates) {
                 store.setCertificateEntry(String.valueOf(store.size()), certificate);
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
-            X509ExtendedTrustManager authorities = Arrays.stream(factory.getTrustManagers())
+            X509ExtendedTrustManager delegate = Arrays.stream(factory.getTrustManagers())
                     .filter(X509ExtendedTrustManager.class::isInstance)
                     .map(X509ExtendedTrustManager.class::cast)
                     .findFirst()
                     .orElseThrow();
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new TrustedCertificates(known, authorities)}, null);
+            context.init(null, new TrustManager[] {new TrustedCertificates(certificates, delegate)}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IOException(file + " contains no certificate (expected: a PEM file)", e);
@@ -61,22 +61,22 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        if (!known.contains(chain[0])) {
-            authorities.checkServerTrusted(chain, type, engine);
+        if (!certificates.contains(chain[0])) {
+            delegate.checkServerTrusted(chain, type, engine);
         }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        if (!known.contains(chain[0])) {
-            authorities.checkServerTrusted(chain, type, socket);
+        if (!certificates.contains(chain[0])) {
+            delegate.checkServerTrusted(chain, type, socket);
         }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
         // No host name is checked here, so a node's own certificate needs no special case.
-        authorities.checkServerTrusted(chain, type);
+        delegate.checkServerTrusted(chain, type);
     }
 
     @Override
@@ -96,6 +96,6 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        return delegate.getAcceptedIssuers();
     }
 }

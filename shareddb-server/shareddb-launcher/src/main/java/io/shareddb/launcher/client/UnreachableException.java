@@ -4,15 +4,15 @@ package io.shareddb.launcher.client;
 public final class UnreachableException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final boolean sent;
+    private final boolean possiblyDelivered;
 
-    UnreachableException(String message, boolean sent) {
+    UnreachableException(String message, boolean possiblyDelivered) {
         super(message);
-        this.sent = sent;
+        this.possiblyDelivered = possiblyDelivered;
     }
 
     /** Returns whether a node may have received the request, in which case a change may still take effect. */
-    public boolean sent() {
-        return sent;
+    public boolean possiblyDelivered() {
+        return possiblyDelivered;
     }
 }

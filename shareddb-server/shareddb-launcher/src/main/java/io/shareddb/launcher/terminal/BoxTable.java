@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class BoxTable implements RowPrinter {
-    private static final int SAMPLE = 1000;
+    private static final int SAMPLE_ROWS = 1000;
 
     private final PrintWriter out;
     private final List<String> headings;
     private final List<Boolean> numeric;
     private final int[] widths;
     private final List<List<@Nullable String>> sample = new ArrayList<>();
-    private boolean begun;
+    private boolean headerPrinted;
 
     /**
      * Creates a table that prints to {@code out}.
@@ -34,28 +34,28 @@ public final class BoxTable implements RowPrinter {
     }
 
     @Override
-    public void row(List<@Nullable String> cells) {
-        if (begun) {
-            print(cells, true);
+    public void printRow(List<@Nullable String> cells) {
+        if (headerPrinted) {
+            printCells(cells, true);
             return;
         }
         sample.add(cells);
-        if (sample.size() == SAMPLE) {
-            begin();
+        if (sample.size() == SAMPLE_ROWS) {
+            printHeaderAndSample();
         }
     }
 
     @Override
     public void close() {
-        if (!begun) {
-            begin();
+        if (!headerPrinted) {
+            printHeaderAndSample();
         }
-        printLine();
+        printBorder();
         out.flush();
     }
 
-    private void begin() {
-        begun = true;
+    private void printHeaderAndSample() {
+        headerPrinted = true;
         for (List<@Nullable String> row : sample) {
             for (int i = 0; i < widths.length; i++) {
                 for (String line : lines(row.get(i))) {
@@ -63,14 +63,14 @@ public final class BoxTable implements RowPrinter {
                 }
             }
         }
-        printLine();
-        print(new ArrayList<>(headings), false);
-        printLine();
-        sample.forEach(row -> print(row, true));
+        printBorder();
+        printCells(new ArrayList<>(headings), false);
+        printBorder();
+        sample.forEach(row -> printCells(row, true));
         sample.clear();
     }
 
-    private void print(List<@Nullable String> cells, boolean align) {
+    private void printCells(List<@Nullable String> cells, boolean alignNumbers) {
         List<List<String>> columns = cells.stream().map(BoxTable::lines).toList();
         int height = columns.stream().mapToInt(List::size).max().orElse(1);
         for (int y = 0; y < height; y++) {
@@ -78,14 +78,14 @@ public final class BoxTable implements RowPrinter {
             for (int x = 0; x < widths.length; x++) {
                 String text = y < columns.get(x).size() ? columns.get(x).get(y) : "";
                 line.append(' ')
-                        .append(TextWidth.pad(text, widths[x], align && numeric.get(x)))
+                        .append(TextWidth.pad(text, widths[x], alignNumbers && numeric.get(x)))
                         .append(" |");
             }
             out.println(line);
         }
     }
 
-    private void printLine() {
+    private void printBorder() {
         StringBuilder line = new StringBuilder("+");
         for (int width : widths) {
             line.append("-".repeat(width + 2)).append('+');
@@ -94,8 +94,6 @@ public final class BoxTable implements RowPrinter {
     }
 
     private static List<String> lines(@Nullable String cell) {
-        return cell == null
-                ? List.of("NULL")
-                : List.of(TextWidth.printable(cell).split("\n", -1));
+        return cell == null ? List.of("NULL") : List.of(TextWidth.sanitize(cell).split("\n", -1));
     }
 }

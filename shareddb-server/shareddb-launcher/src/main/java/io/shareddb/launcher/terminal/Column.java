@@ -10,36 +10,36 @@ import org.jspecify.annotations.Nullable;
  * @param heading the heading in the table format
  * @param path the JSON pointer to the field within an item, for example {@code /engine/version}; CSV and TSV derive the
  *     column name from it
- * @param text formats the value for the table format; the other formats print the raw value
+ * @param formatter formats the value for the table format; the other formats print the raw value
  */
-public record Column(String heading, String path, Function<JsonNode, String> text) {
-    private static final int WIDEST = 80;
+public record Column(String heading, String path, Function<JsonNode, String> formatter) {
+    private static final int MAX_WIDTH = 80;
 
     /** Returns a column that shows the value on one line, truncated to 80 characters. */
     public static Column of(String heading, String path) {
-        return new Column(heading, path, Column::shortened);
+        return new Column(heading, path, Column::truncate);
     }
 
-    /** Returns a copy that formats its values with {@code figure} in the table format. */
-    public Column as(Function<JsonNode, String> figure) {
-        return new Column(heading, path, figure);
+    /** Returns a copy that formats its values with {@code valueFormatter} in the table format. */
+    public Column formattedWith(Function<JsonNode, String> valueFormatter) {
+        return new Column(heading, path, valueFormatter);
     }
 
     /** Returns the raw value of this column in {@code item}, or null if the item has none. */
     @Nullable
-    String value(JsonNode item) {
+    String rawValue(JsonNode item) {
         JsonNode value = item.at(path);
         return value.isMissingNode() || value.isNull() ? null : value.isValueNode() ? value.asText() : value.toString();
     }
 
     /** Returns the formatted value of this column in {@code item}, or an empty string if the item has none. */
-    String cell(JsonNode item) {
+    String formattedValue(JsonNode item) {
         JsonNode value = item.at(path);
-        return value.isMissingNode() || value.isNull() ? "" : TextWidth.printable(text.apply(value));
+        return value.isMissingNode() || value.isNull() ? "" : TextWidth.sanitize(formatter.apply(value));
     }
 
-    private static String shortened(JsonNode value) {
+    private static String truncate(JsonNode value) {
         String text = value.asText().replaceAll("\\s+", " ");
-        return text.length() <= WIDEST ? text : text.substring(0, WIDEST - 1) + "…";
+        return text.length() <= MAX_WIDTH ? text : text.substring(0, MAX_WIDTH - 1) + "…";
     }
 }

@@ -22,12 +22,12 @@ public final class Output {
     }
 
     /** Returns whether the format is the human-readable table, which may have several sections. */
-    public boolean forPeople() {
+    public boolean isHumanReadable() {
         return format == OutputFormat.table;
     }
 
     /** Returns whether the format is JSON, which prints the complete response. */
-    public boolean json() {
+    public boolean isJson() {
         return format == OutputFormat.json;
     }
 
@@ -36,29 +36,29 @@ public final class Output {
      *
      * @param numeric for each column, whether it is right-aligned
      */
-    public RowPrinter rows(List<String> names, List<Boolean> numeric) {
-        if (forPeople()) {
+    public RowPrinter rowPrinter(List<String> names, List<Boolean> numeric) {
+        if (isHumanReadable()) {
             return new BoxTable(terminal.out(), names, numeric);
         }
-        RowPrinter rows = separated();
-        rows.row(new ArrayList<>(names));
+        RowPrinter rows = separatedValuesPrinter();
+        rows.printRow(new ArrayList<>(names));
         return rows;
     }
 
-    /** Prints the complete response in the JSON format, or {@code sentence} in any other format. */
-    public void answer(JsonNode answer, String sentence) {
+    /** Prints the complete response in the JSON format, or {@code message} in any other format. */
+    public void printMessage(JsonNode response, String message) {
         if (format == OutputFormat.json) {
-            terminal.print(answer.isMissingNode() ? "{}" : answer.toPrettyString());
+            terminal.print(response.isMissingNode() ? "{}" : response.toPrettyString());
         } else {
-            terminal.print(sentence);
+            terminal.print(message);
         }
     }
 
     /** Prints the scalar fields of an object and its nested objects, one per line. */
-    public void fields(JsonNode answer) {
+    public void printFields(JsonNode response) {
         List<JsonNode> fields = new ArrayList<>();
-        flatten("", answer, fields);
-        list(answer, fields, List.of(Column.of("FIELD", "/field"), Column.of("VALUE", "/value")));
+        flatten("", response, fields);
+        printList(response, fields, List.of(Column.of("FIELD", "/field"), Column.of("VALUE", "/value")));
     }
 
     private static void flatten(String prefix, JsonNode object, List<JsonNode> fields) {
@@ -76,56 +76,56 @@ public final class Output {
     }
 
     /** Prints an additional table. Does nothing if {@code items} is empty or the format is not human-readable. */
-    public void section(JsonNode items, List<Column> columns) {
-        if (forPeople() && !items.isEmpty()) {
+    public void printSection(JsonNode items, List<Column> columns) {
+        if (isHumanReadable() && !items.isEmpty()) {
             terminal.print(System.lineSeparator() + TextTable.of(items, columns));
         }
     }
 
     /** Prints one item of an unbounded stream, without headings. */
-    public void line(JsonNode item, List<Column> columns) {
+    public void printItem(JsonNode item, List<Column> columns) {
         switch (format) {
             case json -> terminal.print(item.toString());
             case table ->
                 terminal.print(columns.stream()
-                        .map(column -> column.cell(item))
+                        .map(column -> column.formattedValue(item))
                         .filter(cell -> !cell.isEmpty())
                         .collect(Collectors.joining("  ")));
             case csv, tsv -> {
-                try (RowPrinter row = separated()) {
-                    row.row(values(item, columns));
+                try (RowPrinter row = separatedValuesPrinter()) {
+                    row.printRow(values(item, columns));
                 }
             }
         }
     }
 
-    private RowPrinter separated() {
+    private RowPrinter separatedValuesPrinter() {
         return format == OutputFormat.csv ? SeparatedValues.csv(terminal.out()) : SeparatedValues.tsv(terminal.out());
     }
 
     private static List<@Nullable String> values(JsonNode item, List<Column> columns) {
         List<@Nullable String> values = new ArrayList<>();
-        columns.forEach(column -> values.add(column.value(item)));
+        columns.forEach(column -> values.add(column.rawValue(item)));
         return values;
     }
 
     /**
      * Prints a list of items.
      *
-     * @param answer the complete response, which the JSON format prints
+     * @param response the complete response, which the JSON format prints
      * @param items the rows, which the other formats print
      */
-    public void list(JsonNode answer, Iterable<JsonNode> items, List<Column> columns) {
+    public void printList(JsonNode response, Iterable<JsonNode> items, List<Column> columns) {
         switch (format) {
-            case json -> terminal.print(answer.toPrettyString());
+            case json -> terminal.print(response.toPrettyString());
             case table -> terminal.print(TextTable.of(items, columns));
             case csv, tsv -> {
                 List<String> names = columns.stream()
                         .map(column -> column.path().substring(1).replace('/', '.'))
                         .toList();
-                try (RowPrinter rows = separated()) {
-                    rows.row(new ArrayList<>(names));
-                    items.forEach(item -> rows.row(values(item, columns)));
+                try (RowPrinter rows = separatedValuesPrinter()) {
+                    rows.printRow(new ArrayList<>(names));
+                    items.forEach(item -> rows.printRow(values(item, columns)));
                 }
             }
         }

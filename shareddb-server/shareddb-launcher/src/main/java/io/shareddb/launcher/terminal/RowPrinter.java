@@ -10,7 +10,7 @@ public interface RowPrinter extends AutoCloseable {
      *
      * @param cells one cell per heading; null stands for SQL {@code NULL}
      */
-    void row(List<@Nullable String> cells);
+    void printRow(List<@Nullable String> cells);
 
     @Override
     void close();

@@ -20,16 +20,16 @@ public final class SeparatedValues implements RowPrinter {
 
     /** Returns a CSV printer. {@code NULL} is printed as an empty field, and the empty string as a pair of quotes. */
     public static RowPrinter csv(PrintWriter out) {
-        return new SeparatedValues(out, ",", SeparatedValues::quoted);
+        return new SeparatedValues(out, ",", SeparatedValues::quoteCsv);
     }
 
     /** Returns a TSV printer with the format of {@code mariadb --batch}. */
     public static RowPrinter tsv(PrintWriter out) {
-        return new SeparatedValues(out, "\t", SeparatedValues::escaped);
+        return new SeparatedValues(out, "\t", SeparatedValues::escapeTsv);
     }
 
     @Override
-    public void row(List<@Nullable String> cells) {
+    public void printRow(List<@Nullable String> cells) {
         out.print(cells.stream().map(quoting).collect(Collectors.joining(separator)) + '\n');
     }
 
@@ -38,7 +38,7 @@ public final class SeparatedValues implements RowPrinter {
         out.flush();
     }
 
-    private static String quoted(@Nullable String cell) {
+    private static String quoteCsv(@Nullable String cell) {
         if (cell == null) {
             return "";
         }
@@ -46,7 +46,7 @@ public final class SeparatedValues implements RowPrinter {
         return plain ? cell : '"' + cell.replace("\"", "\"\"") + '"';
     }
 
-    private static String escaped(@Nullable String cell) {
+    private static String escapeTsv(@Nullable String cell) {
         return cell == null
                 ? "NULL"
                 : cell.replace("\\", "\\\\")

@@ -14,65 +14,65 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class Terminal {
     /** The system property in which the start script lists the file descriptors (0, 1, 2) that are terminals. */
-    private static final String DESCRIPTORS = "shareddb.terminal";
+    private static final String TERMINAL_PROPERTY = "shareddb.terminal";
 
     private final PrintWriter out;
     private final PrintWriter err;
-    private final String descriptors;
-    private final boolean colours;
+    private final String terminalDescriptors;
+    private final boolean coloursEnabled;
 
-    Terminal(PrintWriter out, PrintWriter err, String descriptors, boolean colours) {
+    Terminal(PrintWriter out, PrintWriter err, String terminalDescriptors, boolean coloursEnabled) {
         this.out = out;
         this.err = err;
-        this.descriptors = descriptors;
-        this.colours = colours;
+        this.terminalDescriptors = terminalDescriptors;
+        this.coloursEnabled = coloursEnabled;
     }
 
     @SuppressWarnings(
             // The start script detects terminals. This check is the fallback for other launches, and works on JDK 17.
             "SystemConsoleNull")
     public static Terminal of(CommandSpec command) {
-        String all = System.console() == null ? "" : "012";
+        String defaultDescriptors = System.console() == null ? "" : "012";
         return new Terminal(
                 command.commandLine().getOut(),
                 command.commandLine().getErr(),
-                System.getProperty(DESCRIPTORS, all),
-                !present("NO_COLOR") && !"dumb".equals(System.getenv("TERM")));
+                System.getProperty(TERMINAL_PROPERTY, defaultDescriptors),
+                !isSet("NO_COLOR") && !"dumb".equals(System.getenv("TERM")));
     }
 
-    private static boolean present(String variable) {
+    private static boolean isSet(String variable) {
         return Optional.ofNullable(System.getenv(variable))
                 .filter(text -> !text.isEmpty())
                 .isPresent();
     }
 
     /** Prompts for a line of input. Returns empty without a terminal. */
-    public Optional<String> ask(String question) {
+    public Optional<String> prompt(String question) {
         return console().map(console -> console.readLine("%s", question));
     }
 
     /** Prompts for a password without echoing it. Returns empty without a terminal. */
-    public Optional<String> password(String question) {
+    public Optional<String> promptPassword(String question) {
         return console().map(console -> console.readPassword("%s", question)).map(String::new);
     }
 
     private Optional<Console> console() {
-        return descriptors.contains("0") ? Optional.ofNullable(System.console()) : Optional.empty();
+        return terminalDescriptors.contains("0") ? Optional.ofNullable(System.console()) : Optional.empty();
     }
 
     /** Returns whether standard input is a terminal. */
-    public boolean typed() {
-        return descriptors.contains("0");
+    public boolean isStdinTerminal() {
+        return terminalDescriptors.contains("0");
     }
 
     /** Returns whether standard output is a terminal, rather than a file or a pipe. */
-    public boolean read() {
-        return descriptors.contains("1");
+    public boolean isStdoutTerminal() {
+        return terminalDescriptors.contains("1");
     }
 
     /** Returns whether standard error is a terminal, on which a line can be overwritten. */
-    public boolean watched() {
-        return descriptors.contains("2");
+    public boolean isStderrTerminal() {
+        return terminalDescriptors.contains("2");
     }
 
     public PrintWriter out() {
@@ -80,7 +80,7 @@ public final class Terminal {
     }
 
     /** Returns whether the reader has closed standard output, as with {@code | head}. */
-    public boolean closed() {
+    public boolean isOutputClosed() {
         return out.checkError();
     }
 
@@ -90,30 +90,31 @@ public final class Terminal {
     }
 
     /** Replaces the screen contents with {@code text}. Without a terminal, appends the text with a timestamp. */
-    public synchronized void screen(String text) {
-        if (read()) { // Move the cursor home, erase the rest of each line, and then erase the rest of the screen.
+    public synchronized void redraw(String text) {
+        if (isStdoutTerminal()) { // Move the cursor home, erase the rest of each line, and then erase the rest of the
+                                  // screen.
             String lines = text.replace(System.lineSeparator(), "\u001b[K" + System.lineSeparator());
             out.print("\u001b[H" + lines + "\u001b[K" + System.lineSeparator() + "\u001b[J");
             out.flush();
         } else {
-            event(text);
+            printTimestamped(text);
         }
     }
 
     /** Prints {@code text} after the current time of day. */
-    public void event(String text) {
+    public void printTimestamped(String text) {
         LocalTime now = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
         print(DateTimeFormatter.ISO_LOCAL_TIME.format(now) + " " + text);
     }
 
     /** Prints a message for the user to standard error. */
-    public synchronized void message(String text) {
+    public synchronized void printToStderr(String text) {
         err.println(text);
         err.flush();
     }
 
     /** Overwrites the current line of standard error. */
-    synchronized void overwrite(String text) {
+    synchronized void overwriteLine(String text) {
         err.print("\r\u001b[K" + text);
         err.flush();
     }
@@ -122,8 +123,8 @@ public final class Terminal {
      * Returns {@code text} with ANSI colour codes, or unchanged if colours are disabled or the output is not a
      * terminal.
      */
-    public String colour(Colour colour, String text) {
-        return colours && read() ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
+    public String colourize(Colour colour, String text) {
+        return coloursEnabled && isStdoutTerminal() ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
     }
 
     /** The text styles, named by purpose. */

@@ -19,16 +19,16 @@ public final class TextTable {
     /** Renders a table with one row for each of {@code items}. */
     public static String of(Iterable<JsonNode> items, List<Column> columns) {
         TextTable table = new TextTable(columns.stream().map(Column::heading).toList());
-        items.forEach(item ->
-                table.add(columns.stream().map(column -> column.cell(item)).toList()));
+        items.forEach(item -> table.addRow(
+                columns.stream().map(column -> column.formattedValue(item)).toList()));
         return table.render();
     }
 
-    public void add(String... cells) {
+    public void addRow(String... cells) {
         rows.add(List.of(cells));
     }
 
-    public void add(List<String> cells) {
+    public void addRow(List<String> cells) {
         rows.add(cells);
     }
 

@@ -32,7 +32,7 @@ final class TextWidth {
     }
 
     /** Replaces tabs with spaces, and other control characters except line feeds with {@code ?}. */
-    static String printable(String text) {
+    static String sanitize(String text) {
         if (text.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))) {
             return text;
         }
@@ -46,10 +46,10 @@ final class TextWidth {
     /**
      * Pads {@code text} with spaces to {@code width} columns.
      *
-     * @param right whether to right-align the text, as for numbers
+     * @param alignRight whether to right-align the text, as for numbers
      */
-    static String pad(String text, int width, boolean right) {
-        String blanks = " ".repeat(Math.max(0, width - of(text)));
-        return right ? blanks + text : text + blanks;
+    static String pad(String text, int width, boolean alignRight) {
+        String padding = " ".repeat(Math.max(0, width - of(text)));
+        return alignRight ? padding + text : text + padding;
     }
 }

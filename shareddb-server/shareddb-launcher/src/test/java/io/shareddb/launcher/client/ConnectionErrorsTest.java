@@ -23,7 +23,7 @@ class ConnectionErrorsTest {
     }
 
     @Test
-    void untrustedCertificateNamesTheRemedy() {
+    void untrustedCertificateErrorSuggestsARemedy() {
         assertThat(describe(new SSLHandshakeException("PKIX path building failed"), new CertificateException()))
                 .contains("self-signed", "--ca FILE")
                 .doesNotContain("PKIX");

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManagementClientTest {
-    private static final String DEAD = "http://127.0.0.1:1";
+    private static final String UNREACHABLE_URL = "http://127.0.0.1:1";
 
     private static ManagementClient client(String... urls) {
         return new ManagementClient(
@@ -30,37 +30,38 @@ class ManagementClientTest {
     }
 
     @Test
-    void nextNodeIsAskedWhenOneIsDead() throws Exception {
-        try (RecordedApi api = new RecordedApi().on("POST /v1/cluster/switchover", 200, "{\"leader\": \"node2\"}")) {
-            JsonNode answer =
-                    client(DEAD, api.url()).call(ApiRequest.change("POST", "/v1/cluster/switchover", List.of()));
+    void triesTheNextNodeWhenOneIsUnreachable() throws Exception {
+        try (StubApiServer api =
+                new StubApiServer().on("POST /v1/cluster/switchover", 200, "{\"leader\": \"node2\"}")) {
+            JsonNode response = client(UNREACHABLE_URL, api.url())
+                    .call(ApiRequest.change("POST", "/v1/cluster/switchover", List.of()));
 
-            assertThat(answer.path("leader").asText()).isEqualTo("node2");
+            assertThat(response.path("leader").asText()).isEqualTo("node2");
         }
     }
 
     @Test
     @SuppressWarnings("try") // The test closes the socket early, so that later connections are refused.
-    void changeIsNotSentAgainAfterANodeMayHaveGotIt() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                RecordedApi api = new RecordedApi().on("GET /v1/cluster", 200, "{}")) {
-            Thread hangsUp = new Thread(() -> hangUp(silent));
-            hangsUp.start();
-            ManagementClient client = client("http://127.0.0.1:" + silent.getLocalPort(), api.url());
+    void changeIsNotRetriedIfANodeMayHaveReceivedIt() throws Exception {
+        try (ServerSocket closingServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                StubApiServer api = new StubApiServer().on("GET /v1/cluster", 200, "{}")) {
+            Thread acceptor = new Thread(() -> acceptAndClose(closingServer));
+            acceptor.start();
+            ManagementClient client = client("http://127.0.0.1:" + closingServer.getLocalPort(), api.url());
 
             assertThatThrownBy(() -> client.call(ApiRequest.change("POST", "/v1/cluster/switchover", null)))
                     .isInstanceOf(UnreachableException.class)
                     .hasMessageContaining("may still take effect");
-            assertThat(api.asked()).isEmpty();
+            assertThat(api.recordedRequests()).isEmpty();
 
-            silent.close();
-            hangsUp.join();
+            closingServer.close();
+            acceptor.join();
             assertThat(client.call(ApiRequest.get("/v1/cluster")).isObject()).isTrue();
         }
     }
 
     /** Accepts each connection, reads one byte, and closes the connection without a response. */
-    private static void hangUp(ServerSocket server) {
+    private static void acceptAndClose(ServerSocket server) {
         while (!server.isClosed()) {
             try (Socket client = server.accept()) {
                 assertThat(client.getInputStream().read()).isPositive();
@@ -71,22 +72,22 @@ class ManagementClientTest {
     }
 
     @Test
-    void nodeThatDoesNotAnswerInTimeIsPassedOver() throws Exception {
-        try (ServerSocket stopped = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                RecordedApi api = new RecordedApi().on("GET /v1/cluster", 200, "{\"name\": \"shop\"}")) {
-            JsonNode answer = client("http://127.0.0.1:" + stopped.getLocalPort(), api.url())
-                    .call(ApiRequest.get("/v1/cluster").within(Duration.ofMillis(300)));
+    void nodeThatTimesOutIsSkipped() throws Exception {
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                StubApiServer api = new StubApiServer().on("GET /v1/cluster", 200, "{\"name\": \"shop\"}")) {
+            JsonNode response = client("http://127.0.0.1:" + unresponsive.getLocalPort(), api.url())
+                    .call(ApiRequest.get("/v1/cluster").withTimeout(Duration.ofMillis(300)));
 
-            assertThat(answer.path("name").asText()).isEqualTo("shop");
+            assertThat(response.path("name").asText()).isEqualTo("shop");
         }
     }
 
     @Test
-    void problemSaysWhatIsWrongAndWhatToDo() throws Exception {
+    void errorMessageContainsDetailAndRemedy() throws Exception {
         String problem = """
                 {"status": 409, "code": "last-copy", "title": "Not now", "detail": "node2 is down", "remedy": "Start it."}
                 """;
-        try (RecordedApi api = new RecordedApi().on("DELETE /v1/nodes/node%201", 409, problem)) {
+        try (StubApiServer api = new StubApiServer().on("DELETE /v1/nodes/node%201", 409, problem)) {
             assertThatThrownBy(() -> client(api.url())
                             .call(ApiRequest.change("DELETE", "/v1/nodes/" + ApiRequest.encode("node 1"), null)))
                     .isInstanceOfSatisfying(ApiException.class, e -> {
@@ -98,33 +99,35 @@ class ManagementClientTest {
     }
 
     @Test
-    void eventsGoOnWhereTheStreamBroke() throws Exception {
+    void eventStreamResumesAfterTheLastEvent() throws Exception {
         String first = "id: 7\nevent: event\ndata: {\"text\": \"one\"}\n\n";
         String second = ": a comment\n\nid: 8\nevent: event\ndata: {\"text\":\ndata: \"two\"}\n\n";
-        try (RecordedApi api =
-                new RecordedApi().on("GET /v1/events", 200, first).on("GET /v1/events", 200, second)) {
-            List<String> seen = new ArrayList<>();
+        try (StubApiServer api =
+                new StubApiServer().on("GET /v1/events", 200, first).on("GET /v1/events", 200, second)) {
+            List<String> received = new ArrayList<>();
             new EventStream(client(api.url()), "6").follow(new EventStream.Listener() {
                 @Override
-                public boolean event(String name, JsonNode data) {
-                    seen.add(name + " " + data.path("text").asText());
-                    return seen.size() < 3;
+                public boolean onEvent(String name, JsonNode data) {
+                    received.add(name + " " + data.path("text").asText());
+                    return received.size() < 3;
                 }
 
                 @Override
-                public void interrupted(String reason) {
-                    seen.add("interrupted");
+                public void onInterrupted(String reason) {
+                    received.add("interrupted");
                 }
             });
 
-            assertThat(seen).containsExactly("event one", "interrupted", "event two");
-            assertThat(api.asked()).extracting(RecordedApi.Asked::lastEventId).containsExactly("6", "7");
+            assertThat(received).containsExactly("event one", "interrupted", "event two");
+            assertThat(api.recordedRequests())
+                    .extracting(StubApiServer.RecordedRequest::lastEventId)
+                    .containsExactly("6", "7");
         }
     }
 
     @Test
     void passwordsAndTokensAreNotSentInPlainTextToOtherMachines() {
-        String token = NodeAddress.token("x");
+        String token = NodeAddress.bearerAuthorization("x");
 
         assertThatThrownBy(() -> new NodeAddress("http://10.0.0.1:8008", token)).hasMessageContaining("https");
         assertThat(new NodeAddress("https://10.0.0.1:8008/", token).url()).isEqualTo("https://10.0.0.1:8008");
@@ -133,14 +136,14 @@ class ManagementClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:8008", "ftp://a", "http://", "a b"})
-    void wrongAddressIsNamed(String url) {
+    void invalidUrlIsRejected(String url) {
         assertThatThrownBy(() -> new NodeAddress(url, ""))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(url + " (expected: ");
     }
 
     @Test
-    void profileWithATokenIsForItsOwnerAlone(@TempDir Path directory) throws Exception {
+    void profileWithATokenMustBeReadableOnlyByItsOwner(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("shop.properties");
         Files.writeString(file, "url = https://a:8008\ntoken = x\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.http.HttpServer;
 import io.shareddb.node.tls.CertificateFiles;
-import io.shareddb.node.tls.ClientCertificate;
+import io.shareddb.node.tls.ServerCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -25,9 +25,9 @@ class TrustedCertificatesTest {
     void trustsTheCertificateThatTheManagementApiPresents() throws Exception {
         CertificateFiles files = new CertificateFiles(directory.resolve("own.crt"), directory.resolve("own.key"));
         InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClientCertificate made =
-                        ClientCertificate.selfMade(files, "node", List.of("localhost", "127.0.0.1"), Optional.empty());
-                HttpServer server = HttpServer.start(bind, made.jdkContext(), exchange -> {
+        try (ServerCertificate certificate = ServerCertificate.selfSigned(
+                        files, "node", List.of("localhost", "127.0.0.1"), Optional.empty());
+                HttpServer server = HttpServer.start(bind, certificate.jdkContext(), exchange -> {
                     assertThat(exchange.isSecure()).isTrue();
                     exchange.setStatusCode(204);
                 })) {

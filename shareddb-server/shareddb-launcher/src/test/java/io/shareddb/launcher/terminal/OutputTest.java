@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class OutputTest {
     private static final List<Column> COLUMNS =
-            List.of(Column.of("NAME", "/name"), Column.of("FREE", "/disk/free").as(Figures::bytes));
+            List.of(Column.of("NAME", "/name"), Column.of("FREE", "/disk/free").formattedWith(ValueFormats::bytes));
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -26,13 +26,13 @@ class OutputTest {
     }
 
     @Test
-    void peopleGetFiguresAndProgramsGetValues() throws Exception {
-        JsonNode answer = json("""
+    void tableFormatsValuesAndCsvPrintsThemRaw() throws Exception {
+        JsonNode response = json("""
                 {"items": [{"name": "a, \\"b\\"", "disk": {"free": 171300000000}}, {"name": "", "disk": {"free": null}}]}
                 """);
 
-        output(OutputFormat.table, "").list(answer, answer.path("items"), COLUMNS);
-        output(OutputFormat.csv, "").list(answer, answer.path("items"), COLUMNS);
+        output(OutputFormat.table, "").printList(response, response.path("items"), COLUMNS);
+        output(OutputFormat.csv, "").printList(response, response.path("items"), COLUMNS);
 
         assertThat(out.toString().lines())
                 .containsExactly(
@@ -44,11 +44,12 @@ class OutputTest {
     }
 
     @Test
-    void rowsLookAsTheMariadbClientPrintsThem() {
-        try (RowPrinter rows = output(OutputFormat.table, "1").rows(List.of("id", "name"), List.of(true, false))) {
-            rows.row(Arrays.asList("7", "Zoë 東京"));
-            rows.row(Arrays.asList("12", null));
-            rows.row(Arrays.asList("13", "two\nlines"));
+    void tableMatchesTheMariadbClientFormat() {
+        try (RowPrinter rows =
+                output(OutputFormat.table, "1").rowPrinter(List.of("id", "name"), List.of(true, false))) {
+            rows.printRow(Arrays.asList("7", "Zoë 東京"));
+            rows.printRow(Arrays.asList("12", null));
+            rows.printRow(Arrays.asList("13", "two\nlines"));
         }
 
         assertThat(out.toString().lines())
@@ -64,9 +65,9 @@ class OutputTest {
     }
 
     @Test
-    void tabsInValuesDoNotLookLikeTabsBetweenThem() {
-        try (RowPrinter rows = output(OutputFormat.tsv, "").rows(List.of("a", "b"), List.of(false, false))) {
-            rows.row(Arrays.asList("x\ty\\", null));
+    void tsvEscapesTabsInValues() {
+        try (RowPrinter rows = output(OutputFormat.tsv, "").rowPrinter(List.of("a", "b"), List.of(false, false))) {
+            rows.printRow(Arrays.asList("x\ty\\", null));
         }
 
         assertThat(out).hasToString("a\tb\nx\\ty\\\\\tNULL\n");
@@ -74,34 +75,35 @@ class OutputTest {
 
     @Test
     void valuesCannotControlTheTerminal() throws Exception {
-        output(OutputFormat.table, "1").list(json("{}"), List.of(json("{\"name\": \"\\u001b]0;x\\u0007\"}")), COLUMNS);
+        output(OutputFormat.table, "1")
+                .printList(json("{}"), List.of(json("{\"name\": \"\\u001b]0;x\\u0007\"}")), COLUMNS);
 
         assertThat(out.toString()).doesNotContain("\u001b", "\u0007").contains("?]0;x?");
     }
 
     @Test
-    void progressIsOneLineOnATerminalAndAFewElsewhere() {
-        Progress watched = new Progress(output(OutputFormat.table, "2").terminal());
-        watched.show(50, "copying", 90);
-        watched.end();
+    void progressIsABarOnATerminalAndOneLinePerStepOtherwise() {
+        ProgressBar onTerminal = new ProgressBar(output(OutputFormat.table, "2").terminal());
+        onTerminal.update(50, "copying", 90);
+        onTerminal.clear();
         assertThat(err.toString())
                 .contains("[###############---------------] 50% copying, 1m30s left")
                 .doesNotContain("\n");
 
         err.getBuffer().setLength(0);
-        Progress logged = new Progress(output(OutputFormat.table, "").terminal());
-        logged.show(50, "copying", 90);
-        logged.show(60, "copying", 80);
-        logged.show(99, "catching up", 1);
-        logged.end();
+        ProgressBar redirected = new ProgressBar(output(OutputFormat.table, "").terminal());
+        redirected.update(50, "copying", 90);
+        redirected.update(60, "copying", 80);
+        redirected.update(99, "catching up", 1);
+        redirected.clear();
         assertThat(err.toString().lines()).containsExactly("50% copying", "99% catching up");
     }
 
     @Test
-    void coloursAreForTerminalsAlone() {
-        assertThat(output(OutputFormat.table, "1").terminal().colour(Terminal.Colour.GOOD, "ok"))
+    void coloursAreUsedOnlyOnATerminal() {
+        assertThat(output(OutputFormat.table, "1").terminal().colourize(Terminal.Colour.GOOD, "ok"))
                 .isEqualTo("\u001b[32mok\u001b[0m");
-        assertThat(output(OutputFormat.table, "02").terminal().colour(Terminal.Colour.GOOD, "ok"))
+        assertThat(output(OutputFormat.table, "02").terminal().colourize(Terminal.Colour.GOOD, "ok"))
                 .isEqualTo("ok");
     }
 }

@@ -1,9 +1,9 @@
 package io.shareddb.node.accounts;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.AccountAnswer;
 import io.shareddb.cluster.peer.AccountClient;
 import io.shareddb.cluster.peer.AccountQuery;
+import io.shareddb.cluster.peer.AccountResponse;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
@@ -15,7 +15,7 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.NodeId;
-import io.shareddb.node.engine.AdministrationPool;
+import io.shareddb.node.engine.AdminPoolFactory;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
@@ -56,16 +56,16 @@ public final class AccountOperations {
     }
 
     /** Returns the matching accounts of this node's engine. */
-    public AccountAnswer here(AccountQuery query) {
+    public AccountResponse findLocal(AccountQuery query) {
         EngineAccounts.Source source =
                 engine.get().orElseThrow(() -> new OperationException("this node's engine is not running"));
         try (Connection connection = source.administration().getConnection()) {
-            return new AccountAnswer(EngineAccounts.read(connection, source, query.user()).stream()
-                    .map(account -> new AccountAnswer.Account(
+            return new AccountResponse(EngineAccounts.read(connection, source, query.user()).stream()
+                    .map(account -> new AccountResponse.Account(
                             account.user(),
                             account.host(),
                             account.method(),
-                            account.stored().toHex(),
+                            account.passwordHash().toHex(),
                             account.locked()))
                     .toList());
         } catch (SQLException e) {
@@ -78,17 +78,17 @@ public final class AccountOperations {
      *
      * @throws IOException if no peer returns its accounts
      */
-    public List<AccountReader.Account> elsewhere(String user) throws IOException {
+    public List<AccountReader.Account> findOnPeers(String user) throws IOException {
         NodeId leader = member.role().view().leader().orElse(null);
-        List<Member> others = new ArrayList<>(member.members());
-        others.removeIf(other -> other.id().equals(member.own()));
-        others.sort((one, other) ->
+        List<Member> candidates = new ArrayList<>(member.members());
+        candidates.removeIf(other -> other.id().equals(member.localId()));
+        candidates.sort((one, other) ->
                 Boolean.compare(other.id().equals(leader), one.id().equals(leader)));
-        String why = "there is no other node";
-        for (Member other : others) {
+        String lastError = "there is no other node";
+        for (Member other : candidates) {
             try {
                 return peers
-                        .accounts(other.api(), new AccountQuery(user))
+                        .fetchAccounts(other.apiAddress(), new AccountQuery(user))
                         .toCompletableFuture()
                         .join()
                         .accounts()
@@ -97,23 +97,23 @@ public final class AccountOperations {
                                 found.user(), found.host(), found.method(), Bytes.hex(found.stored()), found.locked()))
                         .toList();
             } catch (CompletionException e) {
-                why = String.valueOf(e.getMessage());
+                lastError = String.valueOf(e.getMessage());
             }
         }
-        throw new IOException("no other node returned its accounts: " + why);
+        throw new IOException("no other node returned its accounts: " + lastError);
     }
 
     /** Resets a password on the leader's engine, from which the change replicates to all nodes. */
-    public CompletionStage<PasswordResult> password(PasswordRequest request) {
+    public CompletionStage<PasswordResult> resetPassword(PasswordRequest request) {
         Optional<NodeId> leader = member.role().view().leader();
         if (leader.isEmpty()) {
             return CompletableFuture.failedFuture(new OperationException("there is no leader now; try again"));
         }
-        if (leader.get().equals(member.own())) {
-            return CompletableFuture.completedFuture(passwordHere(request));
+        if (leader.get().equals(member.localId())) {
+            return CompletableFuture.completedFuture(resetPasswordLocally(request));
         }
         return member.member(leader.get())
-                .map(there -> peers.password(there.api(), request))
+                .map(leaderMember -> peers.setPassword(leaderMember.apiAddress(), request))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new OperationException("the leader's address is unknown: " + leader.get())));
     }
@@ -123,7 +123,7 @@ public final class AccountOperations {
      *
      * @throws OperationException if this node is not a writable leader, or if the change is refused
      */
-    public PasswordResult passwordHere(PasswordRequest request) {
+    public PasswordResult resetPasswordLocally(PasswordRequest request) {
         MySqlProcess running = member.engine()
                 .filter(process -> member.role().view().writable())
                 .orElseThrow(() -> new OperationException(
@@ -134,17 +134,17 @@ public final class AccountOperations {
         try {
             EngineAccess access = running.access();
             // Open a new connection, because only new connections write with the server ID of the current epoch.
-            try (DataSourceFactory.Connections fresh =
-                            new AdministrationPool().open(access.host(), access.port(), access.account());
-                    AdminSession session = AdminSession.open(fresh.dataSource())) {
-                return change(session, request);
+            try (DataSourceFactory.Connections newConnections =
+                            new AdminPoolFactory().open(access.host(), access.port(), access.account());
+                    AdminSession session = AdminSession.open(newConnections.dataSource())) {
+                return applyPassword(session, request);
             }
         } catch (EngineException e) {
             throw new OperationException(String.valueOf(e.getMessage()));
         }
     }
 
-    private static PasswordResult change(AdminSession session, PasswordRequest request) {
+    private static PasswordResult applyPassword(AdminSession session, PasswordRequest request) {
         String name = Quoting.string(request.user()) + "@" + Quoting.string(request.host());
         String grantee = Quoting.string("'" + request.user() + "'@'" + request.host() + "'");
         boolean created = session.value(

@@ -19,30 +19,30 @@ import java.util.concurrent.TimeoutException;
  * local CLI have no database account, so their scope decides. Thread-safe. Methods block for a few seconds at most.
  */
 public record AccountRights(Accounts accounts) {
-    private static final int SECONDS = 5;
+    private static final int TIMEOUT_SECONDS = 5;
 
     /** Returns whether {@code caller} may view the activity of other accounts. */
-    boolean seesAll(Caller caller) {
+    boolean mayViewAll(Caller caller) {
         return caller.login() == null
-                || await(account(caller)
-                        .thenCompose(own -> own.isPresent()
-                                ? accounts.mayWatch(own.get())
+                || await(findAccount(caller)
+                        .thenCompose(callerAccount -> callerAccount.isPresent()
+                                ? accounts.maySeeAllSessions(callerAccount.get())
                                 : CompletableFuture.completedFuture(false)));
     }
 
     /** Returns whether {@code caller} may kill sessions of {@code owner}. */
-    boolean mayEnd(Caller caller, Accounts.Account owner) {
+    boolean mayKill(Caller caller, Accounts.Account owner) {
         if (caller.login() == null) {
             return caller.scope().includes(Scope.OPERATE);
         }
         return caller.name().equals(owner.user())
-                || await(account(caller)
-                        .thenCompose(own -> own.isPresent()
-                                ? accounts.mayKill(own.get(), owner)
+                || await(findAccount(caller)
+                        .thenCompose(callerAccount -> callerAccount.isPresent()
+                                ? accounts.mayKill(callerAccount.get(), owner)
                                 : CompletableFuture.completedFuture(false)));
     }
 
-    private CompletionStage<Optional<Accounts.Account>> account(Caller caller) {
+    private CompletionStage<Optional<Accounts.Account>> findAccount(Caller caller) {
         try {
             return accounts.find(caller.name(), InetAddress.getByName(caller.address()))
                     .thenApply(entry -> entry.map(Accounts.Entry::account))
@@ -55,11 +55,12 @@ public record AccountRights(Accounts accounts) {
     /** Blocks until {@code stage} completes. Fails the API request if the wait times out. */
     static <T> T await(CompletionStage<T> stage) {
         try {
-            return stage.toCompletableFuture().get(SECONDS, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new ProblemException(Problem.unavailable("this node's proxy did not answer within " + SECONDS + "s"));
+            throw new ProblemException(
+                    Problem.unavailable("this node's proxy did not answer within " + TIMEOUT_SECONDS + "s"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ProblemException(Problem.unavailable("this node is stopping"));

@@ -31,23 +31,24 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientSessions(String node, SessionMonitor sessions, AccountRights rights, EngineMonitor engine)
         implements SessionSource {
-    private static final int ENGINE_MILLIS = 1_000; // This is shorter than the peers' timeout for the whole request.
+    private static final int ENGINE_TIMEOUT_MILLIS =
+            1_000; // This is shorter than the peers' timeout for the whole request.
 
     @Override
     public List<NodeSession> sessions(Caller caller) {
-        CompletableFuture<Map<Long, ConnectionActivity>> asked =
-                engine.now().completeOnTimeout(Map.of(), ENGINE_MILLIS, TimeUnit.MILLISECONDS);
-        boolean all = rights.seesAll(caller);
-        List<SessionActivity> here = await(sessions.all());
-        Map<Long, ConnectionActivity> connections = await(asked);
+        CompletableFuture<Map<Long, ConnectionActivity>> pendingConnections =
+                engine.connectionActivity().completeOnTimeout(Map.of(), ENGINE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        boolean mayViewAll = rights.mayViewAll(caller);
+        List<SessionActivity> activities = await(sessions.all());
+        Map<Long, ConnectionActivity> connections = await(pendingConnections);
         Map<Long, Long> byConnection = new HashMap<>();
-        for (SessionActivity session : here) {
+        for (SessionActivity session : activities) {
             if (session.local() && session.connection() != 0) {
                 byConnection.put(session.connection(), session.id());
             }
         }
-        return here.stream()
-                .filter(session -> all || session.user().equals(caller.name()))
+        return activities.stream()
+                .filter(session -> mayViewAll || session.user().equals(caller.name()))
                 .map(session ->
                         describe(session, session.local() ? connections.get(session.connection()) : null, byConnection))
                 .toList();
@@ -55,38 +56,38 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
 
     private NodeSession describe(
             SessionActivity session, @Nullable ConnectionActivity connection, Map<Long, Long> sessionsByConnection) {
-        boolean needed = session.connection() != 0
+        boolean usesBackend = session.connection() != 0
                 && (session.phase() != Phase.IDLE || !session.tiedBy().isEmpty());
         Long blocker = connection == null ? null : sessionsByConnection.get(connection.blockedBy());
-        String said = connection == null ? "" : connection.state();
+        String engineState = connection == null ? "" : connection.state();
         SessionView view = new SessionView(
                 Long.toString(session.id()),
                 session.user(),
                 session.client(),
                 session.program(),
                 node,
-                session.local() && (needed || session.peer()) ? node : null,
+                session.local() && (usesBackend || session.peer()) ? node : null,
                 session.database(),
                 state(session, connection),
-                said.isEmpty() ? null : said,
+                engineState.isEmpty() ? null : engineState,
                 session.millis() / 1000.0,
-                session.statement() == null ? null : CountedStatements.withoutSecrets(session.statement()),
+                session.statement() == null ? null : ProxyStatementSource.redact(session.statement()),
                 session.phase() == Phase.IDLE || connection == null ? null : connection.rowsRead(),
                 transaction(session, connection),
                 session.tiedBy(),
                 blocker == null ? null : Long.toString(blocker));
-        boolean elsewhere = needed && !session.local();
-        return new NodeSession(view, session.peer(), elsewhere ? Long.toString(session.connection()) : null);
+        boolean usesRemoteBackend = usesBackend && !session.local();
+        return new NodeSession(view, session.peer(), usesRemoteBackend ? Long.toString(session.connection()) : null);
     }
 
     private static SessionView.@Nullable OpenTransaction transaction(
             SessionActivity session, @Nullable ConnectionActivity connection) {
-        ConnectionActivity.OpenTransaction known = connection == null ? null : connection.transaction();
-        if (known != null && session.transactionMillis() < 0 && session.phase() == Phase.IDLE) {
+        ConnectionActivity.OpenTransaction engineTransaction = connection == null ? null : connection.transaction();
+        if (engineTransaction != null && session.transactionMillis() < 0 && session.phase() == Phase.IDLE) {
             return null; // The transaction finished after the engine was queried.
         }
-        if (known != null) {
-            return new SessionView.OpenTransaction(known.millis() / 1000.0, known.rows());
+        if (engineTransaction != null) {
+            return new SessionView.OpenTransaction(engineTransaction.millis() / 1000.0, engineTransaction.rows());
         }
         return session.transactionMillis() < 0
                 ? null
@@ -98,27 +99,27 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
             case IDLE -> session.transactionMillis() < 0 ? "idle" : "idle in transaction";
             case WAITING_FOR_NODE -> "waiting for a node";
             case WAITING_FOR_LOG -> "waiting for replication";
-            case EXECUTING -> connection == null ? "running" : executing(connection);
+            case EXECUTING -> connection == null ? "running" : executingState(connection);
         };
     }
 
-    private static String executing(ConnectionActivity connection) {
-        return connection.isLocked()
+    private static String executingState(ConnectionActivity connection) {
+        return connection.isWaitingForLock()
                 ? "waiting for lock"
                 : connection.isReplicating() ? "waiting for replication" : "running";
     }
 
     @Override
-    public boolean end(Caller caller, long id, boolean queryOnly) {
+    public boolean kill(Caller caller, long id, boolean queryOnly) {
         Optional<Accounts.Account> owner = await(sessions.owner(id));
         if (owner.isEmpty()) {
             return false;
         }
-        if (!rights.mayEnd(caller, owner.get())) {
+        if (!rights.mayKill(caller, owner.get())) {
             throw new ProblemException(Problem.forbidden(caller.name() + " may kill only its own sessions, and session "
                     + id + " belongs to " + owner.get().user()));
         }
-        Optional<ErrPacket> error = await(sessions.end(id, queryOnly));
+        Optional<ErrPacket> error = await(sessions.kill(id, queryOnly));
         if (error.isPresent()) {
             throw new ProblemException(
                     Problem.conflict(error.get().message() + " (" + error.get().number() + ")"));

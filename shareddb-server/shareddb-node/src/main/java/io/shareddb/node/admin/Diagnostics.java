@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param secrets the values to redact wherever they appear
  */
 public record Diagnostics(NodeLayout layout, List<String> secrets) implements DiagnosticsEndpoints.NodeFiles {
-    private static final int LOG_BYTES = 1 << 20;
+    private static final int LOG_TAIL_BYTES = 1 << 20;
     /** Matches passwords in statements and settings that log messages may quote. */
     private static final Pattern PASSWORD = Pattern.compile(
             "(?i)(identified\\s+(?:by|with\\s+\\S+\\s+(?:by|as))|password\\s*[=:(]?)\\s*(?:'[^']*'|\"[^\"]*\")");
@@ -58,8 +58,8 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
     @Override
     public Map<String, String> read() {
         Map<String, String> files = logs();
-        files.put("threads.txt", threads());
-        files.put("java.txt", java());
+        files.put("threads.txt", threadDump());
+        files.put("java.txt", jvmInfo());
         return files;
     }
 
@@ -68,16 +68,16 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
         Map<String, String> files = new LinkedHashMap<>();
         for (Path file : List.of(layout.operatorLog(), layout.engineLog())) {
             if (Files.isReadable(file)) {
-                files.put(file.getFileName().toString(), withoutSecrets(end(file)));
+                files.put(file.getFileName().toString(), redact(readTail(file)));
             }
         }
         return files;
     }
 
-    private static String end(Path file) {
+    private static String readTail(Path file) {
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
-            log.seek(Math.max(0, log.length() - LOG_BYTES));
-            byte[] bytes = new byte[(int) Math.min(LOG_BYTES, log.length() - log.getFilePointer())];
+            log.seek(Math.max(0, log.length() - LOG_TAIL_BYTES));
+            byte[] bytes = new byte[(int) Math.min(LOG_TAIL_BYTES, log.length() - log.getFilePointer())];
             log.readFully(bytes);
             return new String(bytes, StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -85,22 +85,22 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
         }
     }
 
-    String withoutSecrets(String text) {
-        String clean = text;
+    String redact(String text) {
+        String redacted = text;
         for (String secret : secrets) {
-            clean = clean.replace(secret, "***");
+            redacted = redacted.replace(secret, "***");
         }
-        return PASSWORD.matcher(clean).replaceAll("$1 '***'");
+        return PASSWORD.matcher(redacted).replaceAll("$1 '***'");
     }
 
-    private static String threads() {
+    private static String threadDump() {
         return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(true, true))
-                .map(Diagnostics::thread)
+                .map(Diagnostics::formatThread)
                 .collect(Collectors.joining("\n"));
     }
 
     /** Formats a thread with its full stack trace. {@link ThreadInfo#toString} prints only eight frames. */
-    private static String thread(ThreadInfo thread) {
+    private static String formatThread(ThreadInfo thread) {
         StringBuilder text = new StringBuilder()
                 .append('"')
                 .append(thread.getThreadName())
@@ -118,7 +118,7 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
         return text.append('\n').toString();
     }
 
-    private static String java() {
+    private static String jvmInfo() {
         Runtime runtime = Runtime.getRuntime();
         return "java " + Runtime.version() + "\nsystem " + System.getProperty("os.name") + " "
                 + System.getProperty("os.version") + " " + System.getProperty("os.arch") + "\nprocessors "

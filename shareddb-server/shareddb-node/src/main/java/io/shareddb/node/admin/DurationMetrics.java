@@ -16,10 +16,10 @@ import org.HdrHistogram.Histogram;
 
 /** Converts the node's existing latency histograms to Prometheus snapshots. Thread-safe. */
 public record DurationMetrics(TimingsSource timings, StatementStatistics statistics) {
-    private static final double MICROS = 1e6;
+    private static final double MICROS_PER_SECOND = 1e6;
     private static final double[] QUANTILES = {0.5, 0.9, 0.99};
-    private static final long FIRST_MICROS = 1 << 7; // Each following bucket doubles the upper bound.
-    private static final long LAST_MICROS = 1 << 26;
+    private static final long FIRST_BUCKET_MICROS = 1 << 7; // Each following bucket doubles the upper bound.
+    private static final long LAST_BUCKET_MICROS = 1 << 26;
 
     MetricSnapshot commitStages() {
         SummarySnapshot.Builder summary = SummarySnapshot.builder()
@@ -32,14 +32,15 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
     private static SummarySnapshot.SummaryDataPointSnapshot stage(String stage, Histogram histogram) {
         Quantiles.Builder quantiles = Quantiles.builder();
         for (double quantile : QUANTILES) {
-            quantiles.quantile(new Quantile(quantile, histogram.getValueAtPercentile(quantile * 100) / MICROS));
+            quantiles.quantile(
+                    new Quantile(quantile, histogram.getValueAtPercentile(quantile * 100) / MICROS_PER_SECOND));
         }
         long count = histogram.getTotalCount();
         return SummarySnapshot.SummaryDataPointSnapshot.builder()
                 .labels(Labels.of("stage", stage))
                 .quantiles(quantiles.build())
                 .count(count)
-                .sum(count == 0 ? 0 : histogram.getMean() * count / MICROS)
+                .sum(count == 0 ? 0 : histogram.getMean() * count / MICROS_PER_SECOND)
                 .build();
     }
 
@@ -48,11 +49,11 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
                 .name("shareddb_statement_seconds")
                 .help("Duration of client statements, from arrival to the end of the response");
         for (boolean leader : new boolean[] {true, false}) {
-            Totals totals = statistics.all(leader);
+            Totals totals = statistics.lifetimeTotals(leader);
             histogram.dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
                     .labels(executedBy(leader))
                     .classicHistogramBuckets(buckets(totals.allLatencies()))
-                    .sum(totals.micros() / MICROS)
+                    .sum(totals.micros() / MICROS_PER_SECOND)
                     .build());
         }
         return histogram.build();
@@ -65,7 +66,7 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
         for (boolean leader : new boolean[] {true, false}) {
             counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                     .labels(executedBy(leader))
-                    .value((double) statistics.all(leader).errors())
+                    .value((double) statistics.lifetimeTotals(leader).errors())
                     .build());
         }
         return counter.build();
@@ -78,17 +79,19 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
     private static ClassicHistogramBuckets buckets(long[] latencies) {
         ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
         int bucket = 0;
-        for (long end = FIRST_MICROS; end <= LAST_MICROS; end *= 2) {
+        for (long upperBoundMicros = FIRST_BUCKET_MICROS;
+                upperBoundMicros <= LAST_BUCKET_MICROS;
+                upperBoundMicros *= 2) {
             long count = 0;
-            while (bucket < latencies.length && Latencies.end(bucket) <= end) {
+            while (bucket < latencies.length && Latencies.upperBoundMicros(bucket) <= upperBoundMicros) {
                 count += latencies[bucket++];
             }
-            buckets.bucket(end / MICROS, count);
+            buckets.bucket(upperBoundMicros / MICROS_PER_SECOND, count);
         }
-        long rest = 0;
+        long overflowCount = 0;
         while (bucket < latencies.length) {
-            rest += latencies[bucket++];
+            overflowCount += latencies[bucket++];
         }
-        return buckets.bucket(Double.POSITIVE_INFINITY, rest).build();
+        return buckets.bucket(Double.POSITIVE_INFINITY, overflowCount).build();
     }
 }

@@ -23,10 +23,10 @@ public final class EndpointAccounts implements DatabaseAccounts {
      * The error codes for access denied, host not allowed, password expired (MySQL, MariaDB) and account locked (MySQL,
      * MariaDB).
      */
-    private static final Set<Integer> REFUSALS = Set.of(1045, 1130, 1820, 1862, 3118, 4151);
+    private static final Set<Integer> LOGIN_DENIED_CODES = Set.of(1045, 1130, 1820, 1862, 3118, 4151);
 
     /** Uses eventual consistency, so that the check also works while there is no leader. */
-    private static final SqlConnections.Options ANY_STATE =
+    private static final SqlConnections.Options SESSION_OPTIONS =
             new SqlConnections.Options("", false, "eventual", Duration.ofSeconds(10));
 
     private final SqlConnections connections;
@@ -48,9 +48,9 @@ public final class EndpointAccounts implements DatabaseAccounts {
     }
 
     @Override
-    public Scope check(Caller.Login login, InetAddress client) {
+    public Scope authenticate(Caller.Login login, InetAddress client) {
         Caller caller = new Caller(login.user(), Scope.NONE, client.getHostAddress(), login);
-        try (SqlSession session = connections.open(caller, ANY_STATE);
+        try (SqlSession session = connections.open(caller, SESSION_OPTIONS);
                 Statement statement = session.connection().createStatement();
                 ResultSet rows = statement.executeQuery("SHOW GRANTS")) {
             List<String> grants = new ArrayList<>();
@@ -59,12 +59,12 @@ public final class EndpointAccounts implements DatabaseAccounts {
             }
             return GrantedScope.of(grants);
         } catch (SQLException e) {
-            throw new ProblemException(problem(e));
+            throw new ProblemException(toProblem(e));
         }
     }
 
-    private static Problem problem(SQLException e) {
-        if (REFUSALS.contains(e.getErrorCode())) {
+    private static Problem toProblem(SQLException e) {
+        if (LOGIN_DENIED_CODES.contains(e.getErrorCode())) {
             return new Problem(
                     401,
                     "wrong-password",

@@ -23,11 +23,11 @@ import javax.sql.DataSource;
  * negligible. Thread-safe. Queries run on a background thread.
  */
 public final class EngineMonitor implements AutoCloseable {
-    private static final int LIMIT_SECONDS = 2;
+    private static final int QUERY_TIMEOUT_SECONDS = 2;
 
-    private final ThreadPoolExecutor thread;
-    private final EngineQuestion<Map<Long, ConnectionActivity>> connections;
-    private final EngineQuestion<Map<String, Double>> status;
+    private final ThreadPoolExecutor executor;
+    private final CachedEngineQuery<Map<Long, ConnectionActivity>> connections;
+    private final CachedEngineQuery<Map<String, Double>> status;
 
     /**
      * The engine to monitor.
@@ -42,45 +42,46 @@ public final class EngineMonitor implements AutoCloseable {
      * @param engine supplies the engine, or empty while it is not running
      */
     public EngineMonitor(Supplier<Optional<Source>> engine) {
-        thread = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+        executor = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread created = new Thread(task, "engine-monitor");
             created.setDaemon(true);
             return created;
         });
-        thread.allowCoreThreadTimeOut(true);
-        connections =
-                new EngineQuestion<>(engine, EngineMonitor::connections, Map.of(), Duration.ofMillis(500), thread);
-        status = new EngineQuestion<>(engine, EngineMonitor::status, Map.of(), Duration.ofSeconds(5), thread);
+        executor.allowCoreThreadTimeOut(true);
+        connections = new CachedEngineQuery<>(
+                engine, EngineMonitor::readConnections, Map.of(), Duration.ofMillis(500), executor);
+        status = new CachedEngineQuery<>(engine, EngineMonitor::status, Map.of(), Duration.ofSeconds(5), executor);
     }
 
     /**
      * Returns the engine's connections by connection ID. The map is empty if the engine is not running or the query
      * fails.
      */
-    public CompletableFuture<Map<Long, ConnectionActivity>> now() {
-        return connections.now();
+    public CompletableFuture<Map<Long, ConnectionActivity>> connectionActivity() {
+        return connections.get();
     }
 
     /**
-     * Returns selected values of {@code SHOW GLOBAL STATUS}, by lower-case name. Blocks for at most {@code limit}, and
+     * Returns selected values of {@code SHOW GLOBAL STATUS}, by lower-case name. Blocks for at most {@code timeout}, and
      * returns the previous values if the engine takes longer.
      */
-    Map<String, Double> status(Duration limit) {
-        return status.now()
-                .completeOnTimeout(status.last(), limit.toMillis(), TimeUnit.MILLISECONDS)
+    Map<String, Double> status(Duration timeout) {
+        return status.get()
+                .completeOnTimeout(status.lastResult(), timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
-    private static Map<Long, ConnectionActivity> connections(Source source, Connection connection) throws SQLException {
-        Map<Long, ConnectionActivity> found = new HashMap<>();
-        source.dialect().read(connection).forEach(activity -> found.put(activity.id(), activity));
-        return found;
+    private static Map<Long, ConnectionActivity> readConnections(Source source, Connection connection)
+            throws SQLException {
+        Map<Long, ConnectionActivity> activityById = new HashMap<>();
+        source.dialect().read(connection).forEach(activity -> activityById.put(activity.id(), activity));
+        return activityById;
     }
 
     private static Map<String, Double> status(Source source, Connection connection) throws SQLException {
         Map<String, Double> values = new HashMap<>();
         try (Statement statement = connection.createStatement()) {
-            statement.setQueryTimeout(LIMIT_SECONDS);
+            statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
             String names = String.join("', '", EngineStatus.names());
             try (ResultSet rows =
                     statement.executeQuery("SHOW GLOBAL STATUS WHERE Variable_name IN ('" + names + "')")) {
@@ -94,6 +95,6 @@ public final class EngineMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

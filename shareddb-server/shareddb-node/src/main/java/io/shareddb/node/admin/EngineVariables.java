@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public record EngineVariables(Supplier<Optional<DataSource>> engine) {
     private static final Logger log = LoggerFactory.getLogger(EngineVariables.class);
-    private static final int LIMIT_SECONDS = 2;
+    private static final int QUERY_TIMEOUT_SECONDS = 2;
     private static final List<String> NAMES = List.of(
             "character_set_server",
             "collation_server",
@@ -40,14 +40,14 @@ public record EngineVariables(Supplier<Optional<DataSource>> engine) {
     /** Returns the variables by name, or an empty map if the engine does not respond. */
     public Map<String, String> read() {
         Map<String, String> variables = new TreeMap<>();
-        Optional<DataSource> running = engine.get();
-        if (running.isEmpty()) {
+        Optional<DataSource> dataSource = engine.get();
+        if (dataSource.isEmpty()) {
             return variables;
         }
         String names = NAMES.stream().map(name -> "'" + name + "'").collect(Collectors.joining(","));
-        try (Connection connection = running.get().getConnection();
+        try (Connection connection = dataSource.get().getConnection();
                 Statement statement = connection.createStatement()) {
-            statement.setQueryTimeout(LIMIT_SECONDS);
+            statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
             try (ResultSet rows =
                     statement.executeQuery("SHOW GLOBAL VARIABLES WHERE variable_name IN (" + names + ")")) {
                 while (rows.next()) {

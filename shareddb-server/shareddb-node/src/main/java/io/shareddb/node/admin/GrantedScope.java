@@ -14,9 +14,9 @@ final class GrantedScope {
      * Matches a global grant. Only privilege names may precede {@code ON}, because a table or role name can imitate a
      * global grant.
      */
-    private static final Pattern GLOBAL = Pattern.compile("GRANT ([A-Z_, ]+) ON \\*\\.\\* TO .*", Pattern.DOTALL);
+    private static final Pattern GLOBAL_GRANT = Pattern.compile("GRANT ([A-Z_, ]+) ON \\*\\.\\* TO .*", Pattern.DOTALL);
 
-    private static final List<String> ADMINISTERS = List.of("ALL PRIVILEGES", "ALL", "SUPER");
+    private static final List<String> ADMIN_PRIVILEGES = List.of("ALL PRIVILEGES", "ALL", "SUPER");
 
     private GrantedScope() {}
 
@@ -27,9 +27,9 @@ final class GrantedScope {
      */
     static Scope of(List<String> grants) {
         for (String grant : grants) {
-            Matcher global = GLOBAL.matcher(grant);
+            Matcher global = GLOBAL_GRANT.matcher(grant);
             if (global.matches()
-                    && List.of(global.group(1).split(", ?", -1)).stream().anyMatch(ADMINISTERS::contains)) {
+                    && List.of(global.group(1).split(", ?", -1)).stream().anyMatch(ADMIN_PRIVILEGES::contains)) {
                 return Scope.ADMIN;
             }
         }

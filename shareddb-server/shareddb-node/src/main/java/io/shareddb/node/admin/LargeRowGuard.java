@@ -24,33 +24,33 @@ import java.util.concurrent.TimeUnit;
 final class LargeRowGuard extends InputStream {
     private static final int HEADER_BYTES = 4;
     private static final int LENGTH_BYTES = 3;
-    private static final int LARGE_BYTES = 256 << 10;
-    private static final int MAX_MEGABYTES = 12;
-    private static final int PATIENCE_SECONDS = 25;
+    private static final int LARGE_ROW_BYTES = 256 << 10;
+    private static final int MAX_ROW_MEGABYTES = 12;
+    private static final int ACQUIRE_TIMEOUT_SECONDS = 25;
 
     private final InputStream in;
-    private final Semaphore turn;
-    private boolean hasTurn;
-    private int headerRead;
-    private int payloadLeft;
+    private final Semaphore largeRowPermit;
+    private boolean holdsPermit;
+    private int headerBytesRead;
+    private int remainingPayloadBytes;
 
-    private LargeRowGuard(InputStream in, Semaphore turn) {
+    private LargeRowGuard(InputStream in, Semaphore largeRowPermit) {
         this.in = in;
-        this.turn = turn;
+        this.largeRowPermit = largeRowPermit;
     }
 
     /**
      * Installs a guard on a connection, which must not be executing a statement.
      *
-     * @param turn the semaphore shared by all sessions of a node; its permit is held from the first large row until
+     * @param largeRowPermit the semaphore shared by all sessions of a node; its permit is held from the first large row until
      *     {@link #release}
      */
-    static LargeRowGuard install(Connection connection, Semaphore turn) throws SQLException {
+    static LargeRowGuard install(Connection connection, Semaphore largeRowPermit) throws SQLException {
         NativeSession session =
                 (NativeSession) connection.unwrap(JdbcConnection.class).getSession();
         SocketConnection socket = session.getProtocol().getSocketConnection();
         try {
-            LargeRowGuard guard = new LargeRowGuard(socket.getMysqlInput(), turn);
+            LargeRowGuard guard = new LargeRowGuard(socket.getMysqlInput(), largeRowPermit);
             socket.setMysqlInput(new FullReadInputStream(guard));
             return guard;
         } catch (IOException e) {
@@ -60,63 +60,63 @@ final class LargeRowGuard extends InputStream {
 
     @Override
     public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        byte[] singleByte = new byte[1];
+        return read(singleByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(singleByte[0]);
     }
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         int count;
-        if (headerRead == HEADER_BYTES) {
-            count = in.read(bytes, offset, Math.min(length, payloadLeft));
-            payloadLeft -= Math.max(count, 0);
+        if (headerBytesRead == HEADER_BYTES) {
+            count = in.read(bytes, offset, Math.min(length, remainingPayloadBytes));
+            remainingPayloadBytes -= Math.max(count, 0);
         } else {
-            count = in.read(bytes, offset, Math.min(length, HEADER_BYTES - headerRead));
-            for (int i = 0; i < count; i++, headerRead++) {
-                if (headerRead < LENGTH_BYTES) {
-                    payloadLeft |= Byte.toUnsignedInt(bytes[offset + i]) << (Byte.SIZE * headerRead);
+            count = in.read(bytes, offset, Math.min(length, HEADER_BYTES - headerBytesRead));
+            for (int i = 0; i < count; i++, headerBytesRead++) {
+                if (headerBytesRead < LENGTH_BYTES) {
+                    remainingPayloadBytes |= Byte.toUnsignedInt(bytes[offset + i]) << (Byte.SIZE * headerBytesRead);
                 }
             }
-            admit(payloadLeft);
+            admit(remainingPayloadBytes);
         }
-        if (headerRead == HEADER_BYTES && payloadLeft == 0) {
-            headerRead = 0;
+        if (headerBytesRead == HEADER_BYTES && remainingPayloadBytes == 0) {
+            headerBytesRead = 0;
         }
         return count;
     }
 
     private void admit(int rowBytes) throws IOException {
-        if (rowBytes > MAX_MEGABYTES << 20) {
-            throw refusal(new Problem(
+        if (rowBytes > MAX_ROW_MEGABYTES << 20) {
+            throw toIoException(new Problem(
                     422,
                     "row-too-large",
                     "A row is too large for the management API",
-                    "it has more than " + MAX_MEGABYTES + " MB",
+                    "it has more than " + MAX_ROW_MEGABYTES + " MB",
                     "Select fewer columns or a part of the value, or use a MySQL client."));
         }
-        if (rowBytes <= LARGE_BYTES || hasTurn) {
+        if (rowBytes <= LARGE_ROW_BYTES || holdsPermit) {
             return;
         }
         try {
-            hasTurn = turn.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            holdsPermit = largeRowPermit.tryAcquire(ACQUIRE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");
         }
-        if (!hasTurn) {
-            throw refusal(
-                    Problem.unavailable("other requests have been reading large rows for " + PATIENCE_SECONDS + " s"));
+        if (!holdsPermit) {
+            throw toIoException(Problem.unavailable(
+                    "other requests have been reading large rows for " + ACQUIRE_TIMEOUT_SECONDS + " s"));
         }
     }
 
-    private static IOException refusal(Problem problem) {
+    private static IOException toIoException(Problem problem) {
         return new IOException(problem.title(), new ProblemException(problem));
     }
 
     /** Releases the permit, if held. Must be called once, after the session has closed and no longer holds a row. */
     void release() {
-        if (hasTurn) {
-            turn.release();
+        if (holdsPermit) {
+            largeRowPermit.release();
         }
     }
 

@@ -34,12 +34,12 @@ import java.util.function.ToLongFunction;
  * @see <a href="https://prometheus.io/docs/practices/naming/">Metric and label naming</a>
  */
 public final class NodeMetrics implements AutoCloseable {
-    private static final Duration ENGINE_LIMIT = Duration.ofMillis(300);
+    private static final Duration ENGINE_TIMEOUT = Duration.ofMillis(300);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Sources sources;
-    private final JvmGcMetrics collections = new JvmGcMetrics();
-    private volatile Figures now;
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
+    private volatile ScrapeValues latestSample;
 
     /**
      * The sources of the metric values.
@@ -58,11 +58,11 @@ public final class NodeMetrics implements AutoCloseable {
             EngineMonitor engine) {}
 
     /** The values of one scrape, shared by several metrics. */
-    private record Figures(
+    private record ScrapeValues(
             NodeStatus status,
             List<PeerStatus> peers,
             ProxyMetrics.Counters proxy,
-            Map<SessionPin.Reason, Long> ties,
+            Map<SessionPin.Reason, Long> pins,
             Map<String, Double> engine) {}
 
     /**
@@ -72,14 +72,14 @@ public final class NodeMetrics implements AutoCloseable {
      */
     public NodeMetrics(Sources sources, DurationMetrics durations) {
         this.sources = sources;
-        this.now = read(Map.of());
-        node();
-        disk();
-        proxy();
-        engine();
+        this.latestSample = takeSample(Map.of());
+        registerNodeMetrics();
+        registerDiskMetrics();
+        registerProxyMetrics();
+        registerEngineMetrics();
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
-        collections.bindTo(registry);
+        gcMetrics.bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
@@ -88,75 +88,75 @@ public final class NodeMetrics implements AutoCloseable {
         registry.getPrometheusRegistry().register(durations::errors);
     }
 
-    private Figures read(Map<String, Double> engine) {
-        return new Figures(
+    private ScrapeValues takeSample(Map<String, Double> engine) {
+        return new ScrapeValues(
                 sources.status().get(),
                 sources.peers().get(),
                 sources.proxy().counters(),
-                sources.proxy().ties(),
+                sources.proxy().pinCounts(),
                 engine);
     }
 
     /** Returns the metrics in the Prometheus text format. Blocks briefly for the engine's status. */
-    public String text() {
-        now = read(sources.engine().status(ENGINE_LIMIT));
+    public String scrape() {
+        latestSample = takeSample(sources.engine().status(ENGINE_TIMEOUT));
         return registry.scrape();
     }
 
-    private void gauge(String name, String help, String unit, ToDoubleFunction<Figures> value) {
+    private void gauge(String name, String help, String unit, ToDoubleFunction<ScrapeValues> value) {
         gauge(name, help, unit, Tags.empty(), value);
     }
 
-    private void gauge(String name, String help, String unit, Tags tags, ToDoubleFunction<Figures> value) {
-        Gauge.builder("shareddb." + name, () -> value.applyAsDouble(now))
+    private void gauge(String name, String help, String unit, Tags tags, ToDoubleFunction<ScrapeValues> value) {
+        Gauge.builder("shareddb." + name, () -> value.applyAsDouble(latestSample))
                 .description(help)
                 .baseUnit(unit.isEmpty() ? null : unit)
                 .tags(tags)
                 .register(registry);
     }
 
-    private void counter(String name, String help, String unit, Tags tags, ToDoubleFunction<Figures> value) {
-        FunctionCounter.builder("shareddb." + name, this, self -> value.applyAsDouble(self.now))
+    private void counter(String name, String help, String unit, Tags tags, ToDoubleFunction<ScrapeValues> value) {
+        FunctionCounter.builder("shareddb." + name, this, self -> value.applyAsDouble(self.latestSample))
                 .description(help)
                 .baseUnit(unit.isEmpty() ? null : unit)
                 .tags(tags)
                 .register(registry);
     }
 
-    private void status(String name, String help, String unit, ToDoubleFunction<NodeStatus> value) {
-        gauge(name, help, unit, figures -> value.applyAsDouble(figures.status()));
+    private void statusGauge(String name, String help, String unit, ToDoubleFunction<NodeStatus> value) {
+        gauge(name, help, unit, sample -> value.applyAsDouble(sample.status()));
     }
 
-    private void node() {
-        status(
+    private void registerNodeMetrics() {
+        statusGauge(
                 "committed.seq",
                 "Sequence number of the last committed transaction known to this node",
                 "",
                 NodeStatus::committedSeq);
-        status(
+        statusGauge(
                 "applied.seq",
                 "Sequence number of the last transaction applied to the engine",
                 "",
                 NodeStatus::appliedSeq);
-        status(
+        statusGauge(
                 "lag.transactions",
                 "Committed transactions that the engine has not applied yet",
                 "",
                 status -> Math.max(0, status.committedSeq() - status.appliedSeq()));
-        status(
+        statusGauge(
                 "lag",
                 "Age of the oldest transaction that the engine has not applied yet",
                 "seconds",
                 NodeStatus::lagSeconds);
-        status("epoch", "Current epoch, which increases with every leader change", "", NodeStatus::epoch);
-        status("writable", "1 if this node accepts writes, otherwise 0", "", status -> status.writable() ? 1 : 0);
-        status("readable", "1 if this node serves reads, otherwise 0", "", status -> status.readable() ? 1 : 0);
-        status(
+        statusGauge("epoch", "Current epoch, which increases with every leader change", "", NodeStatus::epoch);
+        statusGauge("writable", "1 if this node accepts writes, otherwise 0", "", status -> status.writable() ? 1 : 0);
+        statusGauge("readable", "1 if this node serves reads, otherwise 0", "", status -> status.readable() ? 1 : 0);
+        statusGauge(
                 "leader.known",
                 "1 if this node knows the leader, otherwise 0",
                 "",
                 status -> status.leader() == null ? 0 : 1);
-        status("copy.ratio", "Progress of the current reseed from 0 to 1, or 0 if none is running", "", status -> {
+        statusGauge("copy.ratio", "Progress of the current reseed from 0 to 1, or 0 if none is running", "", status -> {
             Double percent = status.copyPercent();
             return percent == null ? 0 : percent / 100;
         });
@@ -164,7 +164,7 @@ public final class NodeMetrics implements AutoCloseable {
                 "members",
                 "Nodes in the cluster, including this node",
                 "",
-                figures -> figures.peers().size() + 1.0);
+                sample -> sample.peers().size() + 1.0);
         gauge(
                 "members.reachable",
                 "Nodes that this node can reach, including itself",
@@ -181,81 +181,83 @@ public final class NodeMetrics implements AutoCloseable {
         }
     }
 
-    private void disk() {
-        disk("disk.free", "Free space on the disk of the data directory", DiskStatus::freeBytes);
-        disk("disk.size", "Size of the data directory's disk", DiskStatus::totalBytes);
-        disk("log.size", "Size of the Raft log files", DiskStatus::logBytes);
+    private void registerDiskMetrics() {
+        registerDiskMetrics("disk.free", "Free space on the disk of the data directory", DiskStatus::freeBytes);
+        registerDiskMetrics("disk.size", "Size of the data directory's disk", DiskStatus::totalBytes);
+        registerDiskMetrics("log.size", "Size of the Raft log files", DiskStatus::logBytes);
         for (DiskLevel level : DiskLevel.values()) {
             gauge(
                     "disk.level",
                     "1 for the current level of the data directory's disk, otherwise 0",
                     "",
                     Tags.of("level", level.name()),
-                    figures -> {
-                        DiskStatus disk = figures.status().disk();
+                    sample -> {
+                        DiskStatus disk = sample.status().disk();
                         return disk != null && disk.level() == level ? 1 : 0;
                     });
         }
     }
 
-    private void disk(String name, String help, ToLongFunction<DiskStatus> value) {
-        status(name, help, "bytes", status -> {
+    private void registerDiskMetrics(String name, String help, ToLongFunction<DiskStatus> value) {
+        statusGauge(name, help, "bytes", status -> {
             DiskStatus disk = status.disk();
             return disk == null ? 0 : value.applyAsLong(disk);
         });
     }
 
-    private void proxy() {
-        gauge("proxy.sessions", "Open client sessions", "", figures -> sources.sessions()
+    private void registerProxyMetrics() {
+        gauge("proxy.sessions", "Open client sessions", "", sample -> sources.sessions()
                 .get());
-        proxy("connections", "Client connections since the node started", ProxyMetrics.Counters::connections);
-        proxy(
+        registerProxyMetrics(
+                "connections", "Client connections since the node started", ProxyMetrics.Counters::connections);
+        registerProxyMetrics(
                 "refused.connections",
                 "Connections refused because of their address or a connection limit",
                 ProxyMetrics.Counters::refused);
-        proxy(
+        registerProxyMetrics(
                 "denied.logins",
                 "Logins denied because of a wrong user name or password",
                 ProxyMetrics.Counters::deniedLogins);
-        proxy("idle.cut", "Sessions closed by the idle timeout", ProxyMetrics.Counters::idleCuts);
-        proxy(
+        registerProxyMetrics("idle.cut", "Sessions closed by the idle timeout", ProxyMetrics.Counters::idleCuts);
+        registerProxyMetrics(
                 "slow.readers.cut",
                 "Sessions closed because the client did not read its results",
                 ProxyMetrics.Counters::slowReaders);
-        proxy(
+        registerProxyMetrics(
                 "engine.connections.given.back",
                 "Times that an idle session released its engine connections",
                 ProxyMetrics.Counters::rests);
-        proxy(
+        registerProxyMetrics(
                 "engine.connections.reused",
                 "Engine connections reused by another session",
                 ProxyMetrics.Counters::reused);
-        proxy(
+        registerProxyMetrics(
                 "rerouted.statements",
                 "Statements sent to the leader after this node's engine refused them",
                 ProxyMetrics.Counters::rerouted);
-        proxy(
+        registerProxyMetrics(
                 "read.waits",
                 "Reads that waited for this node's engine to catch up",
                 ProxyMetrics.Counters::ownWriteWaits);
-        proxy(
+        registerProxyMetrics(
                 "read.wait.timeouts",
                 "Reads sent to the leader because the wait for this node's engine timed out",
                 ProxyMetrics.Counters::ownWriteTimeouts);
-        proxy(
+        registerProxyMetrics(
                 "held.commits",
                 "Commits whose response was held until the Raft log committed them",
                 ProxyMetrics.Counters::heldOks);
-        proxy(
+        registerProxyMetrics(
                 "unknown.outcomes",
                 "Commits reported to the client with an unknown outcome",
                 ProxyMetrics.Counters::unknownOutcomes);
-        proxy("rollbacks", "Transactions rolled back because the leader was lost", ProxyMetrics.Counters::rollbacks);
-        proxy(
+        registerProxyMetrics(
+                "rollbacks", "Transactions rolled back because the leader was lost", ProxyMetrics.Counters::rollbacks);
+        registerProxyMetrics(
                 "leader.timeouts",
                 "Statements that timed out waiting for a leader",
                 ProxyMetrics.Counters::leaderTimeouts);
-        proxy(
+        registerProxyMetrics(
                 "retried.statements",
                 "Statements retried because the first attempt did not execute them",
                 ProxyMetrics.Counters::retried);
@@ -265,22 +267,22 @@ public final class NodeMetrics implements AutoCloseable {
                     "Sessions pinned to the leader, by the first reason",
                     "",
                     Tags.of("reason", reason.label()),
-                    figures -> figures.ties().getOrDefault(reason, 0L));
+                    figures -> figures.pins().getOrDefault(reason, 0L));
         }
     }
 
-    private void proxy(String name, String help, ToLongFunction<ProxyMetrics.Counters> value) {
-        counter("proxy." + name, help, "", Tags.empty(), figures -> value.applyAsLong(figures.proxy()));
+    private void registerProxyMetrics(String name, String help, ToLongFunction<ProxyMetrics.Counters> value) {
+        counter("proxy." + name, help, "", Tags.empty(), sample -> value.applyAsLong(sample.proxy()));
     }
 
-    private void engine() {
+    private void registerEngineMetrics() {
         gauge(
                 "engine.up",
                 "1 if this node's engine responds, otherwise 0",
                 "",
-                figures -> figures.engine().isEmpty() ? 0 : 1);
+                sample -> sample.engine().isEmpty() ? 0 : 1);
         for (EngineStatus status : EngineStatus.values()) {
-            ToDoubleFunction<Figures> value =
+            ToDoubleFunction<ScrapeValues> value =
                     figures -> figures.engine().getOrDefault(status.variable(), 0.0) * status.factor;
             if (status.counter) {
                 counter(status.metric, status.help, status.unit, Tags.empty(), value);
@@ -292,7 +294,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     @Override
     public void close() {
-        collections.close();
+        gcMetrics.close();
         registry.close();
     }
 }

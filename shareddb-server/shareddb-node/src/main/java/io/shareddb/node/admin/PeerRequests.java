@@ -16,21 +16,21 @@ import java.util.function.Supplier;
 /**
  * Forwards management API requests to other members of the cluster. Thread-safe.
  *
- * @param own this node's ID
- * @param leaders supplies the leader, or empty while it is unknown
+ * @param localId this node's ID
+ * @param currentLeader supplies the leader, or empty while it is unknown
  * @param members supplies all members including this node, or an empty list before this node has joined
  * @param client sends the requests
  */
 public record PeerRequests(
-        NodeId own, Supplier<Optional<NodeId>> leaders, Supplier<List<Member>> members, HttpPeerClient client)
+        NodeId localId, Supplier<Optional<NodeId>> currentLeader, Supplier<List<Member>> members, HttpPeerClient client)
         implements NodeRequests {
     @Override
     public Optional<NodeId> leader() {
-        return leaders.get();
+        return currentLeader.get();
     }
 
     @Override
-    public Optional<NodeId> named(String node) {
+    public Optional<NodeId> findMember(String node) {
         return members.get().stream()
                 .filter(member ->
                         member.id().value().equals(node) || member.name().equals(node))
@@ -39,10 +39,10 @@ public record PeerRequests(
     }
 
     @Override
-    public List<NodeId> others() {
+    public List<NodeId> peerIds() {
         return members.get().stream()
                 .map(Member::id)
-                .filter(id -> !id.equals(own))
+                .filter(id -> !id.equals(localId))
                 .toList();
     }
 
@@ -51,7 +51,7 @@ public record PeerRequests(
         return members.get().stream()
                 .filter(member -> member.id().equals(node))
                 .findFirst()
-                .map(member -> client.manage(member.api(), request))
+                .map(member -> client.forward(member.apiAddress(), request))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new PeerException(PeerException.Reason.UNREACHABLE, node + " is no longer a member")));
     }

@@ -35,27 +35,27 @@ import org.xnio.Options;
 public final class ProxySqlConnections implements SqlConnections, AutoCloseable {
     // The HTTP server has more threads than this, so it can still serve other requests.
     private static final int MAX_SESSIONS = 10;
-    private static final int PATIENCE_SECONDS = 5;
-    private static final int WATCH_THREADS = 2;
+    private static final int ACQUIRE_TIMEOUT_SECONDS = 5;
+    private static final int TIMER_THREADS = 2;
 
     private final InetSocketAddress endpoint;
     private final ApiLogin login;
-    private final Naming naming;
+    private final NodeNameSource nodeNames;
     private final Driver driver;
-    private final Semaphore free = new Semaphore(MAX_SESSIONS);
-    private final Semaphore largeRows = new Semaphore(1, true);
-    private final ScheduledThreadPoolExecutor watch =
-            new ScheduledThreadPoolExecutor(WATCH_THREADS, new DefaultThreadFactory("api-statements", true));
+    private final Semaphore sessionPermits = new Semaphore(MAX_SESSIONS);
+    private final Semaphore largeRowPermit = new Semaphore(1, true);
+    private final ScheduledThreadPoolExecutor timer =
+            new ScheduledThreadPoolExecutor(TIMER_THREADS, new DefaultThreadFactory("api-statements", true));
 
     /** Provides the names of this node and the leader. Thread-safe and non-blocking. */
-    public interface Naming {
+    public interface NodeNameSource {
         /** Returns this node's name. */
-        String own();
+        String localName();
 
         /** Returns the leader's name, or an empty string while the leader is unknown. */
-        String leader();
+        String leaderName();
 
-        boolean leads();
+        boolean isLeader();
     }
 
     /**
@@ -64,13 +64,13 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
      * @param endpoint the address on which the proxy listens
      * @param login the credentials with which the API logs in to the proxy
      */
-    public ProxySqlConnections(InetSocketAddress endpoint, ApiLogin login, Naming naming) {
-        InetAddress bound = endpoint.getAddress();
+    public ProxySqlConnections(InetSocketAddress endpoint, ApiLogin login, NodeNameSource nodeNames) {
+        InetAddress bindAddress = endpoint.getAddress();
         this.endpoint = new InetSocketAddress(
-                bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound, endpoint.getPort());
+                bindAddress.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bindAddress, endpoint.getPort());
         this.login = login;
-        this.naming = naming;
-        watch.setRemoveOnCancelPolicy(true);
+        this.nodeNames = nodeNames;
+        timer.setRemoveOnCancelPolicy(true);
         try {
             driver = new Driver();
         } catch (SQLException e) {
@@ -84,7 +84,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
      */
     public BulkConnection openBulk() throws IOException {
         return BulkConnection.open(
-                endpoint, new Credentials(ApiLogin.CLUSTER, login.key()), login.attributes("127.0.0.1", false));
+                endpoint, new Credentials(ApiLogin.CLUSTER_USER, login.key()), login.attributes("127.0.0.1", false));
     }
 
     @Override
@@ -107,7 +107,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
     private SqlSession open(InetSocketAddress server, Caller caller, Options options, Map<String, String> attributes)
             throws SQLException {
         try {
-            if (!free.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!sessionPermits.tryAcquire(ACQUIRE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new ProblemException(Problem.busy(
                         "the management API is already executing its maximum of " + MAX_SESSIONS + " statements"));
             }
@@ -117,14 +117,15 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         }
         try {
             Connection connection = connect(server, caller, options.database(), attributes);
-            LargeRowGuard guard = LargeRowGuard.install(connection, largeRows);
-            Callable<Connection> another = () -> connect(server, caller, "", login.attributes(caller.address(), false));
-            return new ProxySqlSession(connection, naming, options, watch, another, () -> {
+            LargeRowGuard guard = LargeRowGuard.install(connection, largeRowPermit);
+            Callable<Connection> controlConnections =
+                    () -> connect(server, caller, "", login.attributes(caller.address(), false));
+            return new ProxySqlSession(connection, nodeNames, options, timer, controlConnections, () -> {
                 guard.release();
-                free.release();
+                sessionPermits.release();
             });
         } catch (SQLException | RuntimeException e) {
-            free.release();
+            sessionPermits.release();
             throw e;
         }
     }
@@ -134,7 +135,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         String url = "jdbc:mysql://" + NetUtil.toSocketAddressString(server) + "/";
         Properties properties = new Properties();
         Caller.Login account = caller.login();
-        properties.setProperty("user", account == null ? ApiLogin.CLUSTER : account.user());
+        properties.setProperty("user", account == null ? ApiLogin.CLUSTER_USER : account.user());
         properties.setProperty("password", account == null ? login.key() : account.password());
         properties.setProperty("dbname", database);
         properties.setProperty(
@@ -171,6 +172,6 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
 
     @Override
     public void close() {
-        watch.shutdownNow();
+        timer.shutdownNow();
     }
 }

@@ -25,44 +25,44 @@ final class ProxySqlSession implements SqlSession {
     private static final long GRACE_MILLIS = 5000;
 
     private final Connection connection;
-    private final ProxySqlConnections.Naming naming;
-    private final Callable<Connection> another;
-    private final Runnable closed;
-    private final long id;
-    private final boolean writes;
-    private final Future<?> expiry;
-    private final Future<?> end;
+    private final ProxySqlConnections.NodeNameSource nodeNames;
+    private final Callable<Connection> controlConnections;
+    private final Runnable onClose;
+    private final long connectionId;
+    private final boolean writable;
+    private final Future<?> expiryTask;
+    private final Future<?> abortTask;
     private volatile boolean expired;
     private boolean open = true;
 
     /**
      * Wraps a newly opened connection and starts its timeout.
      *
-     * @param another opens a second connection with the same account, which may kill this session's statements
-     * @param closed runs once when the session closes
+     * @param controlConnections opens a second connection with the same account, which may kill this session's statements
+     * @param onClose runs once when the session closes
      */
     ProxySqlSession(
             Connection connection,
-            ProxySqlConnections.Naming naming,
+            ProxySqlConnections.NodeNameSource nodeNames,
             SqlConnections.Options options,
-            ScheduledExecutorService watch,
-            Callable<Connection> another,
-            Runnable closed)
+            ScheduledExecutorService timer,
+            Callable<Connection> controlConnections,
+            Runnable onClose)
             throws SQLException {
         this.connection = connection;
-        this.naming = naming;
-        this.another = another;
-        this.closed = closed;
-        this.writes = options.write();
-        this.id = connection.unwrap(JdbcConnection.class).getId();
-        long millis = options.limit().toMillis();
-        this.expiry = watch.schedule(this::expire, millis, TimeUnit.MILLISECONDS);
-        this.end = watch.schedule(this::abandon, millis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
+        this.nodeNames = nodeNames;
+        this.controlConnections = controlConnections;
+        this.onClose = onClose;
+        this.writable = options.write();
+        this.connectionId = connection.unwrap(JdbcConnection.class).getId();
+        long timeoutMillis = options.limit().toMillis();
+        this.expiryTask = timer.schedule(this::expire, timeoutMillis, TimeUnit.MILLISECONDS);
+        this.abortTask = timer.schedule(this::abort, timeoutMillis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
         if (!options.consistency().isEmpty()) {
             try (Statement statement = connection.createStatement()) {
                 statement.execute("SET SESSION shareddb_consistency = '" + options.consistency() + "'");
             } catch (SQLException e) {
-                stopWatch();
+                cancelTimers();
                 connection.close();
                 throw e;
             }
@@ -86,13 +86,15 @@ final class ProxySqlSession implements SqlSession {
 
     @Override
     public Origin origin() throws SQLException {
-        boolean elsewhere = ask("shareddb_last_engine").equals("leader");
-        String seq = ask(writes ? "shareddb_seq" : "shareddb_min_seq");
+        boolean ranOnLeader = readVariable("shareddb_last_engine").equals("leader");
+        String seq = readVariable(writable ? "shareddb_seq" : "shareddb_min_seq");
         return new Origin(
-                elsewhere ? naming.leader() : naming.own(), elsewhere || naming.leads() ? "leader" : "follower", seq);
+                ranOnLeader ? nodeNames.leaderName() : nodeNames.localName(),
+                ranOnLeader || nodeNames.isLeader() ? "leader" : "follower",
+                seq);
     }
 
-    private String ask(String variable) throws SQLException {
+    private String readVariable(String variable) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT @@" + variable)) {
             return rows.next() ? rows.getString(1) : "";
@@ -101,26 +103,26 @@ final class ProxySqlSession implements SqlSession {
 
     @Override
     public void cancel() {
-        try (Connection other = another.call();
-                Statement statement = other.createStatement()) {
-            statement.execute("KILL QUERY " + id);
+        try (Connection control = controlConnections.call();
+                Statement statement = control.createStatement()) {
+            statement.execute("KILL QUERY " + connectionId);
         } catch (Exception e) { // The session has already closed, or the server does not respond.
-            log.debug("statement of session {} cannot be ended: {}", id, e.toString());
+            log.debug("statement of session {} cannot be ended: {}", connectionId, e.toString());
         }
     }
 
     @Override
-    public void abandon() {
+    public void abort() {
         try {
             connection.abort(Runnable::run);
         } catch (SQLException e) {
-            log.debug("session {} cannot be hung up: {}", id, e.toString());
+            log.debug("session {} cannot be hung up: {}", connectionId, e.toString());
         }
     }
 
-    private void stopWatch() {
-        expiry.cancel(false);
-        end.cancel(false);
+    private void cancelTimers() {
+        expiryTask.cancel(false);
+        abortTask.cancel(false);
     }
 
     @Override
@@ -129,13 +131,13 @@ final class ProxySqlSession implements SqlSession {
             return;
         }
         open = false;
-        stopWatch();
+        cancelTimers();
         try {
             connection.close();
         } catch (SQLException e) {
-            log.debug("session {} was lost before it was closed: {}", id, e.toString());
+            log.debug("session {} was lost before it was closed: {}", connectionId, e.toString());
         } finally {
-            closed.run();
+            onClose.run();
         }
     }
 }

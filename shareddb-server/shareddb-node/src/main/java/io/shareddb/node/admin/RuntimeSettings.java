@@ -14,7 +14,7 @@ import io.shareddb.cluster.member.StateStore;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
-import io.shareddb.proxy.mysql.auth.Whitelist;
+import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -35,22 +35,22 @@ public final class RuntimeSettings implements SettingsService {
     private static final Logger log = LoggerFactory.getLogger(RuntimeSettings.class);
     private static final String DOCUMENT = "settings";
 
-    private final NodeConfig started;
+    private final NodeConfig startupConfig;
     private final StateStore store;
     private final List<Consumer<NodeConfig>> listeners = new ArrayList<>(); // Guarded by this.
     private ChangedSettings changed; // Guarded by this.
-    private NodeConfig now; // Guarded by this.
+    private NodeConfig current; // Guarded by this.
 
     /**
      * Loads the changes that were stored before this start.
      *
-     * @param started the configuration with which this node was started
+     * @param startupConfig the configuration with which this node was started
      */
-    public RuntimeSettings(NodeConfig started, StateStore store) {
-        this.started = started;
+    public RuntimeSettings(NodeConfig startupConfig, StateStore store) {
+        this.startupConfig = startupConfig;
         this.store = store;
         this.changed = read(store);
-        this.now = with(changed);
+        this.current = applyChanges(changed);
     }
 
     private static ChangedSettings read(StateStore store) {
@@ -59,19 +59,19 @@ public final class RuntimeSettings implements SettingsService {
             return json.isPresent()
                     ? ClusterJson.mapper().readValue(json.get(), ChangedSettings.class)
                     : ChangedSettings.NONE;
-        // The changes are not lost, because other nodes also store them.
+            // The changes are not lost, because other nodes also store them.
         } catch (StateException | JsonProcessingException e) {
             log.warn("cannot read the settings that were changed at runtime: {}", e.getMessage());
             return ChangedSettings.NONE;
         }
     }
 
-    /** Applies {@code all} to the startup configuration. Skips settings that are unknown or invalid in this version. */
-    private NodeConfig with(ChangedSettings all) {
-        NodeConfig config = started;
-        for (Map.Entry<String, String> one : all.values().entrySet()) {
+    /** Applies {@code changes} to the startup configuration. Skips settings that are unknown or invalid in this version. */
+    private NodeConfig applyChanges(ChangedSettings changes) {
+        NodeConfig config = startupConfig;
+        for (Map.Entry<String, String> entry : changes.values().entrySet()) {
             try {
-                config = config.with(Map.of(setting(one.getKey()), one.getValue()));
+                config = config.with(Map.of(requireChangeable(entry.getKey()), entry.getValue()));
             } catch (ConfigException | ProblemException e) {
                 log.warn("ignoring a cluster setting on this node: {}", e.getMessage());
             }
@@ -79,14 +79,14 @@ public final class RuntimeSettings implements SettingsService {
         return config;
     }
 
-    private static Setting setting(String name) {
+    private static Setting requireChangeable(String name) {
         Setting setting = Setting.ofVariable(name)
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
                         "no-such-setting",
                         "There is no setting " + name,
                         "Run 'shareddb setting list' or GET /v1/settings to list all settings.")));
-        if (!setting.changeable()) {
+        if (!setting.isChangeable()) {
             throw new ProblemException(new Problem(
                     409,
                     "needs-restart",
@@ -103,8 +103,8 @@ public final class RuntimeSettings implements SettingsService {
     }
 
     /** Returns the current configuration. */
-    public synchronized NodeConfig now() {
-        return now;
+    public synchronized NodeConfig current() {
+        return current;
     }
 
     /**
@@ -113,12 +113,12 @@ public final class RuntimeSettings implements SettingsService {
      */
     public synchronized void onChange(Consumer<NodeConfig> listener) {
         listeners.add(listener);
-        listener.accept(now);
+        listener.accept(current);
     }
 
     @Override
     public List<SettingGroup> groups() {
-        return SettingList.of(now());
+        return SettingList.of(current());
     }
 
     @Override
@@ -127,28 +127,28 @@ public final class RuntimeSettings implements SettingsService {
     }
 
     @Override
-    public synchronized ChangedSettings changedBy(Map<String, Optional<String>> values, long epoch) {
-        Map<String, String> all = new HashMap<>(changed.values());
-        Map<Setting, String> given = new EnumMap<>(Setting.class);
+    public synchronized ChangedSettings prepareChange(Map<String, Optional<String>> values, long epoch) {
+        Map<String, String> changes = new HashMap<>(changed.values());
+        Map<Setting, String> newValues = new EnumMap<>(Setting.class);
         values.forEach((name, value) -> {
-            Setting setting = setting(name);
-            all.remove(setting.name());
+            Setting setting = requireChangeable(name);
+            changes.remove(setting.name());
             value.ifPresent(text -> {
-                all.put(setting.name(), text.strip());
-                given.put(setting, text.strip());
+                changes.put(setting.name(), text.strip());
+                newValues.put(setting, text.strip());
             });
         });
         try {
-            started.with(given);
+            startupConfig.with(newValues);
         } catch (ConfigException e) {
             throw new ProblemException(Problem.badRequest(String.join("; ", e.problems())));
         }
-        return new ChangedSettings(Math.max(epoch, changed.epoch()), changed.number() + 1, all);
+        return new ChangedSettings(Math.max(epoch, changed.epoch()), changed.number() + 1, changes);
     }
 
     @Override
-    public synchronized void take(ChangedSettings newer) {
-        if (!newer.newerThan(changed)) {
+    public synchronized void applyIfNewer(ChangedSettings newer) {
+        if (!newer.isNewerThan(changed)) {
             return;
         }
         try {
@@ -157,36 +157,36 @@ public final class RuntimeSettings implements SettingsService {
             throw new IllegalStateException("cannot write settings as JSON", e);
         }
         changed = newer;
-        now = with(newer);
+        current = applyChanges(newer);
         log.info("settings changed: {}", newer.values());
-        listeners.forEach(listener -> listener.accept(now));
+        listeners.forEach(listener -> listener.accept(current));
     }
 
     @Override
     public ClientAccess access() {
-        NodeConfig config = now();
+        NodeConfig config = current();
         String port = String.join(", ", ports());
         List<ClientAccess.Rule> rules = new ArrayList<>();
-        for (String address : config.access().whitelist()) {
+        for (String address : config.access().allowedClients()) {
             rules.add(new ClientAccess.Rule(address, port, address.startsWith("127.") ? "This machine" : ""));
         }
         config.access()
                 .flux()
                 .ifPresent(application -> rules.add(new ClientAccess.Rule(
                         application.name(), port, "Machines on which this FluxOS application runs")));
-        return new ClientAccess(rules, KnownCertificates.of(config));
+        return new ClientAccess(rules, CertificateInventory.of(config));
     }
 
     @Override
     public List<String> ports() {
-        NodeConfig config = now();
+        NodeConfig config = current();
         return List.of(
-                String.valueOf(config.ports().mysql()),
-                String.valueOf(config.ports().ui()));
+                String.valueOf(config.ports().client()),
+                String.valueOf(config.ports().admin()));
     }
 
     @Override
-    public Optional<String> rule(String text) {
+    public Optional<String> findRule(String text) {
         byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
         if (bytes == null) {
             throw new ProblemException(new Problem(
@@ -197,8 +197,8 @@ public final class RuntimeSettings implements SettingsService {
         }
         try {
             InetAddress address = InetAddress.getByAddress(bytes);
-            return now().access().whitelist().stream()
-                    .filter(rule -> Whitelist.parse(rule).allows(address))
+            return current().access().allowedClients().stream()
+                    .filter(rule -> AddressAllowList.parse(rule).allows(address))
                     .findFirst();
         } catch (UnknownHostException e) {
             throw new IllegalStateException("address of " + bytes.length + " bytes", e);

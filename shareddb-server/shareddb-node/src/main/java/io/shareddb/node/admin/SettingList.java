@@ -16,19 +16,19 @@ final class SettingList {
                         group.title(),
                         Stream.of(Setting.values())
                                 .filter(setting -> setting.group() == group)
-                                .map(setting -> one(config, setting))
+                                .map(setting -> describe(config, setting))
                                 .toList()))
                 .toList();
     }
 
-    private static SettingGroup.One one(NodeConfig config, Setting setting) {
-        return new SettingGroup.One(
+    private static SettingGroup.SettingView describe(NodeConfig config, Setting setting) {
+        return new SettingGroup.SettingView(
                 setting.name(),
-                setting.secret() ? null : config.settings().text(setting),
+                setting.isSecret() ? null : config.settings().text(setting),
                 setting.defaultText(),
                 config.settings().source(setting),
-                setting.meaning(),
-                !setting.changeable(),
+                setting.description(),
+                !setting.isChangeable(),
                 setting.choices().isEmpty() ? null : setting.choices(),
                 null);
     }

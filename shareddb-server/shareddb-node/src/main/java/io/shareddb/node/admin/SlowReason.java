@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
  * @param millis the part of the statement's duration that the reason explains
  */
 record SlowReason(@Nullable String text, double millis) {
-    private static final double MUCH = 0.3; // This is a fraction of the statement's duration.
+    private static final double SIGNIFICANT_FRACTION = 0.3; // This is a fraction of the statement's duration.
     private static final long MANY_ROWS = 1_000;
 
     static SlowReason of(SlowStatement slow) {
         Waits waits = slow.waits();
-        double enough = slow.execution().micros() * MUCH;
-        if (waits.lock() > enough && waits.lock() >= waits.majority()) {
+        double thresholdMicros = slow.execution().micros() * SIGNIFICANT_FRACTION;
+        if (waits.lock() > thresholdMicros && waits.lock() >= waits.majority()) {
             String holder = waits.blocker() == null ? "" : " held by " + waits.blocker();
             return of("Waited %s for a lock" + holder.replace("%", "%%"), waits.lock());
         }
-        if (waits.majority() > enough) {
+        if (waits.majority() > thresholdMicros) {
             return of("Waited %s for a quorum to store the commit", waits.majority());
         }
-        if (waits.node() > enough) {
-            String what = slow.execution().leader()
+        if (waits.node() > thresholdMicros) {
+            String format = slow.execution().leader()
                     ? "Waited %s for a connection to the leader"
                     : "Waited %s for this node to catch up";
-            return of(what, waits.node());
+            return of(format, waits.node());
         }
         if (slow.execution().fullScan() && (waits.rowsRead() == null || waits.rowsRead() >= MANY_ROWS)) {
             return new SlowReason(

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param engineAccounts whether every account of the engine may log in, instead of only {@code user}
  * @param initialDatabase the database that the first leader creates
  * @param initialScripts a directory of SQL files that the first leader runs
- * @param whitelist the addresses and networks from which clients may connect
+ * @param allowedClients the addresses and networks from which clients may connect
  * @param flux the Flux application whose instances may also connect
  * @param leaderOnly whether only the leader accepts clients
  * @param consistency the consistency level of reads on followers, unless the session or statement overrides it
@@ -31,7 +31,7 @@ public record AccessConfig(
         boolean engineAccounts,
         Optional<String> initialDatabase,
         Optional<Path> initialScripts,
-        List<String> whitelist,
+        List<String> allowedClients,
         Optional<FluxApplication> flux,
         boolean leaderOnly,
         Consistency consistency,
@@ -42,20 +42,20 @@ public record AccessConfig(
         boolean metricsLogin,
         boolean historyStatements) {
     public AccessConfig {
-        whitelist = List.copyOf(whitelist);
+        allowedClients = List.copyOf(allowedClients);
     }
 
-    AccessConfig with(List<String> otherWhitelist, Consistency otherConsistency) {
+    AccessConfig with(List<String> newAllowedClients, Consistency newConsistency) {
         return new AccessConfig(
                 user,
                 password,
                 engineAccounts,
                 initialDatabase,
                 initialScripts,
-                otherWhitelist,
+                newAllowedClients,
                 flux,
                 leaderOnly,
-                otherConsistency,
+                newConsistency,
                 staleReads,
                 leaderWait,
                 tls,

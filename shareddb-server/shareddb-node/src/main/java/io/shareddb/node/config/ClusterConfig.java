@@ -33,8 +33,8 @@ public record ClusterConfig(
         peers = List.copyOf(peers);
     }
 
-    /** Returns whether these settings imply no node other than the one at {@code own}. */
-    boolean alone(PeerAddress own) {
-        return size == 1 && !discovery.given() && peers.stream().allMatch(own::equals);
+    /** Returns whether these settings imply no node other than the one at {@code localAddress}. */
+    boolean isSingleNode(PeerAddress localAddress) {
+        return size == 1 && !discovery.isEnabled() && peers.stream().allMatch(localAddress::equals);
     }
 }

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
  *
  * @param dns a DNS name with one address record per node, and the nodes' cluster port
  * @param flux a Flux application whose instances are the nodes
- * @param waits whether this node waits until a member of the cluster contacts it
+ * @param passive whether this node waits until a member of the cluster contacts it
  */
-public record DiscoveryConfig(Optional<PeerAddress> dns, Optional<Flux> flux, boolean waits) {
+public record DiscoveryConfig(Optional<PeerAddress> dns, Optional<Flux> flux, boolean passive) {
     private static final String WAIT = "wait";
     private static final Pattern DNS = Pattern.compile("dns:[A-Za-z0-9._-]{1,253}(:[1-9]\\d{0,4})?");
     private static final Pattern FLUX = Pattern.compile("flux:[A-Za-z0-9][A-Za-z0-9._-]{0,62}(:[1-9]\\d{0,4})?");
@@ -24,44 +24,44 @@ public record DiscoveryConfig(Optional<PeerAddress> dns, Optional<Flux> flux, bo
     public record Flux(FluxApplication application, int port) {}
 
     /** Returns whether a discovery method other than {@code PEERS} is configured. */
-    boolean given() {
-        return dns.isPresent() || flux.isPresent() || waits;
+    boolean isEnabled() {
+        return dns.isPresent() || flux.isPresent() || passive;
     }
 
     static DiscoveryConfig read(SettingReader reader) {
         int port = reader.advertisedClusterPort();
-        boolean named = reader.given(Setting.DISCOVERY);
-        Setting setting = named ? Setting.DISCOVERY : Setting.DB_APPNAME;
-        if (named && reader.given(Setting.DB_APPNAME)) {
-            reader.problem(Setting.DB_APPNAME, "no value, because DISCOVERY is set");
+        boolean hasDiscoverySetting = reader.isSet(Setting.DISCOVERY);
+        Setting setting = hasDiscoverySetting ? Setting.DISCOVERY : Setting.DB_APPNAME;
+        if (hasDiscoverySetting && reader.isSet(Setting.DB_APPNAME)) {
+            reader.addProblem(Setting.DB_APPNAME, "no value, because DISCOVERY is set");
         }
-        if (!named && !reader.given(Setting.DB_APPNAME)) {
+        if (!hasDiscoverySetting && !reader.isSet(Setting.DB_APPNAME)) {
             return new DiscoveryConfig(Optional.empty(), Optional.empty(), false);
         }
-        String form = named ? reader.text(Setting.DISCOVERY) : "flux:" + reader.text(Setting.DB_APPNAME);
-        if (form.equals(WAIT)) {
+        String spec = hasDiscoverySetting ? reader.text(Setting.DISCOVERY) : "flux:" + reader.text(Setting.DB_APPNAME);
+        if (spec.equals(WAIT)) {
             return new DiscoveryConfig(Optional.empty(), Optional.empty(), true);
         }
-        boolean dns = DNS.matcher(form).matches();
-        if (!dns && !FLUX.matcher(form).matches()) {
-            reader.problem(
+        boolean dns = DNS.matcher(spec).matches();
+        if (!dns && !FLUX.matcher(spec).matches()) {
+            reader.addProblem(
                     setting,
-                    named
+                    hasDiscoverySetting
                             ? "dns:NAME, dns:NAME:PORT, flux:APPLICATION, flux:APPLICATION:PORT or wait"
                             : "1 to 63 letters, digits, '.', '_' and '-'");
             return new DiscoveryConfig(Optional.empty(), Optional.empty(), false);
         }
         try {
-            PeerAddress place = PeerAddress.parse(form.substring(form.indexOf(':') + 1), port);
+            PeerAddress address = PeerAddress.parse(spec.substring(spec.indexOf(':') + 1), port);
             return dns
-                    ? new DiscoveryConfig(Optional.of(place), Optional.empty(), false)
+                    ? new DiscoveryConfig(Optional.of(address), Optional.empty(), false)
                     : new DiscoveryConfig(
                             Optional.empty(),
-                            FluxApplication.of(reader, place.host())
-                                    .map(application -> new Flux(application, place.port())),
+                            FluxApplication.of(reader, address.host())
+                                    .map(application -> new Flux(application, address.port())),
                             false);
         } catch (IllegalArgumentException e) {
-            reader.problem(setting, String.valueOf(e.getMessage()));
+            reader.addProblem(setting, String.valueOf(e.getMessage()));
             return new DiscoveryConfig(Optional.empty(), Optional.empty(), false);
         }
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param cache the directory into which the packaged engine is unpacked; shared between nodes
  */
 public record EngineConfig(
-        Optional<Place> external,
+        Optional<ExternalAddress> external,
         Optional<String> relayHost,
         Optional<Path> binary,
         Optional<Path> jar,
@@ -36,5 +36,5 @@ public record EngineConfig(
      * @param host a host name or IP address
      * @param port the port, 1 to 65535
      */
-    public record Place(String host, int port) {}
+    public record ExternalAddress(String host, int port) {}
 }

@@ -9,19 +9,19 @@ import java.time.Duration;
  * @param maxConnectionsPerAddress the maximum number of concurrent clients from one address, or 0 for no limit
  * @param maxUnauthenticated the maximum number of connections that have not logged in yet
  * @param maxPacketMegabytes the maximum size of a command
- * @param handshake the time allowed from connecting to completing the login
- * @param idle the time between commands after which a client is disconnected
- * @param interactiveIdle the idle timeout for clients that declare themselves interactive
- * @param slowReader the time after which a client that does not read its response is disconnected
- * @param engineIdle the time between commands after which a session releases its backend connection
+ * @param handshakeTimeout the time allowed from connecting to completing the login
+ * @param idleTimeout the time between commands after which a client is disconnected
+ * @param interactiveTimeout the idle timeout for clients that declare themselves interactive
+ * @param slowReaderTimeout the time after which a client that does not read its response is disconnected
+ * @param engineIdleTimeout the time between commands after which a session releases its backend connection
  */
 public record LimitsConfig(
         int maxConnections,
         int maxConnectionsPerAddress,
         int maxUnauthenticated,
         int maxPacketMegabytes,
-        Duration handshake,
-        Duration idle,
-        Duration interactiveIdle,
-        Duration slowReader,
-        Duration engineIdle) {}
+        Duration handshakeTimeout,
+        Duration idleTimeout,
+        Duration interactiveTimeout,
+        Duration slowReaderTimeout,
+        Duration engineIdleTimeout) {}

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param json whether to write each message as one JSON object
  */
 public record LoggingConfig(Optional<Path> file, String level, boolean json) {
-    LoggingConfig with(String otherLevel) {
-        return new LoggingConfig(file, otherLevel, json);
+    LoggingConfig withLevel(String newLevel) {
+        return new LoggingConfig(file, newLevel, json);
     }
 }

@@ -16,43 +16,45 @@ final class Misspelling {
      * Returns the setting whose name differs from {@code variable} by one edit, by two swapped letters, or only in case
      * and separators.
      */
-    static Optional<Setting> of(String variable) {
+    static Optional<Setting> findIntendedSetting(String variable) {
         String name = variable.startsWith(Setting.PREFIX) ? variable.substring(Setting.PREFIX.length()) : variable;
         return Arrays.stream(Setting.values())
-                .filter(setting -> similar(name, setting.name())
+                .filter(setting -> isSimilar(name, setting.name())
                         || setting.aliases().stream()
-                                .anyMatch(alias -> alias.length() > MIN_ALIAS_LENGTH && similar(name, alias)))
+                                .anyMatch(alias -> alias.length() > MIN_ALIAS_LENGTH && isSimilar(name, alias)))
                 .findFirst();
     }
 
-    private static boolean similar(String name, String known) {
-        if (bare(name).equals(bare(known))) {
+    private static boolean isSimilar(String name, String settingName) {
+        if (normalize(name).equals(normalize(settingName))) {
             return true;
         }
-        return name.length() >= MIN_LENGTH && known.length() >= MIN_LENGTH && oneEdit(name, known);
+        return name.length() >= MIN_LENGTH && settingName.length() >= MIN_LENGTH && isWithinOneEdit(name, settingName);
     }
 
-    private static String bare(String name) {
+    private static String normalize(String name) {
         return name.replace("_", "").replace("-", "").replace(".", "").toUpperCase(Locale.ROOT);
     }
 
-    private static boolean oneEdit(String a, String b) {
-        int from = 0;
-        while (from < a.length() && from < b.length() && a.charAt(from) == b.charAt(from)) {
-            from++;
+    private static boolean isWithinOneEdit(String a, String b) {
+        int prefixLength = 0;
+        while (prefixLength < a.length()
+                && prefixLength < b.length()
+                && a.charAt(prefixLength) == b.charAt(prefixLength)) {
+            prefixLength++;
         }
         int endA = a.length();
         int endB = b.length();
-        while (endA > from && endB > from && a.charAt(endA - 1) == b.charAt(endB - 1)) {
+        while (endA > prefixLength && endB > prefixLength && a.charAt(endA - 1) == b.charAt(endB - 1)) {
             endA--;
             endB--;
         }
-        int restA = endA - from;
-        int restB = endB - from;
-        boolean swapped = restA == 2
-                && restB == 2
-                && a.charAt(from) == b.charAt(from + 1)
-                && a.charAt(from + 1) == b.charAt(from);
-        return swapped || (restA <= 1 && restB <= 1);
+        int differingA = endA - prefixLength;
+        int differingB = endB - prefixLength;
+        boolean swapped = differingA == 2
+                && differingB == 2
+                && a.charAt(prefixLength) == b.charAt(prefixLength + 1)
+                && a.charAt(prefixLength + 1) == b.charAt(prefixLength);
+        return swapped || (differingA <= 1 && differingB <= 1);
     }
 }

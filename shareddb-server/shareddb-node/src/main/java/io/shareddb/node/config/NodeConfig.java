@@ -51,7 +51,7 @@ public record NodeConfig(
 
     /** Returns a copy that unpacks the engine from {@code jar}. */
     public NodeConfig withEngineJar(Optional<Path> jar) {
-        EngineConfig other = new EngineConfig(
+        EngineConfig newEngine = new EngineConfig(
                 engine.external(),
                 engine.relayHost(),
                 engine.binary(),
@@ -68,7 +68,7 @@ public record NodeConfig(
                 trust,
                 access,
                 limits,
-                other,
+                newEngine,
                 storage,
                 backups,
                 check,
@@ -77,11 +77,11 @@ public record NodeConfig(
     }
 
     /**
-     * Returns a copy with new values for settings that {@linkplain Setting#changeable() can be changed} at runtime.
+     * Returns a copy with new values for settings that {@linkplain Setting#isChangeable() can be changed} at runtime.
      *
      * @throws ConfigException if any new value is invalid; the message lists all problems
      */
     public NodeConfig with(Map<Setting, String> changed) {
-        return NodeConfigReader.change(this, settings.with(changed), changed.keySet());
+        return NodeConfigReader.applyChanges(this, settings.with(changed), changed.keySet());
     }
 }

@@ -34,7 +34,7 @@ final class NodeConfigReader {
     static NodeConfig read(SettingReader reader) {
         Secret password = password(reader);
         Ports ports = ports(reader);
-        CheckSchedule check = CheckConfig.read(reader);
+        CheckSchedule check = CheckConfigReader.read(reader);
         ClusterConfig cluster = cluster(reader);
         Path directory = reader.path(Setting.DATA_DIR);
         NodeConfig config = new NodeConfig(
@@ -42,16 +42,16 @@ final class NodeConfigReader {
                 directory,
                 ports,
                 cluster,
-                TrustReader.read(reader, cluster, ports, directory),
+                TrustConfigReader.read(reader, cluster, ports, directory),
                 access(reader, password),
                 limits(reader),
                 engine(reader),
-                StorageConfig.read(reader, directory),
-                BackupConfig.read(reader, directory),
+                StorageConfigReader.read(reader, directory),
+                BackupConfigReader.read(reader, directory),
                 check,
                 logging(reader),
                 reader.sources());
-        reader.check();
+        reader.throwIfInvalid();
         return config;
     }
 
@@ -59,26 +59,26 @@ final class NodeConfigReader {
      * Re-reads the settings that can be changed at runtime. All other settings keep their values, even if the files
      * that they name have changed.
      */
-    static NodeConfig change(NodeConfig config, SettingSources sources, Set<Setting> changed) {
+    static NodeConfig applyChanges(NodeConfig config, SettingSources sources, Set<Setting> changed) {
         SettingReader reader = new SettingReader(sources);
-        CheckSchedule check = CheckConfig.read(reader);
+        CheckSchedule check = CheckConfigReader.read(reader);
         AccessConfig access = access(reader, config.access().password());
-        NodeConfig other = new NodeConfig(
+        NodeConfig updated = new NodeConfig(
                 config.nodeName(),
                 config.dataDirectory(),
                 config.ports(),
                 config.cluster(),
                 config.trust(),
-                config.access().with(access.whitelist(), access.consistency()),
+                config.access().with(access.allowedClients(), access.consistency()),
                 limits(reader),
                 config.engine(),
                 config.storage(),
-                BackupConfig.read(reader, config.dataDirectory()),
+                BackupConfigReader.read(reader, config.dataDirectory()),
                 check,
-                config.logging().with(logging(reader).level()),
+                config.logging().withLevel(logging(reader).level()),
                 sources);
-        reader.check(changed);
-        return other;
+        reader.throwIfInvalid(changed);
+        return updated;
     }
 
     private static LoggingConfig logging(SettingReader reader) {
@@ -91,41 +91,49 @@ final class NodeConfigReader {
     private static Secret password(SettingReader reader) {
         String password = reader.textOrFile(Setting.DB_INIT_PASS);
         if (password.isEmpty() || password.length() > 128 || password.chars().anyMatch(c -> c < ' ')) {
-            reader.problem(Setting.DB_INIT_PASS, "1 to 128 characters, the same on every node");
+            reader.addProblem(Setting.DB_INIT_PASS, "1 to 128 characters, the same on every node");
         }
         return new Secret(password);
     }
 
     private static String nodeName(SettingReader reader) {
-        if (reader.given(Setting.NODE_NAME)) {
+        if (reader.isSet(Setting.NODE_NAME)) {
             return reader.text(Setting.NODE_NAME, NAME, "1 to 63 letters, digits, '.', '_' and '-'");
         }
         return hostName();
     }
 
     private static Ports ports(SettingReader reader) {
-        int mysql = reader.port(Setting.CLIENT_PORT);
-        int api = reader.port(Setting.CLUSTER_PORT);
-        int ui = reader.port(Setting.ADMIN_PORT);
+        int clientPort = reader.port(Setting.CLIENT_PORT);
+        int clusterPort = reader.port(Setting.CLUSTER_PORT);
+        int adminPort = reader.port(Setting.ADMIN_PORT);
 
         List<Setting> names = List.of(Setting.CLIENT_PORT, Setting.CLUSTER_PORT, Setting.ADMIN_PORT);
-        List<Integer> values = List.of(mysql, api, ui);
+        List<Integer> values = List.of(clientPort, clusterPort, adminPort);
         for (int i = 0; i < values.size(); i++) {
-            int first = values.indexOf(values.get(i));
-            if (first < i) {
-                reader.problem(names.get(i), "a port that differs from " + names.get(first));
+            int firstIndex = values.indexOf(values.get(i));
+            if (firstIndex < i) {
+                reader.addProblem(names.get(i), "a port that differs from " + names.get(firstIndex));
             }
         }
-        String bind = reader.text(Setting.BIND_ADDRESS, HOST, "an address of this machine");
-        String advertise = reader.text(Setting.ADVERTISE_HOST, HOST, "a name or address");
-        if (advertise.isEmpty()) {
-            advertise = reader.text(Setting.FLUX_NODE_HOST_IP, HOST, "the machine's address, which FluxOS sets");
+        String bindAddress = reader.text(Setting.BIND_ADDRESS, HOST, "an address of this machine");
+        String advertiseHost = reader.text(Setting.ADVERTISE_HOST, HOST, "a name or address");
+        if (advertiseHost.isEmpty()) {
+            advertiseHost = reader.text(Setting.FLUX_NODE_HOST_IP, HOST, "the machine's address, which FluxOS sets");
         }
-        if (advertise.isEmpty()) {
-            advertise = bind.equals("0.0.0.0") || bind.equals("::") ? ownAddress() : bind;
+        if (advertiseHost.isEmpty()) {
+            advertiseHost = bindAddress.equals("0.0.0.0") || bindAddress.equals("::") ? localAddress() : bindAddress;
         }
-        int advertised = reader.optionalPort(Setting.ADVERTISE_CLIENT_PORT).orElse(mysql);
-        return new Ports(bind, advertise, mysql, advertised, api, reader.advertisedClusterPort(), ui);
+        int advertisedClientPort =
+                reader.optionalPort(Setting.ADVERTISE_CLIENT_PORT).orElse(clientPort);
+        return new Ports(
+                bindAddress,
+                advertiseHost,
+                clientPort,
+                advertisedClientPort,
+                clusterPort,
+                reader.advertisedClusterPort(),
+                adminPort);
     }
 
     private static ClusterConfig cluster(SettingReader reader) {
@@ -133,15 +141,17 @@ final class NodeConfigReader {
         int defaultPort = reader.advertisedClusterPort();
         List<PeerAddress> peers = reader.list(Setting.PEERS, text -> PeerAddress.parse(text, defaultPort));
         DiscoveryConfig discovery = DiscoveryConfig.read(reader);
-        boolean alone = peers.isEmpty() && !discovery.given();
-        int size = reader.given(Setting.CLUSTER_SIZE) ? reader.number(Setting.CLUSTER_SIZE, 1, 9) : alone ? 1 : 3;
+        boolean singleNode = peers.isEmpty() && !discovery.isEnabled();
+        int size = reader.isSet(Setting.CLUSTER_SIZE) ? reader.number(Setting.CLUSTER_SIZE, 1, 9) : singleNode ? 1 : 3;
         for (Setting source : List.of(Setting.PEERS, Setting.DISCOVERY, Setting.DB_APPNAME)) {
-            if (alone && !reader.given(Setting.CLUSTER_SIZE) && reader.sources().isBlank(source)) {
-                reader.problem(source, "a value, or CLUSTER_SIZE=1 if this node should start a cluster of its own");
+            if (singleNode
+                    && !reader.isSet(Setting.CLUSTER_SIZE)
+                    && reader.sources().isBlank(source)) {
+                reader.addProblem(source, "a value, or CLUSTER_SIZE=1 if this node should start a cluster of its own");
             }
         }
-        if (alone && size > 1) {
-            reader.problem(Setting.PEERS, "the other nodes, or DISCOVERY, because CLUSTER_SIZE is " + size);
+        if (singleNode && size > 1) {
+            reader.addProblem(Setting.PEERS, "the other nodes, or DISCOVERY, because CLUSTER_SIZE is " + size);
         }
         return new ClusterConfig(
                 name,
@@ -158,14 +168,14 @@ final class NodeConfigReader {
                         ? Optional.empty()
                         : Optional.of(
                                 reader.duration(Setting.REPLACE_AFTER, Duration.ofSeconds(10), Duration.ofDays(7))),
-                reader.given(Setting.ADOPT) ? reader.text(Setting.ADOPT, NAME, "the name of a node") : "",
+                reader.isSet(Setting.ADOPT) ? reader.text(Setting.ADOPT, NAME, "the name of a node") : "",
                 reader.choice(Setting.LEADER_SYNC).equals("engine"));
     }
 
     private static AccessConfig access(SettingReader reader, Secret password) {
         String database = reader.text(Setting.INIT_DB_NAME, DATABASE, "1 to 64 characters without `, /, \\ and .");
-        if (reader.flag(Setting.SECRETS_BY_ADDRESS) && !reader.given(Setting.ALLOWED_CLIENTS)) {
-            reader.problem(
+        if (reader.flag(Setting.SECRETS_BY_ADDRESS) && !reader.isSet(Setting.ALLOWED_CLIENTS)) {
+            reader.addProblem(
                     Setting.SECRETS_BY_ADDRESS,
                     "false, unless ALLOWED_CLIENTS lists the addresses that may read secrets");
         }
@@ -174,8 +184,8 @@ final class NodeConfigReader {
                 password,
                 reader.choice(Setting.DB_ACCOUNTS).equals("all"),
                 database.isEmpty() ? Optional.empty() : Optional.of(database),
-                readable(reader, Setting.INIT_SQL_DIR),
-                reader.list(Setting.ALLOWED_CLIENTS, AddressRule::check),
+                readablePath(reader, Setting.INIT_SQL_DIR),
+                reader.list(Setting.ALLOWED_CLIENTS, AddressRule::validate),
                 clientApplication(reader),
                 reader.flag(Setting.LOGIN_ON_LEADER_ONLY),
                 Consistency.of(reader.choice(Setting.READ_CONSISTENCY)).orElse(Consistency.NODE),
@@ -189,10 +199,10 @@ final class NodeConfigReader {
 
     private static TlsConfig tls(SettingReader reader) {
         String mode = reader.choice(Setting.CLIENT_TLS);
-        Optional<Path> certificate = readable(reader, Setting.CLIENT_TLS_CERT);
-        Optional<Path> key = readable(reader, Setting.CLIENT_TLS_KEY);
+        Optional<Path> certificate = readablePath(reader, Setting.CLIENT_TLS_CERT);
+        Optional<Path> key = readablePath(reader, Setting.CLIENT_TLS_KEY);
         if (certificate.isPresent() != key.isPresent()) {
-            reader.problem(
+            reader.addProblem(
                     certificate.isPresent() ? Setting.CLIENT_TLS_KEY : Setting.CLIENT_TLS_CERT,
                     "a readable file: CLIENT_TLS_CERT and CLIENT_TLS_KEY must be set together");
         }
@@ -203,19 +213,19 @@ final class NodeConfigReader {
                     default -> TlsConfig.Mode.PREFER;
                 },
                 reader.choice(Setting.ADMIN_TLS).equals("require"),
-                certificate.flatMap(file -> key.map(its -> new TlsConfig.Files(file, its))));
+                certificate.flatMap(file -> key.map(keyFile -> new TlsConfig.Files(file, keyFile))));
     }
 
-    private static Optional<Path> readable(SettingReader reader, Setting setting) {
+    private static Optional<Path> readablePath(SettingReader reader, Setting setting) {
         Optional<Path> file = reader.optionalPath(setting);
         if (file.isPresent() && !Files.isReadable(file.get())) {
-            reader.problem(setting, "a path that the user " + System.getProperty("user.name") + " can read");
+            reader.addProblem(setting, "a path that the user " + System.getProperty("user.name") + " can read");
         }
         return file;
     }
 
     private static Optional<FluxApplication> clientApplication(SettingReader reader) {
-        return reader.given(Setting.CLIENT_APPNAME)
+        return reader.isSet(Setting.CLIENT_APPNAME)
                 ? FluxApplication.of(
                         reader, reader.text(Setting.CLIENT_APPNAME, NAME, "1 to 63 letters, digits, '.', '_' and '-'"))
                 : Optional.empty();
@@ -237,19 +247,21 @@ final class NodeConfigReader {
     private static EngineConfig engine(SettingReader reader) {
         Optional<Path> binary = reader.optionalPath(Setting.ENGINE_BINARY);
         if (binary.isPresent() && !Files.isExecutable(binary.get())) {
-            reader.problem(Setting.ENGINE_BINARY, "an executable program");
+            reader.addProblem(Setting.ENGINE_BINARY, "an executable program");
         }
-        Optional<Path> jar = readable(reader, Setting.ENGINE_JAR);
+        Optional<Path> jar = readablePath(reader, Setting.ENGINE_JAR);
         String host = reader.text(Setting.ENGINE_HOST, HOST, "a name or address");
         Optional<Integer> port = reader.optionalPort(Setting.ENGINE_PORT);
         String relayHost = reader.text(Setting.RELAY_HOST, HOST, "a name or address");
         for (Setting managed : List.of(Setting.ENGINE_OPTIONS, Setting.ENGINE_MEMORY)) {
-            if (!host.isEmpty() && reader.given(managed)) {
-                reader.problem(managed, "no value, because ENGINE_HOST names an external engine");
+            if (!host.isEmpty() && reader.isSet(managed)) {
+                reader.addProblem(managed, "no value, because ENGINE_HOST names an external engine");
             }
         }
         return new EngineConfig(
-                host.isEmpty() ? Optional.empty() : Optional.of(new EngineConfig.Place(host, port.orElse(3306))),
+                host.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new EngineConfig.ExternalAddress(host, port.orElse(3306))),
                 relayHost.isEmpty() ? Optional.empty() : Optional.of(relayHost),
                 binary,
                 jar,
@@ -263,7 +275,7 @@ final class NodeConfigReader {
         try {
             return UserOptions.parse(reader.text(Setting.ENGINE_OPTIONS));
         } catch (IllegalArgumentException e) {
-            reader.problem(Setting.ENGINE_OPTIONS, String.valueOf(e.getMessage()));
+            reader.addProblem(Setting.ENGINE_OPTIONS, String.valueOf(e.getMessage()));
             return List.of();
         }
     }
@@ -281,11 +293,11 @@ final class NodeConfigReader {
      * Returns a non-loopback address of this machine. The host name is only the last resort, because the short name of
      * a container or pod does not resolve on other machines.
      */
-    private static String ownAddress() {
+    private static String localAddress() {
         try {
-            InetAddress named = InetAddress.getLocalHost();
-            if (!named.isLoopbackAddress()) {
-                return named.getHostAddress();
+            InetAddress localHost = InetAddress.getLocalHost();
+            if (!localHost.isLoopbackAddress()) {
+                return localHost.getHostAddress();
             }
         } catch (UnknownHostException e) {
             // The interfaces may still have an address.

@@ -420,13 +420,13 @@ public enum Setting {
 
     private final Group group;
     private final String defaultText;
-    private final String meaning;
+    private final String description;
     private final String choices;
 
-    Setting(Group group, String defaultText, String meaning, String... choices) {
+    Setting(Group group, String defaultText, String description, String... choices) {
         this.group = group;
         this.defaultText = defaultText;
-        this.meaning = meaning;
+        this.description = description;
         this.choices = String.join(" ", choices);
     }
 
@@ -449,7 +449,7 @@ public enum Setting {
     }
 
     /** Returns the setting that names a file with this setting's value, if there is one. */
-    Optional<Setting> fileForm() {
+    Optional<Setting> fileSetting() {
         return ofVariable(name() + "_FILE");
     }
 
@@ -459,8 +459,8 @@ public enum Setting {
     }
 
     /** Returns the description for the help, the web UI and the reference, in complete sentences. */
-    public String meaning() {
-        return meaning;
+    public String description() {
+        return description;
     }
 
     /** Returns the key in a configuration file, for example {@code cluster-size}. */
@@ -474,7 +474,7 @@ public enum Setting {
     }
 
     /** Returns whether the value is confidential and must not be displayed. */
-    public boolean secret() {
+    public boolean isSecret() {
         return this == DB_INIT_PASS
                 || this == CLUSTER_SECRET
                 || this == CLUSTER_SECRET_PREVIOUS
@@ -483,7 +483,7 @@ public enum Setting {
     }
 
     /** Returns whether this setting can be changed at runtime. Such a change applies to all nodes. */
-    public boolean changeable() {
+    public boolean isChangeable() {
         return CHANGEABLE.contains(this);
     }
 

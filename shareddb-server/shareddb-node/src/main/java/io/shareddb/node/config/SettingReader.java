@@ -36,15 +36,15 @@ final class SettingReader {
         return sources.text(setting);
     }
 
-    boolean given(Setting setting) {
-        return sources.given(setting);
+    boolean isSet(Setting setting) {
+        return sources.isSet(setting);
     }
 
     /** Reads a string, and records a problem unless it matches {@code pattern}. */
     String text(Setting setting, Pattern pattern, String expected) {
         String text = sources.text(setting);
         if (!pattern.matcher(text).matches()) {
-            problem(setting, expected);
+            addProblem(setting, expected);
         }
         return text;
     }
@@ -60,7 +60,7 @@ final class SettingReader {
         } catch (NumberFormatException e) {
             // This is reported below, like a number that is out of range.
         }
-        problem(setting, min + " to " + max);
+        addProblem(setting, min + " to " + max);
         return min;
     }
 
@@ -74,7 +74,7 @@ final class SettingReader {
 
     /** Returns the cluster port as other nodes reach it, which is also the default port of the peers. */
     int advertisedClusterPort() {
-        return port(given(Setting.ADVERTISE_CLUSTER_PORT) ? Setting.ADVERTISE_CLUSTER_PORT : Setting.CLUSTER_PORT);
+        return port(isSet(Setting.ADVERTISE_CLUSTER_PORT) ? Setting.ADVERTISE_CLUSTER_PORT : Setting.CLUSTER_PORT);
     }
 
     /** Reads a path, and makes it absolute. */
@@ -83,7 +83,7 @@ final class SettingReader {
         try {
             path = Path.of(text(setting));
         } catch (InvalidPathException e) {
-            problem(setting, "a path; " + e.getReason());
+            addProblem(setting, "a path; " + e.getReason());
         }
         return path.toAbsolutePath().normalize();
     }
@@ -95,7 +95,7 @@ final class SettingReader {
     boolean flag(Setting setting) {
         String text = sources.text(setting).toLowerCase(Locale.ROOT);
         if (!text.equals("true") && !text.equals("false")) {
-            problem(setting, "true or false");
+            addProblem(setting, "true or false");
         }
         return text.equals("true");
     }
@@ -116,7 +116,7 @@ final class SettingReader {
                 return value;
             }
         }
-        problem(setting, format(min) + " to " + format(max) + ", with the unit ms, s, m, h or d");
+        addProblem(setting, format(min) + " to " + format(max) + ", with the unit ms, s, m, h or d");
         return min;
     }
 
@@ -145,7 +145,7 @@ final class SettingReader {
                 return value;
             }
         }
-        problem(setting, "at least " + min / 1_000_000 + "MB, written as 500MB, 10GB or 2GiB");
+        addProblem(setting, "at least " + min / 1_000_000 + "MB, written as 500MB, 10GB or 2GiB");
         return min;
     }
 
@@ -155,7 +155,7 @@ final class SettingReader {
     int mebibytes(Setting setting, int min, int max) {
         long size = bytes(setting, min * 1_000_000L) >> 20;
         if (size > max) {
-            problem(setting, "at most " + max + "MiB");
+            addProblem(setting, "at most " + max + "MiB");
         }
         return (int) Math.max(min, Math.min(size, max));
     }
@@ -165,55 +165,55 @@ final class SettingReader {
         List<String> choices = setting.choices();
         if (!choices.contains(text(setting))) {
             int last = choices.size() - 1;
-            problem(setting, String.join(", ", choices.subList(0, last)) + " or " + choices.get(last));
+            addProblem(setting, String.join(", ", choices.subList(0, last)) + " or " + choices.get(last));
         }
         return text(setting);
     }
 
     /** Reads a value that may also be given in a file. Returns an empty string if it is not set. */
     String textOrFile(Setting setting) {
-        Setting fileForm = setting.fileForm().orElseThrow();
-        if (!given(fileForm)) {
+        Setting fileSetting = setting.fileSetting().orElseThrow();
+        if (!isSet(fileSetting)) {
             return text(setting);
         }
-        if (given(setting)) {
-            problem(fileForm, "only one of " + setting.name() + " and " + fileForm.name());
+        if (isSet(setting)) {
+            addProblem(fileSetting, "only one of " + setting.name() + " and " + fileSetting.name());
             return text(setting);
         }
         try {
-            String content = Files.readString(Path.of(text(fileForm))).strip();
+            String content = Files.readString(Path.of(text(fileSetting))).strip();
             if (!content.isEmpty()) {
                 return content;
             }
-            problem(fileForm, "a file that is not empty");
+            addProblem(fileSetting, "a file that is not empty");
         } catch (IOException | InvalidPathException e) {
-            problem(fileForm, "a file that the user " + System.getProperty("user.name") + " can read");
+            addProblem(fileSetting, "a file that the user " + System.getProperty("user.name") + " can read");
         }
         return UNREADABLE;
     }
 
     /** Reads a comma-separated list. Elements are trimmed, and empty elements are skipped. */
-    <T> List<T> list(Setting setting, Function<String, T> element) {
+    <T> List<T> list(Setting setting, Function<String, T> parser) {
         return Arrays.stream(sources.text(setting).split(",", -1))
                 .map(String::strip)
                 .filter(text -> !text.isEmpty())
-                .flatMap(text -> parsed(setting, text, element).stream())
+                .flatMap(text -> parseElement(setting, text, parser).stream())
                 .toList();
     }
 
-    private <T> Optional<T> parsed(Setting setting, String text, Function<String, T> element) {
+    private <T> Optional<T> parseElement(Setting setting, String text, Function<String, T> parser) {
         try {
-            return Optional.of(element.apply(text));
+            return Optional.of(parser.apply(text));
         } catch (IllegalArgumentException e) {
             problems.add(setting.name() + ": " + text + " (expected: " + e.getMessage() + ")");
             return Optional.empty();
         }
     }
 
-    void problem(Setting setting, String expected) {
+    void addProblem(Setting setting, String expected) {
         String text = sources.text(setting);
-        String shown = setting.secret() && !text.isEmpty() ? "***" : text.isEmpty() ? "not set" : text;
-        problems.add(setting.name() + ": " + shown + " (expected: " + expected + ")");
+        String displayValue = setting.isSecret() && !text.isEmpty() ? "***" : text.isEmpty() ? "not set" : text;
+        problems.add(setting.name() + ": " + displayValue + " (expected: " + expected + ")");
     }
 
     SettingSources sources() {
@@ -225,12 +225,12 @@ final class SettingReader {
      *
      * @throws ConfigException if there is such a problem
      */
-    void check(Set<Setting> settings) {
-        List<String> theirs = problems.stream()
+    void throwIfInvalid(Set<Setting> settings) {
+        List<String> relevant = problems.stream()
                 .filter(problem -> settings.stream().anyMatch(setting -> problem.startsWith(setting.name() + ":")))
                 .toList();
-        if (!theirs.isEmpty()) {
-            throw new ConfigException(theirs);
+        if (!relevant.isEmpty()) {
+            throw new ConfigException(relevant);
         }
     }
 
@@ -239,7 +239,7 @@ final class SettingReader {
      *
      * @throws ConfigException if there is a problem
      */
-    void check() {
+    void throwIfInvalid() {
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }

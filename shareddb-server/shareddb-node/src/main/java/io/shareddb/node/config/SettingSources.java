@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 public final class SettingSources {
     /** The variables that the CLI reads. They are often set in the shell from which nodes are started. */
-    private static final Set<String> OF_CLIENTS =
+    private static final Set<String> CLI_VARIABLES =
             Set.of("SHAREDDB_URL", "SHAREDDB_TOKEN", "SHAREDDB_USER", "SHAREDDB_PASSWORD", "SHAREDDB_PROFILE");
 
     /** Matches the variables that Kubernetes and Docker links define for each service in a network. */
@@ -49,9 +49,9 @@ public final class SettingSources {
         }
     }
 
-    private SettingSources(SettingSources given, Map<Setting, String> changed) {
-        values.putAll(given.values);
-        sources.putAll(given.sources);
+    private SettingSources(SettingSources existing, Map<Setting, String> changed) {
+        values.putAll(existing.values);
+        sources.putAll(existing.sources);
         changed.forEach((setting, value) -> {
             values.put(setting, value);
             sources.put(setting, "cluster");
@@ -68,7 +68,7 @@ public final class SettingSources {
      * or {@code default}.
      */
     public String source(Setting setting) {
-        return given(setting) ? sources.getOrDefault(setting, "default") : "default";
+        return isSet(setting) ? sources.getOrDefault(setting, "default") : "default";
     }
 
     /**
@@ -80,7 +80,7 @@ public final class SettingSources {
     }
 
     /** Returns whether any source gives {@code setting} a non-empty value. */
-    boolean given(Setting setting) {
+    boolean isSet(Setting setting) {
         return !values.getOrDefault(setting, "").isEmpty();
     }
 
@@ -92,24 +92,27 @@ public final class SettingSources {
     private void addEnvironment(Map<String, String> environment) {
         new TreeMap<>(environment).forEach((variable, value) -> {
             Optional<Setting> setting = Setting.ofVariable(variable);
-            if (describesService(variable, value)) {
+            if (isServiceVariable(variable, value)) {
                 return;
             }
             if (setting.isPresent()) {
                 String prefixed = Setting.PREFIX + setting.get();
-                String stronger = environment.getOrDefault(prefixed, "");
-                if (variable.equals(prefixed) || stronger.isBlank() || describesService(prefixed, stronger)) {
+                String prefixedValue = environment.getOrDefault(prefixed, "");
+                if (variable.equals(prefixed)
+                        || prefixedValue.isBlank()
+                        || isServiceVariable(prefixed, prefixedValue)) {
                     addVariable(setting.get(), variable, value.strip());
                 }
-            } else if (!OF_CLIENTS.contains(variable)
+            } else if (!CLI_VARIABLES.contains(variable)
                     && (variable.startsWith(Setting.PREFIX)
-                            || Misspelling.of(variable).isPresent())) {
-                unknown(variable, Misspelling.of(variable).map(Setting::name));
+                            || Misspelling.findIntendedSetting(variable).isPresent())) {
+                reportUnknown(
+                        variable, Misspelling.findIntendedSetting(variable).map(Setting::name));
             }
         });
     }
 
-    private static boolean describesService(String variable, String value) {
+    private static boolean isServiceVariable(String variable, String value) {
         return SERVICE_VARIABLE.matcher(variable).matches()
                 || (variable.endsWith("_PORT") && SERVICE_URL.matcher(value).lookingAt());
     }
@@ -118,7 +121,7 @@ public final class SettingSources {
      * Returns whether a source names {@code setting} but gives it no value, as an unset variable in a template does.
      */
     boolean isBlank(Setting setting) {
-        return values.containsKey(setting) && !given(setting);
+        return values.containsKey(setting) && !isSet(setting);
     }
 
     private void addVariable(Setting setting, String variable, String value) {
@@ -126,8 +129,8 @@ public final class SettingSources {
             values.putIfAbsent(setting, "");
             return;
         }
-        String former = values.put(setting, value);
-        if (former != null && !former.isEmpty() && !former.equals(value)) {
+        String previous = values.put(setting, value);
+        if (previous != null && !previous.isEmpty() && !previous.equals(value)) {
             problems.add(variable + ": given twice with different values (expected: only one variable for "
                     + setting.name() + ")");
         }
@@ -146,15 +149,17 @@ public final class SettingSources {
             String value = properties.getProperty(key).strip();
             Setting.ofKey(key)
                     .ifPresentOrElse(
-                            setting ->
-                                    values.merge(setting, value, (given, inFile) -> given.isEmpty() ? inFile : given),
-                            () -> unknown(
-                                    key + " in " + file, Misspelling.of(key).map(Setting::key)));
+                            setting -> values.merge(
+                                    setting, value, (existing, inFile) -> existing.isEmpty() ? inFile : existing),
+                            () -> reportUnknown(
+                                    key + " in " + file,
+                                    Misspelling.findIntendedSetting(key).map(Setting::key)));
         }
     }
 
-    private void unknown(String name, Optional<String> meant) {
-        String hint = meant.map(known -> "did you mean " + known + "?")
+    private void reportUnknown(String name, Optional<String> suggestion) {
+        String hint = suggestion
+                .map(suggested -> "did you mean " + suggested + "?")
                 .orElse("a setting listed in docs/reference/settings.md");
         problems.add(name + ": unknown setting (expected: " + hint + ")");
     }

@@ -22,19 +22,20 @@ final class EnginePort {
     private static final int FIRST_PORT = 20_000;
     // The default start of net.ipv4.ip_local_port_range on Linux.
     private static final int FIRST_EPHEMERAL_PORT = 32_768;
-    private static final int PORTS = FIRST_EPHEMERAL_PORT - FIRST_PORT;
-    private static final int TRIES = 100;
+    private static final int PORT_COUNT = FIRST_EPHEMERAL_PORT - FIRST_PORT;
+    private static final int MAX_ATTEMPTS = 100;
 
     private EnginePort() {}
 
     /** Returns the engine's port. A port that this method chooses is stored in {@link NodeLayout#enginePort}. */
-    static int of(NodeConfig node, NodeLayout layout) throws IOException {
+    static int select(NodeConfig node, NodeLayout layout) throws IOException {
         if (node.engine().port().isPresent()) {
             return node.engine().port().get();
         }
-        Optional<Integer> kept = read(layout.enginePort());
-        if (kept.isPresent() && (earlierEngineRuns(layout) || free(kept.get()).isPresent())) {
-            return kept.get();
+        Optional<Integer> storedPort = read(layout.enginePort());
+        if (storedPort.isPresent()
+                && (isOrphanedEngineRunning(layout) || tryBind(storedPort.get()).isPresent())) {
+            return storedPort.get();
         }
         int port = choose(node.ports());
         DurableFiles.write(layout.enginePort(), port + "\n");
@@ -46,16 +47,16 @@ final class EnginePort {
      * The first candidate is derived from the node's address. Nodes that start simultaneously on one machine see the
      * same free ports, but therefore choose different ones.
      */
-    private static int choose(Ports own) throws IOException {
-        int port = own.api() + own.bindAddress().hashCode();
-        for (int i = 0; i < TRIES; i++) {
-            int candidate = FIRST_PORT + Math.floorMod(port, PORTS);
-            if (free(candidate).isPresent()) {
+    private static int choose(Ports nodePorts) throws IOException {
+        int port = nodePorts.cluster() + nodePorts.bindAddress().hashCode();
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
+            int candidate = FIRST_PORT + Math.floorMod(port, PORT_COUNT);
+            if (tryBind(candidate).isPresent()) {
                 return candidate;
             }
-            port = ThreadLocalRandom.current().nextInt(PORTS);
+            port = ThreadLocalRandom.current().nextInt(PORT_COUNT);
         }
-        return free(0).orElseThrow(() -> new IOException("no free port on 127.0.0.1 for the engine"));
+        return tryBind(0).orElseThrow(() -> new IOException("no free port on 127.0.0.1 for the engine"));
     }
 
     private static Optional<Integer> read(Path file) throws IOException {
@@ -73,7 +74,7 @@ final class EnginePort {
      * Returns whether the engine of a crashed operator is still running. That engine may hold the port, but it is
      * terminated before the next one starts.
      */
-    private static boolean earlierEngineRuns(NodeLayout layout) {
+    private static boolean isOrphanedEngineRunning(NodeLayout layout) {
         return PidFile.read(layout.enginePid()).stream()
                 .anyMatch(
                         pid -> ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false));
@@ -84,7 +85,7 @@ final class EnginePort {
      *
      * @param port the port to test, or 0 for any free port
      */
-    private static Optional<Integer> free(int port) {
+    private static Optional<Integer> tryBind(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

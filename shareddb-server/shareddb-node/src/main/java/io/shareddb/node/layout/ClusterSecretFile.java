@@ -13,21 +13,21 @@ import java.util.Optional;
  * node that started as a single node, or of a cluster that {@code up} created. Stateless.
  */
 public final class ClusterSecretFile {
-    private static final String NAME = "cluster.secret";
+    private static final String FILE_NAME = "cluster.secret";
 
     private ClusterSecretFile() {}
 
     /** Returns the secret file in {@code directory}, if it exists. */
     public static Optional<Path> find(Path directory) {
-        return Optional.of(directory.resolve(NAME)).filter(Files::exists);
+        return Optional.of(directory.resolve(FILE_NAME)).filter(Files::exists);
     }
 
     /**
      * Returns the secret file in {@code directory}. If it is missing, creates it with a new secret, accessible only to
      * its owner. The caller must ensure that the file is not created concurrently.
      */
-    public static Path findOrMake(Path directory) throws IOException {
-        Path file = directory.resolve(NAME);
+    public static Path findOrCreate(Path directory) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
         if (!Files.exists(file)) {
             DurableFiles.write(file, ClusterSecret.generate(new SecureRandom()) + "\n");
         }

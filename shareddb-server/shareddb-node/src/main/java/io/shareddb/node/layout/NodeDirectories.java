@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Locates the data directories of the nodes on this machine, for commands that run locally.
  *
- * @param places the directories to search; each is a {@code DATA_DIR} or the directory of a cluster that {@code up}
+ * @param roots the directories to search; each is a {@code DATA_DIR} or the directory of a cluster that {@code up}
  *     created
  */
-public record NodeDirectories(List<Path> places) {
+public record NodeDirectories(List<Path> roots) {
     public NodeDirectories {
-        places = List.copyOf(places);
+        roots = List.copyOf(roots);
     }
 
     /**
-     * Returns a locator that searches {@code given}, or else {@code $DATA_DIR}, or else {@code ./data} and
+     * Returns a locator that searches {@code directory}, or else {@code $DATA_DIR}, or else {@code ./data} and
      * {@code ./shareddb-data}.
      */
-    public static NodeDirectories of(@Nullable Path given) {
+    public static NodeDirectories of(@Nullable Path directory) {
         String setting = System.getenv("DATA_DIR");
-        if (given != null) {
-            return new NodeDirectories(List.of(given));
+        if (directory != null) {
+            return new NodeDirectories(List.of(directory));
         }
         return new NodeDirectories(
                 setting != null ? List.of(Path.of(setting)) : List.of(Path.of("data"), Path.of("shareddb-data")));
@@ -35,10 +35,10 @@ public record NodeDirectories(List<Path> places) {
     /** Returns the nodes in these directories, whether or not they are running. */
     public List<NodeLayout> nodes() throws IOException {
         List<NodeLayout> nodes = new ArrayList<>();
-        for (Path place : places) {
-            if (Files.isDirectory(place)) {
-                try (Stream<Path> inside = Files.list(place)) {
-                    Stream.concat(Stream.of(place), inside.sorted())
+        for (Path root : roots) {
+            if (Files.isDirectory(root)) {
+                try (Stream<Path> children = Files.list(root)) {
+                    Stream.concat(Stream.of(root), children.sorted())
                             .map(NodeLayout::new)
                             .filter(node -> Files.exists(node.operatorPid()))
                             .forEach(nodes::add);

@@ -58,7 +58,7 @@ public record NodeLayout(Path directory) {
         return directory.resolve("scratch");
     }
 
-    public Path former() {
+    public Path retiredLog() {
         return directory.resolve("former");
     }
 

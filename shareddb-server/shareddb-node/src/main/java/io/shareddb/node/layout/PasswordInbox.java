@@ -26,17 +26,17 @@ public record PasswordInbox(NodeLayout layout) {
      * @param error the reason why nothing was changed, or null on success
      * @param created whether the account did not exist before
      */
-    public record Answer(@Nullable String error, boolean created) {}
+    public record ResetResponse(@Nullable String error, boolean created) {}
 
     /** Submits a request, and discards any response to an earlier request. */
-    public void ask(PasswordRequest request) throws IOException {
+    public void submit(PasswordRequest request) throws IOException {
         Files.deleteIfExists(layout.passwordAnswer());
         write(layout.passwordRequest(), request);
     }
 
     /** Returns and deletes the node's response, or returns empty if there is none yet. */
-    public Optional<Answer> answer() throws IOException {
-        return take(layout.passwordAnswer(), Answer.class);
+    public Optional<ResetResponse> pollResponse() throws IOException {
+        return readAndDelete(layout.passwordAnswer(), ResetResponse.class);
     }
 
     /** Withdraws the pending request. Returns false if the node has already consumed it. */
@@ -49,21 +49,21 @@ public record PasswordInbox(NodeLayout layout) {
      *
      * @throws IOException if the request is unreadable or is not owned by the node's user
      */
-    public Optional<PasswordRequest> request() throws IOException {
+    public Optional<PasswordRequest> pollRequest() throws IOException {
         Path file = layout.passwordRequest();
         if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(layout.operatorPid()))) {
             Files.delete(file);
             throw new IOException(file + " is not owned by the node's user");
         }
-        return take(file, PasswordRequest.class);
+        return readAndDelete(file, PasswordRequest.class);
     }
 
     /** Writes the response to the consumed request. Called by the node. */
-    public void reply(Answer answer) throws IOException {
-        write(layout.passwordAnswer(), answer);
+    public void respond(ResetResponse response) throws IOException {
+        write(layout.passwordAnswer(), response);
     }
 
-    private static <T> Optional<T> take(Path file, Class<T> type) throws IOException {
+    private static <T> Optional<T> readAndDelete(Path file, Class<T> type) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -78,9 +78,9 @@ public record PasswordInbox(NodeLayout layout) {
 
     /** Writes the file atomically. The node's user owns it even if root writes it. */
     private void write(Path file, Object value) throws IOException {
-        DurableFiles.write(file, JSON.writeValueAsBytes(value), draft -> {
-            if (!Files.getOwner(draft).equals(Files.getOwner(layout.operatorPid()))) {
-                Files.setOwner(draft, Files.getOwner(layout.operatorPid()));
+        DurableFiles.write(file, JSON.writeValueAsBytes(value), temporaryFile -> {
+            if (!Files.getOwner(temporaryFile).equals(Files.getOwner(layout.operatorPid()))) {
+                Files.setOwner(temporaryFile, Files.getOwner(layout.operatorPid()));
             }
         });
     }

@@ -29,11 +29,11 @@ public final class PidFile implements AutoCloseable {
      * @throws DirectoryInUseException if a running process holds the lock
      * @throws IOException if the file cannot be written
      */
-    public static PidFile take(Path file) throws IOException {
+    public static PidFile acquire(Path file) throws IOException {
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            if (lock(channel) == null) {
+            if (tryLock(channel) == null) {
                 throw new DirectoryInUseException(file, read(file));
             }
             channel.truncate(0);
@@ -46,7 +46,7 @@ public final class PidFile implements AutoCloseable {
         }
     }
 
-    private static @Nullable FileLock lock(FileChannel channel) throws IOException {
+    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
@@ -67,12 +67,12 @@ public final class PidFile implements AutoCloseable {
     }
 
     /** Returns whether a running process holds the lock on {@code file}. */
-    public static boolean taken(Path file) {
+    public static boolean isLocked(Path file) {
         if (!Files.exists(file)) {
             return false;
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-                FileLock lock = lock(channel)) {
+                FileLock lock = tryLock(channel)) {
             return lock == null;
         } catch (IOException e) {
             return false; // A later attempt to acquire the lock fails with the same error and reports it.

@@ -23,7 +23,7 @@ import io.shareddb.cluster.member.ClusterSecret.Purpose;
 import io.shareddb.node.admin.EndpointAccounts;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
-import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.proxy.mysql.auth.ClientAddresses;
 import java.io.IOException;
@@ -47,41 +47,46 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
     /**
      * Creates the access control from the node's settings.
      *
-     * @param data opens sessions through the node's own client port
+     * @param connections opens sessions through the node's own client port
      * @param monitor records events
-     * @param cleanup receives the resources to close
+     * @param closer receives the resources to close
      */
     static ApiAccess of(
-            ManagementApi.Node node, SqlConnections data, NodeRequests nodes, ClusterMonitor monitor, Cleanup cleanup)
+            ManagementApi.Node node,
+            SqlConnections connections,
+            NodeRequests nodes,
+            ClusterMonitor monitor,
+            Closer closer)
             throws IOException {
         NodeConfig config = node.config();
         NodeTrust trust = node.trust();
         ClientAddresses clients = node.clients();
         NodeLayout layout = new NodeLayout(config.dataDirectory());
-        MetadataStore metadata = cleanup.add("cluster tables", new MySqlMetadataStore(data));
+        MetadataStore metadata = closer.register("cluster tables", new MySqlMetadataStore(connections));
         ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
         SecretStore secrets =
                 new SecretStore(metadata.secrets(), trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
         AuditLog audit = new AuditLog(metadata.audit(), trust.sealer(Purpose.AUDIT_LOG));
-        cleanup.add(
+        closer.register(
                         "secret rotation",
                         new SecretRotation(
                                 trust.fingerprint(),
                                 node.settings().store(),
-                                new RotatedCluster(node, secrets, audit, monitor)))
+                                new RotationAdapter(node, secrets, audit, monitor)))
                 .start(trust.secrets().size() > 1);
         AccessControl control = new AccessControl(
-                LocalToken.make(layout.apiToken(), config.ports().ui()),
+                LocalToken.create(layout.apiToken(), config.ports().admin()),
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
                 metadata.logouts(),
-                new EndpointAccounts(data, () -> node.view().history().accountsSeq()));
+                new EndpointAccounts(connections, () -> node.view().history().accountsSeq()));
 
-        Predicate<String> readers = address -> config.access().secretsByAddress()
+        Predicate<String> mayReadSecrets = address -> config.access().secretsByAddress()
                 && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
                         .filter(clients::allows)
                         .isPresent();
-        AuditWriter writer = cleanup.add("audit log", new AuditWriter(audit, config.nodeName(), layout.auditSpool()));
+        AuditWriter auditWriter =
+                closer.register("audit log", new AuditWriter(audit, config.nodeName(), layout.auditSpool()));
         IdempotencyKeys keys = new IdempotencyKeys(
                 metadata.idempotencyKeys(), trust.sealer(Purpose.IDEMPOTENCY_KEYS), Clock.systemUTC());
         return new ApiAccess(
@@ -89,20 +94,20 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                         control,
                         clients::allows,
                         node.tls(),
-                        Optional.of(writer),
+                        Optional.of(auditWriter),
                         Optional.of(keys),
                         !config.access().metricsLogin()),
                 List.of(
                         new LoginEndpoints(control, nodes),
                         new TokenEndpoints(tokens),
-                        new SecretEndpoints(secrets, readers),
+                        new SecretEndpoints(secrets, mayReadSecrets),
                         new AuditEndpoints(audit)));
     }
 
-    private record RotatedCluster(ManagementApi.Node node, SecretStore secrets, AuditLog audit, ClusterMonitor monitor)
+    private record RotationAdapter(ManagementApi.Node node, SecretStore secrets, AuditLog audit, ClusterMonitor monitor)
             implements SecretRotation.Cluster {
         @Override
-        public boolean leads() {
+        public boolean isLeader() {
             return node.service().status().writable();
         }
 
@@ -112,7 +117,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                     .filter(member ->
                             !member.id().equals(node.service().member().id()))
                     .flatMap(member -> node.peers()
-                            .report(member.api())
+                            .fetchReport(member.apiAddress())
                             .thenApply(report -> Stream.ofNullable(report.secretFingerprint()))
                             .exceptionally(unreachable -> Stream.empty())
                             .toCompletableFuture()
@@ -122,13 +127,13 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
 
         @Override
         public void reencrypt() {
-            secrets.renew();
-            audit.renew();
+            secrets.reencrypt();
+            audit.reencryptHead();
         }
 
         @Override
         public void announce() {
-            monitor.happened(
+            monitor.recordEvent(
                     "settings",
                     "info",
                     null,

@@ -17,37 +17,37 @@ import java.util.function.Supplier;
  * @param archive supplies the archive, or empty before the node has joined a cluster
  */
 record ArchivedLog(Supplier<Optional<LogArchive>> archive) implements LoggedTransactions {
-    private static final Duration READ = Duration.ofMillis(100);
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofMillis(100);
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(5);
 
     @Override
-    public Optional<Dates> dates() {
+    public Optional<DateRange> dateRange() {
         return archive.get().flatMap(log -> read(log, log.firstSeq(), 0, Long.MAX_VALUE, 1).stream()
                 .findFirst()
-                .map(first -> new Dates(first.timestamp(), log.committed().timestampMillis())));
+                .map(first -> new DateRange(first.timestamp(), log.committed().timestampMillis())));
     }
 
     @Override
-    public List<Entry> between(long startMillis, long endMillis, int most) {
+    public List<Entry> between(long startMillis, long endMillis, int maxEntries) {
         return archive.get()
-                .map(log -> read(log, log.seqBefore(startMillis) + 1, startMillis, endMillis, most))
+                .map(log -> read(log, log.seqBefore(startMillis) + 1, startMillis, endMillis, maxEntries))
                 .orElse(List.of());
     }
 
-    private static List<Entry> read(LogArchive log, long from, long startMillis, long endMillis, int most) {
+    private static List<Entry> read(LogArchive log, long fromSeq, long startMillis, long endMillis, int maxEntries) {
         List<Entry> entries = new ArrayList<>();
-        long last = log.committed().seq();
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        if (from > last) {
+        long lastSeq = log.committed().seq();
+        long deadline = System.nanoTime() + SCAN_TIMEOUT.toNanos();
+        if (fromSeq > lastSeq) {
             return entries;
         }
-        try (TransactionCursor cursor = log.read(from)) {
-            TransactionRecord next = cursor.next(READ);
+        try (TransactionCursor cursor = log.read(fromSeq)) {
+            TransactionRecord next = cursor.next(READ_TIMEOUT);
             while (next != null && next.timestampMillis() < endMillis && System.nanoTime() - deadline < 0) {
                 if (next.timestampMillis() >= startMillis) {
                     entries.add(new Entry(next.seq(), TransactionSummary.contentOf(next), next.timestampMillis()));
                 }
-                next = entries.size() == most || next.seq() == last ? null : cursor.next(READ);
+                next = entries.size() == maxEntries || next.seq() == lastSeq ? null : cursor.next(READ_TIMEOUT);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

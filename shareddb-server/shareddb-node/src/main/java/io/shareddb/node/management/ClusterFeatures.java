@@ -10,12 +10,12 @@ import io.shareddb.api.admin.settings.SettingsService;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.v1.cluster.ClusterEndpoints;
 import io.shareddb.api.v1.cluster.MonitoringEndpoints;
+import io.shareddb.api.v1.cluster.NodeBroadcaster;
 import io.shareddb.api.v1.cluster.NodeComparison;
-import io.shareddb.api.v1.cluster.NodeQuestions;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
 import io.shareddb.api.v1.cluster.SettingsEndpoints;
 import io.shareddb.node.layout.NodeLayout;
-import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.lifecycle.Closer;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ record ClusterFeatures(
     /**
      * Creates the features.
      *
-     * @param cleanup receives the resources to close
+     * @param closer receives the resources to close
      */
     static ClusterFeatures of(
             ManagementService service,
@@ -46,33 +46,33 @@ record ClusterFeatures(
             SettingsService settings,
             NodeDetails.Source details,
             NodeLayout layout,
-            Cleanup cleanup) {
-        OperationRegistry running =
-                cleanup.add("operations", new OperationRegistry(service.member().name(), Clock.systemUTC()));
+            Closer closer) {
+        OperationRegistry registry = closer.register(
+                "operations", new OperationRegistry(service.member().name(), Clock.systemUTC()));
         String version = Optional.ofNullable(ClusterFeatures.class.getPackage().getImplementationVersion())
                 .orElse("(not packaged)");
-        ClusterMonitor monitor = cleanup.add(
+        ClusterMonitor monitor = closer.register(
                 "monitor",
                 new ClusterMonitor(
                         service,
                         counters,
                         nodes,
-                        running,
+                        registry,
                         settings,
                         Optional.of(layout.events()),
                         version,
                         Clock.systemUTC()));
-        OperationEndpoints operations = new OperationEndpoints(running, monitor, nodes);
-        NodeQuestions questions = new NodeQuestions(nodes, monitor);
+        OperationEndpoints operations = new OperationEndpoints(registry, monitor, nodes);
+        NodeBroadcaster peerQueries = new NodeBroadcaster(nodes, monitor);
         return new ClusterFeatures(
                 monitor,
-                running,
+                registry,
                 operations,
                 List.of(
                         new ClusterEndpoints(
-                                service, monitor, operations, new NodeComparison(details, monitor, questions)),
+                                service, monitor, operations, new NodeComparison(details, monitor, peerQueries)),
                         operations,
                         new MonitoringEndpoints(monitor, nodes),
-                        new SettingsEndpoints(settings, monitor, questions)));
+                        new SettingsEndpoints(settings, monitor, peerQueries)));
     }
 }

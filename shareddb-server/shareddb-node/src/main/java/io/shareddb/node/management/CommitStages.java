@@ -23,22 +23,22 @@ record CommitStages(
         implements TimingsSource {
     @Override
     public Map<String, Histogram> timings() {
-        Optional<CommitTimings> captured = capture.get();
-        Optional<LogTimings> logged = log.get();
+        Optional<CommitTimings> captureTimings = capture.get();
+        Optional<LogTimings> logTimings = log.get();
         Map<String, Histogram> stages = new LinkedHashMap<>();
-        stages.put("capture_receive", of(captured, CommitTimings::receive));
-        stages.put("capture_queue", of(captured, CommitTimings::queue));
-        stages.put("log_queue", of(logged, LogTimings::queue));
-        stages.put("log_write", of(logged, LogTimings::write));
-        stages.put("log_sync", of(logged, LogTimings::sync));
-        stages.put("log_quorum", of(logged, LogTimings::quorum));
-        stages.put("log_committed", of(captured, CommitTimings::log));
-        stages.put("capture_acknowledge", of(captured, CommitTimings::acknowledge));
-        stages.put("proxy_gate", micros(proxy.get().gateWaitNanos()));
+        stages.put("capture_receive", stageOrEmpty(captureTimings, CommitTimings::receive));
+        stages.put("capture_queue", stageOrEmpty(captureTimings, CommitTimings::queue));
+        stages.put("log_queue", stageOrEmpty(logTimings, LogTimings::queue));
+        stages.put("log_write", stageOrEmpty(logTimings, LogTimings::write));
+        stages.put("log_sync", stageOrEmpty(logTimings, LogTimings::sync));
+        stages.put("log_quorum", stageOrEmpty(logTimings, LogTimings::quorum));
+        stages.put("log_committed", stageOrEmpty(captureTimings, CommitTimings::log));
+        stages.put("capture_acknowledge", stageOrEmpty(captureTimings, CommitTimings::acknowledge));
+        stages.put("proxy_gate", toMicros(proxy.get().gateWaitNanos()));
         return stages;
     }
 
-    private static <T> Histogram of(Optional<T> source, Function<T, Histogram> stage) {
+    private static <T> Histogram stageOrEmpty(Optional<T> source, Function<T, Histogram> stage) {
         return source.map(stage).orElseGet(CommitStages::empty);
     }
 
@@ -46,7 +46,7 @@ record CommitStages(
         return new Histogram(2);
     }
 
-    private static Histogram micros(Histogram nanos) {
+    private static Histogram toMicros(Histogram nanos) {
         Histogram micros = empty();
         nanos.recordedValues()
                 .forEach(value -> micros.recordValueWithCount(

@@ -2,7 +2,7 @@ package io.shareddb.node.management;
 
 import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.admin.backup.BackupFeature;
-import io.shareddb.api.admin.check.CheckTimer;
+import io.shareddb.api.admin.check.CheckScheduler;
 import io.shareddb.api.admin.check.SelfCheck;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.NodeDetails;
@@ -10,8 +10,8 @@ import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.query.SqlConnections;
 import io.shareddb.api.admin.remote.NodeRequests;
-import io.shareddb.api.compat.OriginalBackupEndpoints;
-import io.shareddb.api.compat.OriginalEndpoints;
+import io.shareddb.api.compat.FluxBackupEndpoints;
+import io.shareddb.api.compat.FluxEndpoints;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.server.ManagementServer;
 import io.shareddb.api.peer.HttpPeerClient;
@@ -34,7 +34,7 @@ import io.shareddb.node.admin.ProxySqlConnections;
 import io.shareddb.node.admin.RuntimeSettings;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
-import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.node.proxy.ProxyView;
 import io.shareddb.node.tls.NodeTrust;
@@ -77,9 +77,9 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
             NodeTrust trust,
             ClientAddresses clients,
             Optional<SSLContext> tls)
-            implements ProxySqlConnections.Naming {
+            implements ProxySqlConnections.NodeNameSource {
         NodeConfig config() {
-            return settings.now();
+            return settings.current();
         }
 
         NodeLayout layout() {
@@ -110,91 +110,94 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         }
 
         @Override
-        public String own() {
+        public String localName() {
             return service.member().name();
         }
 
         @Override
-        public String leader() {
+        public String leaderName() {
             return leaderId().map(this::nameOf).orElse("");
         }
 
         @Override
-        public boolean leads() {
+        public boolean isLeader() {
             return service.status().state() == NodeState.LEADING;
         }
     }
 
-    /** Starts the API, and registers its parts with {@code cleanup}. */
-    public static ManagementApi start(Node node, Cleanup cleanup) throws IOException {
+    /** Starts the API, and registers its parts with {@code closer}. */
+    public static ManagementApi start(Node node, Closer closer) throws IOException {
         ManagementService service = node.service();
         MySqlProxy proxy = node.proxy();
         NodeRequests nodes = new PeerRequests(service.member().id(), node::leaderId, node::members, node.peers());
-        ProxySqlConnections data = connections(node, cleanup);
+        ProxySqlConnections sqlConnections = createConnections(node, closer);
         TimingsSource timings = new CommitStages(
                 () -> node.member().get().flatMap(ClusterMember::captureTimings),
                 () -> node.member().get().map(ClusterMember::logTimings),
                 proxy::metrics);
-        ClusterFeatures cluster = clusterFeatures(node, nodes, timings, cleanup);
+        ClusterFeatures cluster = clusterFeatures(node, nodes, timings, closer);
         // Access control has its own sessions, so that long queries delay neither logins nor the audit log.
-        ApiAccess access = ApiAccess.of(node, connections(node, cleanup), nodes, cluster.monitor(), cleanup);
-        NodeActivity activity = cleanup.add(
-                "activity", new NodeActivity(node.own(), proxy, node.view()::activity, nodes, node::nameOf));
+        ApiAccess access = ApiAccess.of(node, createConnections(node, closer), nodes, cluster.monitor(), closer);
+        NodeActivity activity = closer.register(
+                "activity", new NodeActivity(node.localName(), proxy, node.view()::activity, nodes, node::nameOf));
 
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());
-        features.add(selfCheck(node, nodes, cluster, cleanup));
+        features.add(selfCheckEndpoints(node, nodes, cluster, closer));
         features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
-        BackupFeature backups = cleanup.add(
+        BackupFeature backups = closer.register(
                 "backups",
-                new BackupFeature(new NodeBackups(node, data), cluster.monitor(), nodes, cluster.registry()));
+                new BackupFeature(new NodeBackups(node, sqlConnections), cluster.monitor(), nodes, cluster.registry()));
         List<EndpointGroup> backupEndpoints =
                 BackupRoutes.of(backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings"));
         features.addAll(backupEndpoints);
-        features.add(new OriginalBackupEndpoints(backupEndpoints));
-        features.add(new DataEndpoints(data, backups::at));
-        features.addAll(history(node, nodes, data));
+        features.add(new FluxBackupEndpoints(backupEndpoints));
+        features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
+        features.addAll(historyEndpoints(node, nodes, sqlConnections));
         features.add(new ChangeEndpoints(
-                node::archive, () -> node.view().refusesReads().isPresent()));
-        features.add(activity.sessions());
-        features.add(activity.statements());
-        features.add(new OriginalEndpoints(service, new ArchivedLog(node::archive), access.endpoints()));
+                node::archive, () -> node.view().readRefusalDuration().isPresent()));
+        features.add(activity.sessionEndpoints());
+        features.add(activity.statementEndpoints());
+        features.add(new FluxEndpoints(service, new ArchivedLog(node::archive), access.endpoints()));
 
         ManagementServer server = new ManagementServer(
-                node.address(node.config().ports().ui()),
+                node.address(node.config().ports().admin()),
                 access.access(),
                 service,
                 timings,
-                cleanup.add("metrics", activity.metrics(service, timings))::text,
+                closer.register("metrics", activity.createMetrics(service, timings))::scrape,
                 ManagementApi.class.getClassLoader(),
                 nodes,
                 features);
         return new ManagementApi(
-                cleanup.add("management API", server),
+                closer.register("management API", server),
                 cluster.monitor(),
                 access.access().audit().orElseThrow());
     }
 
-    private static List<EndpointGroup> history(Node node, NodeRequests nodes, SqlConnections data) {
+    private static List<EndpointGroup> historyEndpoints(Node node, NodeRequests nodes, SqlConnections sqlConnections) {
         ProxyView view = node.view();
         OriginEndpoints origins =
                 new OriginEndpoints(() -> view.nodeHistory().map(NodeHistory::origins), nodes, node::nameOf);
         return List.of(
                 new HistoryEndpoints(
-                        () -> view.nodeHistory().map(NodeHistory::transactions), origins, data, Clock.systemUTC()),
+                        () -> view.nodeHistory().map(NodeHistory::transactions),
+                        origins,
+                        sqlConnections,
+                        Clock.systemUTC()),
                 origins,
                 new OutcomeEndpoints(() -> view.nodeHistory().map(NodeHistory::outcomes)));
     }
 
-    private static ProxySqlConnections connections(Node node, Cleanup cleanup) {
-        return cleanup.add(
+    private static ProxySqlConnections createConnections(Node node, Closer closer) {
+        return closer.register(
                 "SQL connections",
                 new ProxySqlConnections(
                         node.address(node.proxy().port()), node.proxy().apiLogin(), node));
     }
 
     private static ClusterFeatures clusterFeatures(
-            Node node, NodeRequests nodes, TimingsSource timings, Cleanup cleanup) {
+            Node node, NodeRequests nodes, TimingsSource timings, Closer closer) {
         EngineVariables variables =
                 new EngineVariables(() -> node.view().accounts().map(EngineAccounts.Source::administration));
         return ClusterFeatures.of(
@@ -204,10 +207,11 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 node.settings(),
                 () -> NodeDetails.of(timings.timings(), variables.read()),
                 node.layout(),
-                cleanup);
+                closer);
     }
 
-    private static EndpointGroup selfCheck(Node node, NodeRequests nodes, ClusterFeatures cluster, Cleanup cleanup) {
+    private static EndpointGroup selfCheckEndpoints(
+            Node node, NodeRequests nodes, ClusterFeatures cluster, Closer closer) {
         Clock clock = Clock.systemUTC();
         SelfCheck check = new SelfCheck(
                 node.service(),
@@ -216,9 +220,9 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 nodes,
                 node.settings().store(),
                 clock);
-        cleanup.add(
+        closer.register(
                 "self-check",
-                new CheckTimer(check, () -> node.config().check(), cluster.monitor(), cluster.registry(), clock));
+                new CheckScheduler(check, () -> node.config().check(), cluster.monitor(), cluster.registry(), clock));
         return new CheckEndpoints(check, cluster.operations(), nodes);
     }
 }

@@ -8,11 +8,11 @@ import io.shareddb.api.v1.activity.StatementEndpoints;
 import io.shareddb.log.NodeId;
 import io.shareddb.node.admin.AccountRights;
 import io.shareddb.node.admin.ClientSessions;
-import io.shareddb.node.admin.CountedStatements;
 import io.shareddb.node.admin.DurationMetrics;
 import io.shareddb.node.admin.EngineMonitor;
 import io.shareddb.node.admin.NodeMetrics;
-import io.shareddb.node.admin.SlowStatementWatch;
+import io.shareddb.node.admin.ProxyStatementSource;
+import io.shareddb.node.admin.SlowStatementSampler;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,46 +20,46 @@ import java.util.function.Supplier;
 
 /** Provides the endpoints and metrics that report a node's client sessions and statements. Thread-safe. */
 final class NodeActivity implements AutoCloseable {
-    private final String name;
+    private final String nodeName;
     private final MySqlProxy proxy;
     private final NodeRequests nodes;
-    private final Function<NodeId, String> names;
+    private final Function<NodeId, String> nodeNames;
     private final AccountRights rights;
     private final EngineMonitor engine;
-    private final SlowStatementWatch watch;
+    private final SlowStatementSampler slowStatements;
 
     /**
      * Creates the component and starts sampling slow statements.
      *
-     * @param name the node's name
+     * @param nodeName the node's name
      * @param engine supplies the engine to monitor, or empty while it is not running
-     * @param names maps node IDs to display names
+     * @param nodeNames maps node IDs to display names
      */
     NodeActivity(
-            String name,
+            String nodeName,
             MySqlProxy proxy,
             Supplier<Optional<EngineMonitor.Source>> engine,
             NodeRequests nodes,
-            Function<NodeId, String> names) {
-        this.name = name;
+            Function<NodeId, String> nodeNames) {
+        this.nodeName = nodeName;
         this.proxy = proxy;
         this.nodes = nodes;
-        this.names = names;
+        this.nodeNames = nodeNames;
         this.rights = new AccountRights(proxy.accounts());
         this.engine = new EngineMonitor(engine);
-        this.watch = new SlowStatementWatch(proxy.monitor(), proxy.statistics(), this.engine);
+        this.slowStatements = new SlowStatementSampler(proxy.monitor(), proxy.statistics(), this.engine);
     }
 
-    SessionEndpoints sessions() {
-        return new SessionEndpoints(new ClientSessions(name, proxy.monitor(), rights, engine), nodes, names);
+    SessionEndpoints sessionEndpoints() {
+        return new SessionEndpoints(new ClientSessions(nodeName, proxy.monitor(), rights, engine), nodes, nodeNames);
     }
 
-    StatementEndpoints statements() {
-        return new StatementEndpoints(new CountedStatements(name, proxy.statistics(), rights), nodes, names);
+    StatementEndpoints statementEndpoints() {
+        return new StatementEndpoints(new ProxyStatementSource(nodeName, proxy.statistics(), rights), nodes, nodeNames);
     }
 
     /** Creates the node's metrics. The caller must close them. */
-    NodeMetrics metrics(ManagementService service, TimingsSource timings) {
+    NodeMetrics createMetrics(ManagementService service, TimingsSource timings) {
         return new NodeMetrics(
                 new NodeMetrics.Sources(service::status, service::peers, proxy::clientCount, proxy.metrics(), engine),
                 new DurationMetrics(timings, proxy.statistics()));
@@ -67,7 +67,7 @@ final class NodeActivity implements AutoCloseable {
 
     @Override
     public void close() {
-        watch.close();
+        slowStatements.close();
         engine.close();
     }
 }

@@ -17,8 +17,8 @@ import io.shareddb.engine.mysql.restore.RestoreTarget;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.ProxySqlConnections;
-import io.shareddb.node.engine.AdministrationPool;
-import io.shareddb.node.engine.EngineChoice;
+import io.shareddb.node.engine.AdminPoolFactory;
+import io.shareddb.node.engine.NodeEngineFactory;
 import io.shareddb.node.member.ClusterMember;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -50,50 +50,52 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
     @Override
     public LogArchive archive() {
         return node.archive()
-                .orElseThrow(() -> new ProblemException(Problem.unavailable(node.own() + " is not in a cluster yet")));
+                .orElseThrow(
+                        () -> new ProblemException(Problem.unavailable(node.localName() + " is not in a cluster yet")));
     }
 
     @Override
-    public boolean beganEmpty() {
+    public boolean startedEmpty() {
         return node.member().get().filter(ClusterMember::beganEmpty).isPresent();
     }
 
     @Override
     public MySqlProcess engine() {
-        return node.member().get().flatMap(ClusterMember::copyableEngine).orElseThrow(this::notReady);
+        return node.member().get().flatMap(ClusterMember::snapshotEngine).orElseThrow(this::notReady);
     }
 
     private ProblemException notReady() {
         return new ProblemException(
-                Problem.unavailable(node.own() + " has no ready engine, or is becoming the leader"));
+                Problem.unavailable(node.localName() + " has no ready engine, or is becoming the leader"));
     }
 
     @Override
-    public ScratchEngine.Program scratchProgram() {
-        EngineKind needed = Optional.ofNullable(node.service().status().engine())
+    public ScratchEngine.LaunchConfig scratchProgram() {
+        EngineKind requiredKind = Optional.ofNullable(node.service().status().engine())
                 .orElseThrow(this::notReady)
                 .kind();
-        String found;
+        String reason;
         try {
-            EngineBinaries binaries = EngineChoice.binaries(node.config().engine());
-            if (binaries.kind().fits(needed)) {
-                return new ScratchEngine.Program(
-                        binaries, node.config().engine().cache(), new AdministrationPool());
+            EngineBinaries binaries = NodeEngineFactory.binaries(node.config().engine());
+            if (binaries.kind().isCompatibleWith(requiredKind)) {
+                return new ScratchEngine.LaunchConfig(
+                        binaries, node.config().engine().cache(), new AdminPoolFactory());
             }
-            found = "it has " + binaries.describe();
+            reason = "it has " + binaries.describe();
         } catch (EngineException e) {
-            found = String.valueOf(e.getMessage());
+            reason = String.valueOf(e.getMessage());
         }
         throw new ProblemException(new Problem(
                 409,
                 "no-scratch-engine",
                 "This needs a scratch engine",
-                node.own() + " has no " + needed.series() + " server program for a scratch engine: " + found,
+                node.localName() + " has no " + requiredKind.series() + " server program for a scratch engine: "
+                        + reason,
                 "Install the server program on the node's machine, and set ENGINE_BINARY to its path."));
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return node.view().role().writable();
     }
 

@@ -21,24 +21,24 @@ import org.slf4j.LoggerFactory;
 /** Reports this node's client activity and the disk usage of its engine. Not thread-safe. */
 final class NodeUsage implements NodeCounters {
     private static final Logger log = LoggerFactory.getLogger(NodeUsage.class);
-    private static final Duration MEASURE_AGAIN = Duration.ofMinutes(1);
+    private static final Duration MEASURE_INTERVAL = Duration.ofMinutes(1);
 
     private final MySqlProxy proxy;
     private final Supplier<Optional<ClusterMember>> member;
-    private final Path data;
+    private final Path engineDataDirectory;
     private long dataBytes;
-    private long measuredNanos = System.nanoTime() - MEASURE_AGAIN.toNanos();
+    private long measuredNanos = System.nanoTime() - MEASURE_INTERVAL.toNanos();
 
     /**
      * Creates the counters of this node.
      *
      * @param member supplies the cluster member, or empty before the node has joined
-     * @param data the engine's data directory, which does not exist for an external engine
+     * @param engineDataDirectory the engine's data directory, which does not exist for an external engine
      */
-    NodeUsage(MySqlProxy proxy, Supplier<Optional<ClusterMember>> member, Path data) {
+    NodeUsage(MySqlProxy proxy, Supplier<Optional<ClusterMember>> member, Path engineDataDirectory) {
         this.proxy = proxy;
         this.member = member;
-        this.data = data;
+        this.engineDataDirectory = engineDataDirectory;
     }
 
     @Override
@@ -53,12 +53,12 @@ final class NodeUsage implements NodeCounters {
     }
 
     @Override
-    public int waiting() {
+    public int waitingStatements() {
         return proxy.metrics().waitingForLeader.intValue();
     }
 
     @Override
-    public Histogram commits() {
+    public Histogram commitLatencies() {
         return member.get()
                 .flatMap(ClusterMember::captureTimings)
                 .map(CommitTimings::log)
@@ -68,14 +68,14 @@ final class NodeUsage implements NodeCounters {
     @Override
     public long dataBytes() {
         long now = System.nanoTime();
-        if (now - measuredNanos >= MEASURE_AGAIN.toNanos() && Files.isDirectory(data)) {
+        if (now - measuredNanos >= MEASURE_INTERVAL.toNanos() && Files.isDirectory(engineDataDirectory)) {
             measuredNanos = now;
-            dataBytes = measure(data);
+            dataBytes = directorySize(engineDataDirectory);
         }
         return dataBytes;
     }
 
-    private static long measure(Path directory) {
+    private static long directorySize(Path directory) {
         long[] bytes = new long[1];
         try {
             Files.walkFileTree(directory, new SimpleFileVisitor<>() {
@@ -99,7 +99,7 @@ final class NodeUsage implements NodeCounters {
     @Override
     public long oldestSeq() {
         return member.get()
-                .filter(joined -> joined.keeper().members().isPresent()) // The Raft log is running.
+                .filter(joined -> joined.membershipManager().members().isPresent()) // The Raft log is running.
                 .map(joined -> joined.archive().firstSeq())
                 .orElse(0L);
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SecretRotation implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SecretRotation.class);
-    private static final String DOCUMENT = "secret-fingerprint";
+    private static final String DOCUMENT_NAME = "secret-fingerprint";
     private static final int POLL_SECONDS = 5;
 
     /**
@@ -32,14 +32,14 @@ final class SecretRotation implements AutoCloseable {
     private final String document;
     private final StateStore store;
     private final Cluster cluster;
-    private final ScheduledExecutorService thread =
+    private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("secret-rotation", true));
 
     private long agreedPolls; // The number of consecutive polls with agreement. Confined to the polling thread.
 
     /** The cluster operations that a rotation needs. All methods may block. */
     interface Cluster {
-        boolean leads();
+        boolean isLeader();
 
         /** Returns the fingerprints of the current secrets of all peers that respond. */
         List<String> peerFingerprints();
@@ -59,17 +59,17 @@ final class SecretRotation implements AutoCloseable {
     }
 
     /** Polls in the background if the node has two secrets. A node's only or first secret is the one in force. */
-    void start(boolean twoSecrets) {
-        if (twoSecrets ? store.read(DOCUMENT).isEmpty() : !isInForce()) {
-            store.write(DOCUMENT, document);
+    void start(boolean hasTwoSecrets) {
+        if (hasTwoSecrets ? store.read(DOCUMENT_NAME).isEmpty() : !isInForce()) {
+            store.write(DOCUMENT_NAME, document);
         }
-        if (twoSecrets) {
-            var unused = thread.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+        if (hasTwoSecrets) {
+            var unused = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
         }
     }
 
     private boolean isInForce() {
-        return store.read(DOCUMENT).equals(Optional.of(document));
+        return store.read(DOCUMENT_NAME).equals(Optional.of(document));
     }
 
     /** Runs one step. A node with the old secret may still write, so the leader repeats the encryption. */
@@ -77,13 +77,13 @@ final class SecretRotation implements AutoCloseable {
         try {
             boolean agreed = cluster.peerFingerprints().stream().allMatch(fingerprint::equals);
             agreedPolls = agreed ? agreedPolls + 1 : 0;
-            boolean leads = cluster.leads();
-            if (agreed && leads) {
+            boolean isLeader = cluster.isLeader();
+            if (agreed && isLeader) {
                 cluster.reencrypt();
             }
-            if (agreed && (leads || agreedPolls >= FOLLOWER_POLLS) && !isInForce()) {
-                store.write(DOCUMENT, document);
-                if (leads) {
+            if (agreed && (isLeader || agreedPolls >= FOLLOWER_POLLS) && !isInForce()) {
+                store.write(DOCUMENT_NAME, document);
+                if (isLeader) {
                     cluster.announce();
                 }
             }
@@ -94,6 +94,6 @@ final class SecretRotation implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.node.member;
 
 import io.shareddb.api.admin.check.CheckedEngine;
-import io.shareddb.api.admin.check.UncheckedDefinitions;
+import io.shareddb.api.admin.check.PendingDdlChecks;
 import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.LocalNode;
@@ -18,18 +18,18 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
 import io.shareddb.cluster.repair.LogReplacement;
-import io.shareddb.cluster.repair.Reseed;
-import io.shareddb.cluster.role.LeaderAbsence;
+import io.shareddb.cluster.repair.SnapshotInstaller;
+import io.shareddb.cluster.role.LeaderlessTimer;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.cluster.role.Role;
-import io.shareddb.cluster.role.RoleParts;
+import io.shareddb.cluster.role.RoleDependencies;
 import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.cluster.role.RoleStatus;
 import io.shareddb.cluster.role.StaleReadPolicy;
 import io.shareddb.cluster.role.WitnessRole;
 import io.shareddb.cluster.role.loop.SingleThreadRoleExecutor;
 import io.shareddb.cluster.storage.ProbedDisk;
-import io.shareddb.cluster.storage.Storage;
+import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.mysql.capture.CommitTimings;
@@ -40,8 +40,8 @@ import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.engine.snapshot.CopyForm;
-import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.FileSnapshots;
+import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogState;
@@ -61,7 +61,7 @@ import io.shareddb.log.transport.NettyLogTransport;
 import io.shareddb.log.transport.SharedPort;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
-import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.proxy.mysql.history.NodeHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -90,7 +90,7 @@ public final class ClusterMember implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(ClusterMember.class);
 
     /** The amount of log that an engine replays in a few seconds. */
-    private static final long SENT_LOG_BYTES = 64L << 20;
+    private static final long MAX_REPLAY_BYTES = 64L << 20;
 
     private static final int HEARTBEATS_PER_TIMEOUT = 5;
 
@@ -98,39 +98,39 @@ public final class ClusterMember implements AutoCloseable {
     private static final int MIN_SEGMENTS = 8;
 
     /** The retention size in bytes below which segments are smaller and markers more frequent. */
-    private static final long SHORT_LOG = 1_000_000_000;
+    private static final long SMALL_RETENTION_BYTES = 1_000_000_000;
 
-    private static final Duration TRY_TO_LEAVE = Duration.ofSeconds(10);
-    private static final Duration TRY_DISK_AGAIN = Duration.ofSeconds(30);
-    private static final Duration POLL_PEERS = Duration.ofMillis(500);
-    private static final Duration LOOK_AT_STORAGE = Duration.ofSeconds(1);
+    private static final Duration STEP_DOWN_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration FAILURE_DELAY = Duration.ofSeconds(30);
+    private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration STORAGE_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration WATCH_DISK = Duration.ofMillis(100);
+    private static final Duration DISK_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final MemberDirectory directory;
     private final ReplicatedLog log;
     private final LogArchive archive;
     private final LoggedStatements statements = new LoggedStatements();
-    private final UncheckedDefinitions unchecked;
+    private final PendingDdlChecks pendingDdlChecks;
     private final NodeHistory nodeHistory;
-    private final Optional<EngineReplication> side;
+    private final Optional<EngineReplication> replication;
     private final PeerStatusPoller poller;
-    private final MembershipManager keeper;
+    private final MembershipManager membershipManager;
     private final ScheduledExecutorService pollThread;
     private final Role role;
     private final NodeStatusSource status;
     private final LogReplacement replacement;
-    private long leftNanos = System.nanoTime() - TRY_TO_LEAVE.toNanos(); // Confined to the poll thread.
-    private final NodeId own;
+    private long lastStepDownNanos = System.nanoTime() - STEP_DOWN_INTERVAL.toNanos(); // Confined to the poll thread.
+    private final NodeId localId;
     private final boolean beganEmpty;
-    private final RetiredLog former;
+    private final RetiredLog retiredLog;
     private final Consumer<Throwable> failed;
-    private final StaleReadPolicy withoutLeader;
+    private final StaleReadPolicy staleReadPolicy;
     private volatile Set<String> allowedDonors = Set.of(); // Member IDs. An empty set allows all members.
-    private volatile boolean logRuns;
-    private volatile boolean formerKept = true;
-    private final LogRetentionAdapter history;
-    private final Storage storage;
+    private volatile boolean logStarted;
+    private volatile boolean retiredLogPending = true;
+    private final LogRetentionAdapter retention;
+    private final StorageManager storage;
     private final ScheduledExecutorService storageThread;
     private final ProbedDisk disk;
     private final FileIdentity logLock;
@@ -142,12 +142,12 @@ public final class ClusterMember implements AutoCloseable {
      * @param opened receives each component that holds resources; the caller closes it if this constructor fails, and
      *     discards it otherwise
      * @param clients the client sessions that use this engine
-     * @param failed receives the cause if the log fails permanently; called on any thread, and must not block
+     * @param onFailure receives the cause if the log fails permanently; called on any thread, and must not block
      */
     public ClusterMember(
             NodeConfig config,
             Membership membership,
-            Member own,
+            Member localId,
             LocalNode local,
             StateStore store,
             Discovery discovery,
@@ -156,69 +156,71 @@ public final class ClusterMember implements AutoCloseable {
             SharedPort port,
             Optional<MySqlProcess> engine,
             Clients clients,
-            Consumer<Throwable> failed,
-            Cleanup opened)
+            Consumer<Throwable> onFailure,
+            Closer opened)
             throws IOException {
-        engine.ifPresent(process -> opened.add("engine", process));
-        NodeId id = own.id();
-        this.own = id;
+        engine.ifPresent(process -> opened.register("engine", process));
+        NodeId id = localId.id();
+        this.localId = id;
         this.beganEmpty = membership.adopted() == null;
-        this.failed = failed;
+        this.failed = onFailure;
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         logLock = new FileIdentity(layout.log().resolve("lock"));
-        directory = new MemberDirectory(membership, own, store);
-        NettyLogTransport transport = opened.add("transport", transport(port, membership, id, tls));
-        RaftReplicatedLog raft = opened.add("log", openLog(config, layout, membership, id, transport));
+        directory = new MemberDirectory(membership, localId, store);
+        NettyLogTransport transport = opened.register("transport", transport(port, membership, id, tls));
+        RaftReplicatedLog raft = opened.register("log", openLog(config, layout, membership, id, transport));
         log = raft;
-        replacement = new LogReplacement(local, this::peers, peers::remove, this::leaveLeadership, failed::accept);
-        former = new RetiredLog(layout);
-        Leadership leadership = new Leadership(local, replacement, failed);
+        replacement = new LogReplacement(local, this::peers, peers::remove, this::stepDown, onFailure::accept);
+        retiredLog = new RetiredLog(layout);
+        LeadershipForwarder leadership = new LeadershipForwarder(local, replacement, onFailure);
         DurableFiles.createDirectories(layout.archive());
-        archive = opened.add("archive", new LogArchive(layout.archive(), ManagedEngine.families(), log, leadership));
+        archive =
+                opened.register("archive", new LogArchive(layout.archive(), ManagedEngine.flavors(), log, leadership));
         archive.addObserver(statements);
-        unchecked = new UncheckedDefinitions(store);
-        engine.ifPresent(process -> statements.onDefinition(unchecked::add));
-        side = engine.map(process ->
-                opened.add("engine side", new EngineReplication(config, process, id, log, archive, transport.loop())));
-        poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::heard);
-        keeper = new MembershipManager(
-                own,
+        pendingDdlChecks = new PendingDdlChecks(store);
+        engine.ifPresent(process -> statements.addDdlListener(pendingDdlChecks::add));
+        replication = engine.map(process -> opened.register(
+                "engine side", new EngineReplication(config, process, id, log, archive, transport.loop())));
+        poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::onReport);
+        membershipManager = new MembershipManager(
+                localId,
                 membership,
                 log,
-                () -> logRuns ? Optional.of(log.state()) : Optional.empty(),
+                () -> logStarted ? Optional.of(log.state()) : Optional.empty(),
                 directory,
                 poller::statuses,
                 peers,
                 new MembershipManager.Settings(
-                        config.cluster().size(), config.cluster().replaceAfter(), SENT_LOG_BYTES),
+                        config.cluster().size(), config.cluster().replaceAfter(), MAX_REPLAY_BYTES),
                 this::engineKind,
-                why -> leadership.onFatal(new RemovedException(id, why)));
-        pollThread = ownThread(config.nodeName() + "-peers");
-        storageThread = ownThread(config.nodeName() + "-storage");
+                reason -> leadership.onFatal(new RemovedException(id, reason)));
+        pollThread = newDaemonScheduler(config.nodeName() + "-peers");
+        storageThread = newDaemonScheduler(config.nodeName() + "-storage");
         Runnable startLog = () -> startLog(raft, local);
-        LeaderAbsence absence = new LeaderAbsence(System::nanoTime);
-        withoutLeader = new StaleReadPolicy(
+        LeaderlessTimer absence = new LeaderlessTimer(System::nanoTime);
+        staleReadPolicy = new StaleReadPolicy(
                 id,
                 absence,
                 config.access().staleReads()
                         ? Optional.empty()
                         : Optional.of(config.access().leaderWait()),
-                keeper::members,
+                membershipManager::members,
                 poller::statuses);
-        SingleThreadRoleExecutor thread = opened.add("role thread", new SingleThreadRoleExecutor(config.nodeName()));
-        if (side.isEmpty()) {
+        SingleThreadRoleExecutor thread =
+                opened.register("role thread", new SingleThreadRoleExecutor(config.nodeName()));
+        if (replication.isEmpty()) {
             WitnessRole witness = new WitnessRole(
                     new WitnessRole.Parts(id, log, startLog, archive, poller::statuses),
                     RoleSettings.defaults(),
                     thread,
-                    withoutLeader);
+                    staleReadPolicy);
             role = witness;
             status = witness;
         } else {
-            RoleParts parts = parts(config, membership, id, side.get(), startLog, peers, store, clients);
-            NodeRole full = new NodeRole(parts, RoleSettings.defaults(), thread);
-            role = full;
-            status = new RoleStatus(full, parts, withoutLeader);
+            RoleDependencies parts = parts(config, membership, id, replication.get(), startLog, peers, store, clients);
+            NodeRole nodeRole = new NodeRole(parts, RoleSettings.defaults(), thread);
+            role = nodeRole;
+            status = new RoleStatus(nodeRole, parts, staleReadPolicy);
         }
         nodeHistory = new NodeHistory(
                 id,
@@ -228,39 +230,39 @@ public final class ClusterMember implements AutoCloseable {
                 config.access().historyStatements());
         role.addListener(absence);
         leadership.role = role;
-        history = new LogRetentionAdapter(config.nodeName(), log, archive, engine);
-        disk = opened.add(
+        retention = new LogRetentionAdapter(config.nodeName(), log, archive, engine);
+        disk = opened.register(
                 "disk",
                 new ProbedDisk(
                         layout.directory(), layout.diskProbe(), config.nodeName() + "-disk", () -> checkFiles(layout)));
-        storage = new Storage(
+        storage = new StorageManager(
                 config.nodeName(),
                 disk,
                 config.storage(),
-                history,
+                retention,
                 status::status,
                 poller::statuses,
                 Clock.systemUTC());
     }
 
-    private RoleParts parts(
+    private RoleDependencies parts(
             NodeConfig config,
             Membership membership,
             NodeId id,
-            EngineReplication with,
+            EngineReplication engineReplication,
             Runnable startLog,
             HttpPeerClient peers,
             StateStore store,
             Clients clients) {
-        return new RoleParts(
+        return new RoleDependencies(
                 id,
-                with.engine(),
+                engineReplication.engine(),
                 log,
                 startLog,
                 archive,
-                with.captures(),
-                with.relay()::address,
-                new Reseed(this::donors, () -> archive.firstSeq() - 1, peers),
+                engineReplication.captures(),
+                engineReplication.relay()::address,
+                new SnapshotInstaller(this::donors, () -> archive.firstSeq() - 1, peers),
                 store,
                 poller::statuses,
                 clients,
@@ -273,13 +275,13 @@ public final class ClusterMember implements AutoCloseable {
      * survive a restart.
      */
     private void checkFiles(NodeLayout layout) {
-        if (logRuns && logLock.isLost()) {
+        if (logStarted && logLock.isLost()) {
             failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
         engine().ifPresent(MySqlProcess::killIfDataIsLost);
     }
 
-    private static ScheduledExecutorService ownThread(String name) {
+    private static ScheduledExecutorService newDaemonScheduler(String name) {
         return Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
@@ -306,22 +308,22 @@ public final class ClusterMember implements AutoCloseable {
      */
     private void startLog(RaftReplicatedLog opened, LocalNode local) {
         try {
-            if (local.logBegun()) {
-                opened.mustExist();
+            if (local.hasCreatedLog()) {
+                opened.requireExisting();
             } else {
-                opened.begin();
-                local.markLogBegun();
+                opened.createIfAbsent();
+                local.markLogCreated();
             }
             opened.start(archive);
-            logRuns = true;
+            logStarted = true;
             nodeHistory.start();
         } catch (LogCorruptException e) {
-            replacement.want(String.valueOf(e.getMessage()));
+            replacement.request(String.valueOf(e.getMessage()));
             throw e;
         } catch (IOException e) {
-            throw failsSoon(new UncheckedIOException("the Raft log cannot start: " + e.getMessage(), e));
+            throw scheduleFailure(new UncheckedIOException("the Raft log cannot start: " + e.getMessage(), e));
         } catch (RuntimeException e) {
-            throw failsSoon(e);
+            throw scheduleFailure(e);
         }
     }
 
@@ -329,8 +331,8 @@ public final class ClusterMember implements AutoCloseable {
      * Schedules the node's failure and returns {@code cause}. The node reports the problem for a while, and then its
      * process exits so that it can be restarted.
      */
-    private RuntimeException failsSoon(RuntimeException cause) {
-        var unused = pollThread.schedule(() -> failed.accept(cause), TRY_DISK_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
+    private RuntimeException scheduleFailure(RuntimeException cause) {
+        var unused = pollThread.schedule(() -> failed.accept(cause), FAILURE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
         return cause;
     }
 
@@ -339,111 +341,114 @@ public final class ClusterMember implements AutoCloseable {
             throws IOException {
         DurableFiles.createDirectories(layout.log());
         Duration leaderTimeout = config.cluster().leaderTimeout();
-        LogSettings usual = LogSettings.of(membership.clusterId(), id, membership.ids())
-                .withTimes(leaderTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT), leaderTimeout);
-        LogSettings settings = config.storage().logBytes() >= SHORT_LOG
-                ? usual
-                : usual.withSegmentBytes((int) Math.min(
-                                usual.segmentBytes() / 4, config.storage().logBytes() / MIN_SEGMENTS))
-                        .withMarkerEvery(usual.markerEvery() / 10);
+        LogSettings defaults = LogSettings.of(membership.clusterId(), id, membership.ids())
+                .withTimeouts(leaderTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT), leaderTimeout);
+        LogSettings settings = config.storage().logBytes() >= SMALL_RETENTION_BYTES
+                ? defaults
+                : defaults.withSegmentBytes((int) Math.min(
+                                defaults.segmentBytes() / 4, config.storage().logBytes() / MIN_SEGMENTS))
+                        .withMarkerEvery(defaults.markerEvery() / 10);
         return RaftReplicatedLog.open(settings, layout.log(), transport);
     }
 
     /** Forwards leadership events from the log to the role. The role is set before the log starts. */
-    private static final class Leadership implements LeadershipListener {
+    private static final class LeadershipForwarder implements LeadershipListener {
         private final LocalNode local;
         private final LogReplacement replacement;
-        private final Consumer<Throwable> failed;
+        private final Consumer<Throwable> onFailure;
         private volatile @Nullable Role role;
 
-        Leadership(LocalNode local, LogReplacement replacement, Consumer<Throwable> failed) {
+        LeadershipForwarder(LocalNode local, LogReplacement replacement, Consumer<Throwable> onFailure) {
             this.local = local;
             this.replacement = replacement;
-            this.failed = failed;
+            this.onFailure = onFailure;
         }
 
-        private void tell(Consumer<LeadershipListener> what) {
-            Role told = role;
-            if (told != null) {
-                what.accept(told.leadership());
+        private void notifyRole(Consumer<LeadershipListener> event) {
+            Role target = role;
+            if (target != null) {
+                event.accept(target.leadershipListener());
             }
         }
 
         @Override
         public void onLeader(long term) {
-            tell(told -> told.onLeader(term));
+            notifyRole(target -> target.onLeader(term));
         }
 
         @Override
         public void onNotLeader(long term) {
-            tell(told -> told.onNotLeader(term));
+            notifyRole(target -> target.onNotLeader(term));
         }
 
         @Override
         public void onLeaderChanged(Optional<NodeId> leader, long term) {
-            tell(told -> told.onLeaderChanged(leader, term));
+            notifyRole(target -> target.onLeaderChanged(leader, term));
         }
 
         @Override
         public void onReseedRequired(long firstAvailable) {
-            tell(told -> told.onReseedRequired(firstAvailable));
-            replacement.want("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
+            notifyRole(target -> target.onReseedRequired(firstAvailable));
+            replacement.request("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
         }
 
         @Override
         public void onDamaged(LogCorruptException cause) {
-            replacement.want(String.valueOf(cause.getMessage()));
+            replacement.request(String.valueOf(cause.getMessage()));
         }
 
         @Override
         public void onFatal(Throwable cause) {
-            tell(told -> told.onFatal(cause));
-            if (cause instanceof RemovedException gone) {
-                removed(gone.why()); // The node stays up to report its removal.
+            notifyRole(target -> target.onFatal(cause));
+            if (cause instanceof RemovedException removal) {
+                handleRemoval(removal.reason()); // The node stays up to report its removal.
             } else if (cause instanceof LogCorruptException) {
-                replacement.want(String.valueOf(cause.getMessage())); // The node stays up until the log is replaced.
+                replacement.request(String.valueOf(cause.getMessage())); // The node stays up until the log is replaced.
             } else {
-                failed.accept(cause);
+                onFailure.accept(cause);
             }
         }
 
-        private void removed(String why) {
-            if (replacement.wanted()) {
-                replacement.removed();
+        private void handleRemoval(String reason) {
+            if (replacement.isRequested()) {
+                replacement.onRemoved();
             } else {
-                local.markRemoved(why);
+                local.markRemoved(reason);
             }
         }
     }
 
     /** Starts the engine, the log and the role. Returns immediately. */
     public void start() {
-        poller.start(pollThread, POLL_PEERS);
+        poller.start(pollThread, PEER_POLL_INTERVAL);
         var unused = pollThread.scheduleWithFixedDelay(
-                this::keepMembers, POLL_PEERS.toMillis(), POLL_PEERS.toMillis(), TimeUnit.MILLISECONDS);
+                this::maintainMembership,
+                PEER_POLL_INTERVAL.toMillis(),
+                PEER_POLL_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
         role.start();
-        var unusedToo = storageThread.scheduleWithFixedDelay(
-                () -> lookAtStorage(storage::look), 0, LOOK_AT_STORAGE.toMillis(), TimeUnit.MILLISECONDS);
-        var unusedAsWell = storageThread.scheduleWithFixedDelay(
-                () -> lookAtStorage(storage::watch), 0, WATCH_DISK.toMillis(), TimeUnit.MILLISECONDS);
+        var unusedStoragePoll = storageThread.scheduleWithFixedDelay(
+                () -> runStorageTask(storage::poll), 0, STORAGE_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var unusedDiskPoll = storageThread.scheduleWithFixedDelay(
+                () -> runStorageTask(storage::checkFreeSpace), 0, DISK_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static void lookAtStorage(Runnable look) {
+    private static void runStorageTask(Runnable task) {
         try {
-            look.run();
+            task.run();
         } catch (RuntimeException e) { // The log is closing, or a file is unreadable. The next run may succeed.
             logger.warn("cannot clean up: {}", FailureText.of(e));
         }
     }
 
-    private void keepMembers() {
+    private void maintainMembership() {
         try {
-            keeper.tick(recordVoters());
+            membershipManager.tick(recordVoters());
             replacement.tick();
-            if (storage.yields() || (storage.wasFull() && history.engineIsStuck())) {
-                leaveLeadership();
+            if (storage.shouldStepDown() || (storage.wasRecentlyFull() && retention.isEngineStuck())) {
+                stepDown();
             }
-            deleteFormer();
+            deleteRetiredLog();
         } catch (RuntimeException | IOException e) {
             logger.warn("cannot update the membership: {}", FailureText.of(e));
         }
@@ -456,7 +461,7 @@ public final class ClusterMember implements AutoCloseable {
      * @return a predicate for the nodes that this node may promote
      */
     private Predicate<NodeId> recordVoters() {
-        if (!logRuns || engine().filter(process -> !process.managed()).isEmpty()) {
+        if (!logStarted || engine().filter(process -> !process.isManaged()).isEmpty()) {
             return node -> true;
         }
         LogState state = log.state();
@@ -469,18 +474,19 @@ public final class ClusterMember implements AutoCloseable {
                 .distinct()
                 .sorted()
                 .toList();
-        boolean serving = role.view().readable() && state.members().has(own); // A reseed must not be disturbed.
+        boolean serving =
+                role.view().readable() && state.members().contains(localId); // A reseed must not be disturbed.
         boolean recorded = serving && engine().orElseThrow().recordVoters(ids);
-        return node -> recorded && state.committedMembers().has(node);
+        return node -> recorded && state.committedMembers().contains(node);
     }
 
     /** Deletes the log that the node used before it rejoined under a new ID, once the node serves again. */
-    private void deleteFormer() throws IOException {
-        if (formerKept
-                && (role.view().readable() || side.isEmpty())
+    private void deleteRetiredLog() throws IOException {
+        if (retiredLogPending
+                && (role.view().readable() || replication.isEmpty())
                 && archive.committed().epoch() > 0) {
-            former.delete();
-            formerKept = false;
+            retiredLog.delete();
+            retiredLogPending = false;
         }
     }
 
@@ -489,17 +495,17 @@ public final class ClusterMember implements AutoCloseable {
      * full. Attempts are rate-limited, because there may be no eligible successor. Running client work is aborted,
      * because it may include commits for which the engine is waiting for disk space.
      */
-    private void leaveLeadership() {
-        long now = System.nanoTime();
-        if (role.view().writable() && now - leftNanos > TRY_TO_LEAVE.toNanos()) {
-            leftNanos = now;
-            role.handOver(Optional.empty(), true)
-                    .whenComplete((leader, failure) -> logger.debug("{} leaves leadership: {}", own, failure));
+    private void stepDown() {
+        long current = System.nanoTime();
+        if (role.view().writable() && current - lastStepDownNanos > STEP_DOWN_INTERVAL.toNanos()) {
+            lastStepDownNanos = current;
+            role.transferLeadership(Optional.empty(), true)
+                    .whenComplete((leader, failure) -> logger.debug("{} leaves leadership: {}", localId, failure));
         }
     }
 
-    private void heard(PeerReport report) {
-        keeper.heard(report);
+    private void onReport(PeerReport report) {
+        membershipManager.onPeerReport(report);
     }
 
     private Optional<EngineKind> engineKind() {
@@ -516,12 +522,16 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the engine as the self-check uses it, or empty on a witness. */
     public Optional<CheckedEngine> checkedEngine() {
-        return side.map(with -> new CheckedEngine(
-                with.engine(), archive, with.relay().gate(), donors -> allowedDonors = donors, unchecked));
+        return replication.map(engineReplication -> new CheckedEngine(
+                engineReplication.engine(),
+                archive,
+                engineReplication.relay().gate(),
+                donors -> allowedDonors = donors,
+                pendingDdlChecks));
     }
 
-    public MembershipManager keeper() {
-        return keeper;
+    public MembershipManager membershipManager() {
+        return membershipManager;
     }
 
     public Role role() {
@@ -553,14 +563,14 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the engine, or empty on a witness. */
     public Optional<MySqlProcess> engine() {
-        return side.map(EngineReplication::engine);
+        return replication.map(EngineReplication::engine);
     }
 
     /** Returns the node's status, including its disk. Does not block. */
     public NodeStatus status() {
-        NodeStatus now = roleStatus().with(storage.status());
-        NodeStatus because = storage.trouble().map(now::because).orElse(now);
-        return replacement.status().map(because::because).orElse(because);
+        NodeStatus current = roleStatus().withDisk(storage.status());
+        NodeStatus withReason = storage.problem().map(current::withAddedReason).orElse(current);
+        return replacement.status().map(withReason::withAddedReason).orElse(withReason);
     }
 
     /**
@@ -575,12 +585,12 @@ public final class ClusterMember implements AutoCloseable {
      * Returns the reason why this node must currently refuse writes as the leader, or empty if there is none. This
      * method is cheap.
      */
-    public Optional<String> writesRefused() {
-        return storage.refusal();
+    public Optional<String> writeRefusalReason() {
+        return storage.writeRefusal();
     }
 
-    public StaleReadPolicy withoutLeader() {
-        return withoutLeader;
+    public StaleReadPolicy staleReadPolicy() {
+        return staleReadPolicy;
     }
 
     public List<PeerStatus> peers() {
@@ -591,8 +601,8 @@ public final class ClusterMember implements AutoCloseable {
         return beganEmpty;
     }
 
-    public NodeId own() {
-        return own;
+    public NodeId localId() {
+        return localId;
     }
 
     /** Returns all members including this node, ordered by ID. */
@@ -605,7 +615,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     public Optional<CommitTimings> captureTimings() {
-        return side.flatMap(with -> with.captures().timings());
+        return replication.flatMap(
+                engineReplication -> engineReplication.captures().timings());
     }
 
     public LogTimings logTimings() {
@@ -617,32 +628,32 @@ public final class ClusterMember implements AutoCloseable {
      * format. The snapshot is aborted if this node is becoming the leader, because the applier might have to wait for
      * the snapshot.
      */
-    public Optional<SnapshotSource> snapshot(CopyForm form) {
+    public Optional<SnapshotSource> snapshot(SnapshotFormat format) {
         return engine().filter(running -> role.view().readable())
-                .flatMap(running -> source(running, form))
+                .flatMap(running -> snapshotSource(running, format))
                 .map(source -> (out, progress) -> source.writeTo(out, done -> {
-                    if (takesOver()) {
-                        throw new EngineException(own + " cannot provide a copy while it is becoming the leader");
+                    if (isBecomingLeader()) {
+                        throw new EngineException(localId + " cannot provide a copy while it is becoming the leader");
                     }
                     progress.accept(done);
                 }));
     }
 
-    private static Optional<SnapshotSource> source(MySqlProcess running, CopyForm form) {
-        return switch (form) {
+    private static Optional<SnapshotSource> snapshotSource(MySqlProcess running, SnapshotFormat format) {
+        return switch (format) {
             case ROWS -> Optional.of(running.administer().snapshotSource());
-            case FILES -> running.files().map(FileCopies::source);
+            case FILES -> running.files().map(FileSnapshots::source);
         };
     }
 
     /** Returns the engine if it is readable and a snapshot of it would not delay a promotion. */
-    public Optional<MySqlProcess> copyableEngine() {
-        return engine().filter(running -> role.view().readable() && !takesOver());
+    public Optional<MySqlProcess> snapshotEngine() {
+        return engine().filter(running -> role.view().readable() && !isBecomingLeader());
     }
 
-    private boolean takesOver() {
+    private boolean isBecomingLeader() {
         RoleView view = role.view();
-        return view.leader().filter(own::equals).isPresent() && !view.writable();
+        return view.leader().filter(localId::equals).isPresent() && !view.writable();
     }
 
     /** Transfers the leadership, stops the engine, and then closes all other components. */
@@ -653,11 +664,11 @@ public final class ClusterMember implements AutoCloseable {
         pollThread.shutdownNow();
         storageThread.shutdownNow();
         disk.close();
-        history.close();
+        retention.close();
         nodeHistory.close();
-        side.ifPresent(EngineReplication::closeRelay);
+        replication.ifPresent(EngineReplication::closeRelay);
         log.close();
         archive.close();
-        side.ifPresent(EngineReplication::close);
+        replication.ifPresent(EngineReplication::close);
     }
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 /** A node's engine and its connections to the log: the capture on a leader and the relay on a follower. Thread-safe. */
 final class EngineReplication implements AutoCloseable {
     private final MySqlProcess engine;
-    private final EventLoopGroup loops;
+    private final EventLoopGroup eventLoops;
     private final RelayLink relay;
-    private final CaptureLink captures;
+    private final CaptureConnector captures;
 
     /**
      * Creates the components without starting replication.
@@ -25,15 +25,15 @@ final class EngineReplication implements AutoCloseable {
     EngineReplication(
             NodeConfig config,
             MySqlProcess engine,
-            NodeId own,
+            NodeId localId,
             ReplicatedLog log,
             LogArchive archive,
             EventLoopGroup logLoop) {
         this.engine = engine;
-        loops = EventLoops.start(1, config.nodeName() + "-relay");
-        engine.knowCommitted(() -> archive.knownPosition(engine.family()));
-        relay = new RelayLink(engine, config.engine().relayHost(), archive, loops);
-        captures = new CaptureLink(own, engine, logLoop, log, archive);
+        eventLoops = EventLoops.start(1, config.nodeName() + "-relay");
+        engine.setCommittedPositionSource(() -> archive.knownPosition(engine.family()));
+        relay = new RelayLink(engine, config.engine().relayHost(), archive, eventLoops);
+        captures = new CaptureConnector(localId, engine, logLoop, log, archive);
     }
 
     MySqlProcess engine() {
@@ -44,7 +44,7 @@ final class EngineReplication implements AutoCloseable {
         return relay;
     }
 
-    CaptureLink captures() {
+    CaptureConnector captures() {
         return captures;
     }
 
@@ -56,6 +56,6 @@ final class EngineReplication implements AutoCloseable {
     @Override
     public void close() {
         engine.close();
-        loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+        eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
     }
 }

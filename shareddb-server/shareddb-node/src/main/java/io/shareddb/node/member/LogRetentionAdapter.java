@@ -1,6 +1,6 @@
 package io.shareddb.node.member;
 
-import io.shareddb.cluster.storage.Storage;
+import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinlogs;
@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies retention to a node's log and, on the leader, to its engine's binlogs. Thread-safe; performs file I/O. */
-final class LogRetentionAdapter implements Storage.History, AutoCloseable {
+final class LogRetentionAdapter implements StorageManager.History, AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LogRetentionAdapter.class);
 
-    private static final Duration STUCK = Duration.ofSeconds(3);
+    private static final Duration STUCK_THRESHOLD = Duration.ofSeconds(3);
 
     private final ReplicatedLog log;
     private final LogArchive archive;
@@ -34,12 +34,12 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
      *
      * @param engine empty if the node has no engine
      */
-    LogRetentionAdapter(String node, ReplicatedLog log, LogArchive archive, Optional<MySqlProcess> engine) {
+    LogRetentionAdapter(String nodeName, ReplicatedLog log, LogArchive archive, Optional<MySqlProcess> engine) {
         this.log = log;
         this.archive = archive;
         this.engine = engine;
         this.trimmer = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, node + "-binlogs");
+            Thread thread = new Thread(task, nodeName + "-binlogs");
             thread.setDaemon(true);
             return thread;
         });
@@ -57,7 +57,7 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
 
     @Override
     public void release(long seq, long lastIndex) {
-        archive.release(seq, lastIndex);
+        archive.compact(seq, lastIndex);
     }
 
     /**
@@ -66,16 +66,16 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
      */
     @Override
     public void trimEngine() {
-        Optional<MySqlProcess> ours = engine.filter(MySqlProcess::managed);
-        if (ours.isPresent() && trimming.compareAndSet(false, true)) {
+        Optional<MySqlProcess> managedEngine = engine.filter(MySqlProcess::isManaged);
+        if (managedEngine.isPresent() && trimming.compareAndSet(false, true)) {
             trimmingSinceNanos = System.nanoTime();
-            trimmer.execute(() -> trim(ours.get()));
+            trimmer.execute(() -> trim(managedEngine.get()));
         }
     }
 
-    private void trim(MySqlProcess ours) {
+    private void trim(MySqlProcess managedEngine) {
         try {
-            EngineBinlogs.trim(ours.access());
+            EngineBinlogs.purge(managedEngine.access());
         } catch (EngineException e) {
             logger.debug("cannot purge old binlogs yet: {}", e.toString());
         } finally {
@@ -87,9 +87,9 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
      * Returns whether the engine is too busy even to list its binlogs. This happens while it writes a very large
      * transaction or waits for disk space.
      */
-    boolean engineIsStuck() {
-        long since = trimmingSinceNanos;
-        return trimming.get() && System.nanoTime() - since > STUCK.toNanos();
+    boolean isEngineStuck() {
+        long startNanos = trimmingSinceNanos;
+        return trimming.get() && System.nanoTime() - startNanos > STUCK_THRESHOLD.toNanos();
     }
 
     /** Stops purging binlogs. */

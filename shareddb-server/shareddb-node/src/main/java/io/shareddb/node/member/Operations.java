@@ -19,52 +19,54 @@ import java.util.function.Supplier;
 
 /** Executes administrative requests on this node, or forwards them to the responsible node. Thread-safe. */
 public final class Operations {
-    private final Member own;
+    private final Member localMember;
     private final ClusterMember member;
     private final OperationClient peers;
 
-    public Operations(Member own, ClusterMember member, OperationClient peers) {
-        this.own = own;
+    public Operations(Member localMember, ClusterMember member, OperationClient peers) {
+        this.localMember = localMember;
         this.member = member;
         this.peers = peers;
     }
 
     /** Transfers the leadership. Forwards the request if another node is the leader. */
     public CompletionStage<TransferResult> transfer(TransferRequest request) {
-        return atLeader(() -> transferHere(request), leader -> peers.transfer(leader.api(), request));
+        return runOnLeader(() -> transferLocally(request), leader -> peers.transfer(leader.apiAddress(), request));
     }
 
     /** Transfers the leadership without forwarding the request. Fails if another node is the leader. */
-    public CompletionStage<TransferResult> transferHere(TransferRequest request) {
-        Optional<NodeId> to = Optional.empty();
+    public CompletionStage<TransferResult> transferLocally(TransferRequest request) {
+        Optional<NodeId> targetId = Optional.empty();
         if (request.to() != null) {
-            Optional<Member> named = named(request.to());
-            if (named.isEmpty()) {
-                return refused(unknown(request.to()));
+            Optional<Member> target = findMember(request.to());
+            if (target.isEmpty()) {
+                return failWith(unknownNodeMessage(request.to()));
             }
-            to = named.map(Member::id);
+            targetId = target.map(Member::id);
         }
-        if (to.filter(own.id()::equals).isPresent()) {
-            return CompletableFuture.completedFuture(new TransferResult(own.id()));
+        if (targetId.filter(localMember.id()::equals).isPresent()) {
+            return CompletableFuture.completedFuture(new TransferResult(localMember.id()));
         }
-        return member.role().handOver(to, request.force()).thenApply(TransferResult::new);
+        return member.role().transferLeadership(targetId, request.force()).thenApply(TransferResult::new);
     }
 
     /** Starts or stops draining a node. Forwards the request if it names another node. */
     public CompletionStage<DrainRequest> drain(DrainRequest request) {
-        Optional<Member> named = named(request.node());
-        if (named.isEmpty()) {
-            return refused(unknown(request.node()));
+        Optional<Member> target = findMember(request.node());
+        if (target.isEmpty()) {
+            return failWith(unknownNodeMessage(request.node()));
         }
-        return named.get().id().equals(own.id())
-                ? drainHere(request)
-                : peers.drain(named.get().api(), request);
+        return target.get().id().equals(localMember.id())
+                ? drainLocally(request)
+                : peers.drain(target.get().apiAddress(), request);
     }
 
     /** Starts or stops draining this node. Fails if the request names another node. */
-    public CompletionStage<DrainRequest> drainHere(DrainRequest request) {
-        if (named(request.node()).filter(node -> node.id().equals(own.id())).isEmpty()) {
-            return refused("this node is " + own.describe() + ", not " + request.node());
+    public CompletionStage<DrainRequest> drainLocally(DrainRequest request) {
+        if (findMember(request.node())
+                .filter(node -> node.id().equals(localMember.id()))
+                .isEmpty()) {
+            return failWith("this node is " + localMember.describe() + ", not " + request.node());
         }
         member.role().drain(request.on());
         return CompletableFuture.completedFuture(request);
@@ -75,67 +77,70 @@ public final class Operations {
      * transfers the leadership.
      */
     public CompletionStage<RemoveRequest> remove(RemoveRequest request) {
-        return atLeader(() -> removeHere(request), leader -> peers.remove(leader.api(), request));
+        return runOnLeader(() -> removeLocally(request), leader -> peers.remove(leader.apiAddress(), request));
     }
 
     /** Removes a member on the leader. Fails if another node is the leader. */
-    public CompletionStage<RemoveRequest> removeHere(RemoveRequest request) {
+    public CompletionStage<RemoveRequest> removeLocally(RemoveRequest request) {
         String replacing = request.replacing();
         if (replacing != null) {
-            return member.keeper()
+            return member.membershipManager()
                     .replace(new NodeId(request.node()), replacing)
                     .thenApply(members -> request);
         }
-        Optional<Member> named = named(request.node());
-        if (named.isEmpty()) {
-            return refused(unknown(request.node()));
+        Optional<Member> target = findMember(request.node());
+        if (target.isEmpty()) {
+            return failWith(unknownNodeMessage(request.node()));
         }
-        NodeId node = named.get().id();
-        RemoveRequest exact = new RemoveRequest(node.value(), request.force());
-        return node.equals(own.id())
-                ? member.role().handOver(Optional.empty(), false).thenCompose(leader -> member.member(leader)
-                        .map(next -> peers.remove(next.api(), exact))
-                        .orElseGet(() -> refused("the new leader's address is unknown: " + leader)))
+        NodeId node = target.get().id();
+        RemoveRequest requestById = new RemoveRequest(node.value(), request.force());
+        return node.equals(localMember.id())
+                ? member.role().transferLeadership(Optional.empty(), false).thenCompose(leader -> member.member(leader)
+                        .map(newLeader -> peers.remove(newLeader.apiAddress(), requestById))
+                        .orElseGet(() -> failWith("the new leader's address is unknown: " + leader)))
                 : member.role()
                         .prepareRemoval()
-                        .thenCompose(synced -> member.keeper().remove(node, request.force()))
+                        .thenCompose(synced -> member.membershipManager().remove(node, request.force()))
                         .thenApply(members -> request);
     }
 
     /** Adds a node to the cluster. Forwards the request, at most once, if another node is the leader. */
     public CompletionStage<JoinResult> join(JoinRequest request) {
         return request.forwarded()
-                ? member.keeper().join(request)
-                : atLeader(() -> member.keeper().join(request), leader -> peers.join(leader.api(), request.passedOn()));
+                ? member.membershipManager().join(request)
+                : runOnLeader(
+                        () -> member.membershipManager().join(request),
+                        leader -> peers.join(leader.apiAddress(), request.asForwarded()));
     }
 
-    private <T> CompletionStage<T> atLeader(
-            Supplier<CompletionStage<T>> here, Function<Member, CompletionStage<T>> elsewhere) {
+    private <T> CompletionStage<T> runOnLeader(
+            Supplier<CompletionStage<T>> localAction, Function<Member, CompletionStage<T>> remoteAction) {
         Optional<NodeId> leader = member.role().view().leader();
         if (leader.isEmpty()) {
-            return refused("there is no leader now");
+            return failWith("there is no leader now");
         }
-        return leader.get().equals(own.id())
-                ? here.get()
+        return leader.get().equals(localMember.id())
+                ? localAction.get()
                 : member.member(leader.get())
-                        .map(elsewhere)
-                        .orElseGet(() -> refused("the leader's address is unknown: " + leader.get()));
+                        .map(remoteAction)
+                        .orElseGet(() -> failWith("the leader's address is unknown: " + leader.get()));
     }
 
-    private Optional<Member> named(String text) {
-        List<Member> found = member.members().stream()
-                .filter(node -> node.id().value().equals(text) || node.name().equals(text))
+    private Optional<Member> findMember(String idOrName) {
+        List<Member> matches = member.members().stream()
+                .filter(node ->
+                        node.id().value().equals(idOrName) || node.name().equals(idOrName))
                 .toList();
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+        return matches.size() == 1 ? Optional.of(matches.get(0)) : Optional.empty();
     }
 
-    private String unknown(String text) {
-        return "node: " + text + " (expected: the id or the unique name of one of "
+    private String unknownNodeMessage(String idOrName) {
+        return "node: " + idOrName + " (expected: the id or the unique name of one of "
                 + String.join(
                         ", ", member.members().stream().map(Member::describe).toList()) + ")";
     }
 
-    private static <T> CompletionStage<T> refused(String why) {
-        return CompletableFuture.failedFuture(new OperationException(why));
+    private static <T> CompletionStage<T> failWith(String reason) {
+        return CompletableFuture.failedFuture(new OperationException(reason));
     }
 }

@@ -10,7 +10,7 @@ import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.node.config.ClusterConfig;
 import io.shareddb.node.config.DiscoveryConfig.Flux;
 import io.shareddb.node.config.FluxApplication;
-import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.proxy.mysql.auth.ClientAddresses;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -22,31 +22,36 @@ import java.util.stream.Collectors;
 
 /** Creates the configured sources of peer addresses and client addresses. Stateless. */
 public final class Peers {
-    private static final Duration ASK_DNS = Duration.ofSeconds(2);
-    private static final Duration ASK_FOR_NODES = Duration.ofSeconds(10);
-    private static final Duration ASK_FOR_CLIENTS = Duration.ofMinutes(1);
+    private static final Duration DNS_REFRESH_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration NODE_REFRESH_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration CLIENT_REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private Peers() {}
 
     /** Returns a discovery that combines the static peer list with the configured DNS and Flux lookups. */
-    public static Discovery discovery(ClusterConfig config, Cleanup cleanup) {
-        List<Discovery> all = new ArrayList<>(List.of(new StaticPeers(Set.copyOf(config.peers()))));
+    public static Discovery discovery(ClusterConfig config, Closer cleanup) {
+        List<Discovery> sources = new ArrayList<>(List.of(new StaticPeers(Set.copyOf(config.peers()))));
         Optional<PeerAddress> dns = config.discovery().dns();
-        dns.ifPresent(name -> all.add(new CachedDiscovery(
-                new DnsDirectory(name.host(), name.port(), InetAddress::getAllByName), ASK_DNS, System::nanoTime)));
+        dns.ifPresent(name -> sources.add(new CachedDiscovery(
+                new DnsDirectory(name.host(), name.port(), InetAddress::getAllByName),
+                DNS_REFRESH_INTERVAL,
+                System::nanoTime)));
         Optional<Flux> flux = config.discovery().flux();
-        flux.ifPresent(nodes -> all.add(new FluxPeers(
-                cleanup.add("nodes' application", instances(nodes.application(), ASK_FOR_NODES)), nodes.port())));
-        return () -> all.stream().flatMap(each -> each.addresses().stream()).collect(Collectors.toSet());
+        flux.ifPresent(nodes -> sources.add(new FluxPeers(
+                cleanup.register("nodes' application", instances(nodes.application(), NODE_REFRESH_INTERVAL)),
+                nodes.port())));
+        return () ->
+                sources.stream().flatMap(source -> source.addresses().stream()).collect(Collectors.toSet());
     }
 
     /** Returns a filter that accepts the addresses of the machines on which instances of {@code application} run. */
-    public static ClientAddresses clients(FluxApplication application, Cleanup cleanup) {
-        FluxInstances instances = cleanup.add("clients' application", instances(application, ASK_FOR_CLIENTS));
+    public static ClientAddresses clients(FluxApplication application, Closer cleanup) {
+        FluxInstances instances =
+                cleanup.register("clients' application", instances(application, CLIENT_REFRESH_INTERVAL));
         return address -> instances.addresses().contains(address);
     }
 
-    private static FluxInstances instances(FluxApplication application, Duration period) {
-        return FluxInstances.of(application.api(), application.name(), period);
+    private static FluxInstances instances(FluxApplication application, Duration refreshInterval) {
+        return FluxInstances.start(application.api(), application.name(), refreshInterval);
     }
 }

@@ -5,10 +5,10 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.relay.AppliedWait;
 import io.shareddb.engine.mysql.relay.BinlogServer;
 import io.shareddb.engine.mysql.relay.RelayConfig;
 import io.shareddb.engine.mysql.relay.RelayGate;
+import io.shareddb.engine.mysql.relay.ReplicaProgress;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -27,28 +27,32 @@ import org.jspecify.annotations.Nullable;
  * <p>The server listens on loopback for a local engine, and otherwise on the source address of packets to the engine.
  * If that address changes because the engine has moved, the server binds to the new one.
  */
-final class RelayLink implements AppliedWait, AutoCloseable {
+final class RelayLink implements ReplicaProgress, AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
-    private static final String ANY = "0.0.0.0";
+    private static final String WILDCARD_ADDRESS = "0.0.0.0";
 
     private final MySqlProcess engine;
-    private final Optional<String> configured;
+    private final Optional<String> configuredHost;
     private final TransactionArchive archive;
-    private final EventLoopGroup loops;
+    private final EventLoopGroup eventLoops;
     private final RelayGate gate = new RelayGate(System::nanoTime);
     private @Nullable BinlogServer relay; // guarded by this
-    private String bound = ""; // guarded by this
+    private String boundHost = ""; // guarded by this
 
     /**
      * Creates a link that does not listen yet.
      *
-     * @param configured the address to advertise to the engine instead of the detected one
+     * @param configuredHost the address to advertise to the engine instead of the detected one
      */
-    RelayLink(MySqlProcess engine, Optional<String> configured, TransactionArchive archive, EventLoopGroup loops) {
+    RelayLink(
+            MySqlProcess engine,
+            Optional<String> configuredHost,
+            TransactionArchive archive,
+            EventLoopGroup eventLoops) {
         this.engine = engine;
-        this.configured = configured;
+        this.configuredHost = configuredHost;
         this.archive = archive;
-        this.loops = loops;
+        this.eventLoops = eventLoops;
     }
 
     /**
@@ -57,24 +61,26 @@ final class RelayLink implements AppliedWait, AutoCloseable {
      */
     synchronized RelayAddress address() {
         try {
-            String own = engine.managed() ? LOOPBACK : towards(engine.access());
-            String told = engine.managed() ? own : configured.orElse(own);
-            String bind = told.equals(own) || isOurs(told) ? told : ANY;
+            String localHost = engine.isManaged() ? LOOPBACK : sourceAddressFor(engine.access());
+            String advertisedHost = engine.isManaged() ? localHost : configuredHost.orElse(localHost);
+            String bindHost = advertisedHost.equals(localHost) || isLocalAddress(advertisedHost)
+                    ? advertisedHost
+                    : WILDCARD_ADDRESS;
             BinlogServer current = relay;
-            if (current == null || !bind.equals(bound)) {
+            if (current == null || !bindHost.equals(boundHost)) {
                 close();
                 current = new BinlogServer(
-                        RelayConfig.onLoopback().withHost(bind),
+                        RelayConfig.onLoopback().withHost(bindHost),
                         engine.family(),
                         archive,
                         this,
-                        loops,
+                        eventLoops,
                         new SecureRandom());
                 relay = current;
-                bound = bind;
+                boundHost = bindHost;
             }
-            RelayAddress listening = current.address();
-            return new RelayAddress(told, listening.port(), listening.account());
+            RelayAddress listenAddress = current.address();
+            return new RelayAddress(advertisedHost, listenAddress.port(), listenAddress.account());
         } catch (IOException e) {
             throw new EngineException("cannot listen for the engine: " + e.getMessage(), e);
         }
@@ -85,40 +91,40 @@ final class RelayLink implements AppliedWait, AutoCloseable {
     }
 
     @Override
-    public boolean admits(long seq, Duration timeout) throws InterruptedException {
+    public boolean awaitAdmission(long seq, Duration timeout) throws InterruptedException {
         return gate.await(seq, timeout);
     }
 
     @Override
-    public boolean await(EnginePosition position, Duration timeout) {
+    public boolean awaitApplied(EnginePosition position, Duration timeout) {
         return engine.administer().awaitApplied(position, timeout);
     }
 
     @Override
-    public long prepareForDefinition(long known) {
-        engine.beforeDefinition();
-        return engine.administer().prepareForDefinition(known);
+    public long prepareForDdl(long known) {
+        engine.beforeDdl();
+        return engine.administer().prepareForDdl(known);
     }
 
     @Override
-    public boolean hasUnsyncedDefinitions() {
-        return engine.hasUnsyncedDefinitions();
+    public boolean hasUnsyncedDdl() {
+        return engine.hasUnsyncedDdl();
     }
 
     @Override
-    public void definitionsApplied() {
-        engine.syncDefinitions();
+    public void onDdlApplied() {
+        engine.syncDdl();
     }
 
     /** Returns the source address of packets to the engine, without sending any. */
-    private static String towards(EngineAccess access) throws IOException {
+    private static String sourceAddressFor(EngineAccess access) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.getByName(access.host()), access.port()));
             return socket.getLocalAddress().getHostAddress();
         }
     }
 
-    private static boolean isOurs(String host) throws IOException {
+    private static boolean isLocalAddress(String host) throws IOException {
         return NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null;
     }
 

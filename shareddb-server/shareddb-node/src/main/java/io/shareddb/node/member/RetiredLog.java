@@ -24,33 +24,33 @@ public record RetiredLog(NodeLayout layout) {
      * <p>The call can be repeated. Any files in the original location then belong to an unfinished attempt to rejoin,
      * and are deleted.
      */
-    public void layAside(LocalNode.Former former) throws IOException {
-        Path place = layout.former().resolve(former.id().value());
-        if (!Files.exists(place)) {
+    public void moveAside(LocalNode.FormerIdentity former) throws IOException {
+        Path retiredDirectory = layout.retiredLog().resolve(former.id().value());
+        if (!Files.exists(retiredDirectory)) {
             delete();
-            DurableFiles.createDirectories(place);
+            DurableFiles.createDirectories(retiredDirectory);
         }
         for (Path directory : new Path[] {layout.log(), layout.archive()}) {
-            Path target = place.resolve(directory.getFileName());
+            Path target = retiredDirectory.resolve(directory.getFileName());
             if (!Files.exists(directory)) {
                 continue;
             }
             if (Files.exists(target)) {
-                Folders.wipe(directory);
+                Folders.deleteAtomically(directory);
             } else {
                 DurableFiles.move(directory, target);
-                logger.info("{} of {} was moved to {}", directory.getFileName(), former.id(), place);
+                logger.info("{} of {} was moved to {}", directory.getFileName(), former.id(), retiredDirectory);
             }
         }
     }
 
     /** Deletes the retired log. Called once the new log is complete. */
     void delete() throws IOException {
-        if (Files.exists(layout.former())) {
-            try (Stream<Path> kept = Files.list(layout.former())) {
-                logger.info("deleted the former Raft logs {}", kept.toList());
+        if (Files.exists(layout.retiredLog())) {
+            try (Stream<Path> retiredLogs = Files.list(layout.retiredLog())) {
+                logger.info("deleted the former Raft logs {}", retiredLogs.toList());
             }
-            Folders.delete(layout.former());
+            Folders.delete(layout.retiredLog());
         }
     }
 }

@@ -13,20 +13,20 @@ public final class ProxySettings {
     public static ProxyConfig of(NodeConfig config, ClientAddresses clients, ClientTls tls) {
         LimitsConfig limits = config.limits();
         ProxyConfig defaults =
-                ProxyConfig.of(config.ports().bindAddress(), config.ports().mysql(), clients);
+                ProxyConfig.of(config.ports().bindAddress(), config.ports().client(), clients);
         return defaults.with(new ProxyConfig.Limits(
                         limits.maxConnections(),
                         limits.maxConnectionsPerAddress(),
                         limits.maxUnauthenticated(),
                         (long) limits.maxPacketMegabytes() << 20))
-                .with(new ProxyConfig.Times(
-                        limits.handshake(),
-                        limits.idle(),
-                        limits.interactiveIdle(),
-                        limits.slowReader(),
-                        limits.engineIdle(),
+                .with(new ProxyConfig.Timeouts(
+                        limits.handshakeTimeout(),
+                        limits.idleTimeout(),
+                        limits.interactiveTimeout(),
+                        limits.slowReaderTimeout(),
+                        limits.engineIdleTimeout(),
                         config.access().leaderWait(),
-                        defaults.times().ownWriteWait()))
+                        defaults.timeouts().ownWriteWait()))
                 .with(config.access().consistency())
                 .with(tls);
     }

@@ -12,7 +12,7 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.node.admin.EngineMonitor;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
@@ -45,35 +45,35 @@ public final class ProxyView implements ClusterAccess, CommitGate {
      * The maximum time that a login waits for account changes to be applied. After that, the login is checked against
      * the engine's current accounts.
      */
-    private static final Duration ACCOUNTS_WAIT = Duration.ofSeconds(2);
+    private static final Duration ACCOUNT_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
-    private final NodeId own;
+    private final NodeId localId;
     private final RestoreFence fence = new RestoreFence();
-    private final StoredPrograms programs = new StoredPrograms(this::administration);
-    private final SessionDefaultsCache defaults = new SessionDefaultsCache(this::administration);
+    private final StoredPrograms programs = new StoredPrograms(this::adminDataSource);
+    private final SessionDefaultsCache defaults = new SessionDefaultsCache(this::adminDataSource);
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable ClusterMember member;
 
-    public ProxyView(NodeId own) {
-        this.own = own;
+    public ProxyView(NodeId localId) {
+        this.localId = localId;
     }
 
     /** Connects this view to the cluster member once the node has joined. */
-    public void joined(ClusterMember joined) {
-        member = joined;
-        joined.statements().onDefinition(definition -> programs.defined(definition.sql()));
-        joined.role().addListener(view -> {
+    public void onJoined(ClusterMember currentMember) {
+        member = currentMember;
+        currentMember.statements().addDdlListener(ddl -> programs.onDdlExecuted(ddl.sql()));
+        currentMember.role().addListener(view -> {
             if (!view.writable()) {
                 programs.invalidate(); // The engine may be reseeded before it leads again.
             }
         });
-        joined.role().addListener(view -> listeners.forEach(listener -> listener.accept(view)));
+        currentMember.role().addListener(view -> listeners.forEach(listener -> listener.accept(view)));
     }
 
     @Override
     public RoleView role() {
-        ClusterMember joined = member;
-        return joined == null ? FORMING : joined.role().view();
+        ClusterMember currentMember = member;
+        return currentMember == null ? FORMING : currentMember.role().view();
     }
 
     @Override
@@ -81,8 +81,8 @@ public final class ProxyView implements ClusterAccess, CommitGate {
         return Optional.of(programs);
     }
 
-    private Optional<DataSource> administration() {
-        return running().flatMap(ProxyView::place).map(EngineAccess::administration);
+    private Optional<DataSource> adminDataSource() {
+        return runningEngine().flatMap(ProxyView::tryAccess).map(EngineAccess::administration);
     }
 
     @Override
@@ -105,33 +105,36 @@ public final class ProxyView implements ClusterAccess, CommitGate {
     }
 
     @Override
-    public Optional<String> writesRefused() {
-        ClusterMember joined = member;
-        return joined == null ? Optional.empty() : joined.writesRefused();
+    public Optional<String> writeRefusalReason() {
+        ClusterMember currentMember = member;
+        return currentMember == null ? Optional.empty() : currentMember.writeRefusalReason();
     }
 
     @Override
-    public CompletionStage<Void> recordVariables() {
-        ClusterMember joined = member;
-        return joined == null
+    public CompletionStage<Void> replicateVariables() {
+        ClusterMember currentMember = member;
+        return currentMember == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("not a member yet"))
-                : joined.role().recordVariables().thenCompose(done -> defaults.refresh());
+                : currentMember.role().recordVariables().thenCompose(ignored -> defaults.refresh());
     }
 
     @Override
-    public CompletionStage<Void> adoptVariables(Duration limit) {
-        ClusterMember joined = member;
-        return joined == null
+    public CompletionStage<Void> adoptVariables(Duration timeout) {
+        ClusterMember currentMember = member;
+        return currentMember == null
                 ? CompletableFuture.completedFuture(null)
-                : joined.role()
-                        .adoptVariables(joined.archive().committed().position(), limit)
-                        .thenCompose(done -> defaults.refresh());
+                : currentMember
+                        .role()
+                        .adoptVariables(currentMember.archive().committed().position(), timeout)
+                        .thenCompose(ignored -> defaults.refresh());
     }
 
     @Override
-    public Optional<Duration> refusesReads() {
-        ClusterMember joined = member;
-        return joined == null ? Optional.empty() : joined.withoutLeader().refusesReads();
+    public Optional<Duration> readRefusalDuration() {
+        ClusterMember currentMember = member;
+        return currentMember == null
+                ? Optional.empty()
+                : currentMember.staleReadPolicy().refusesReads();
     }
 
     @Override
@@ -142,37 +145,38 @@ public final class ProxyView implements ClusterAccess, CommitGate {
 
     @Override
     public Optional<InetSocketAddress> leaderEndpoint() {
-        ClusterMember joined = member;
-        if (joined == null) {
+        ClusterMember currentMember = member;
+        if (currentMember == null) {
             return Optional.empty();
         }
-        return joined.role()
+        return currentMember
+                .role()
                 .view()
                 .leader()
-                .filter(leader -> !leader.equals(own))
-                .flatMap(joined::member)
+                .filter(leader -> !leader.equals(localId))
+                .flatMap(currentMember::member)
                 .map(ProxyView::endpoint);
     }
 
     @Override
     public List<InetSocketAddress> otherEndpoints() {
-        ClusterMember joined = member;
-        return joined == null
+        ClusterMember currentMember = member;
+        return currentMember == null
                 ? List.of()
-                : joined.members().stream()
-                        .filter(other -> !other.id().equals(own))
+                : currentMember.members().stream()
+                        .filter(other -> !other.id().equals(localId))
                         .map(ProxyView::endpoint)
                         .toList();
     }
 
     @Override
     public int nodeNumber() {
-        ClusterMember joined = member;
+        ClusterMember currentMember = member;
         return NodeNumber.of(
-                own,
-                joined == null
+                localId,
+                currentMember == null
                         ? List.of()
-                        : joined.members().stream().map(Member::id).toList());
+                        : currentMember.members().stream().map(Member::id).toList());
     }
 
     private static InetSocketAddress endpoint(Member leader) {
@@ -184,8 +188,10 @@ public final class ProxyView implements ClusterAccess, CommitGate {
         return new CommittedHistory() {
             @Override
             public long committedSeq() {
-                ClusterMember joined = member;
-                return joined == null ? 0 : joined.archive().committed().seq();
+                ClusterMember currentMember = member;
+                return currentMember == null
+                        ? 0
+                        : currentMember.archive().committed().seq();
             }
 
             @Override
@@ -218,7 +224,7 @@ public final class ProxyView implements ClusterAccess, CommitGate {
             }
 
             @Override
-            public CompletionStage<Void> whenSeq(long seq) {
+            public CompletionStage<Void> whenCommitted(long seq) {
                 ClusterMember joined = member;
                 return joined == null
                         ? CompletableFuture.failedFuture(new IllegalStateException("not a member yet"))
@@ -226,7 +232,7 @@ public final class ProxyView implements ClusterAccess, CommitGate {
             }
 
             @Override
-            public CompletionStage<Long> readBarrier() {
+            public CompletionStage<Long> readIndex() {
                 ClusterMember joined = member;
                 return joined == null
                         ? CompletableFuture.failedFuture(new IllegalStateException("not a member yet"))
@@ -244,11 +250,12 @@ public final class ProxyView implements ClusterAccess, CommitGate {
 
     @Override
     public Optional<LocalEngine> engine() {
-        ClusterMember joined = member;
-        EngineSummary summary = joined == null ? null : joined.roleStatus().engine();
+        ClusterMember currentMember = member;
+        EngineSummary summary =
+                currentMember == null ? null : currentMember.roleStatus().engine();
         return summary == null
                 ? Optional.empty()
-                : running().flatMap(engine -> place(engine)
+                : runningEngine().flatMap(engine -> tryAccess(engine)
                         .map(access -> new LocalEngine(
                                 host(engine, access),
                                 summary.port(),
@@ -263,30 +270,35 @@ public final class ProxyView implements ClusterAccess, CommitGate {
      * history and the version from one of the peers.
      */
     @Override
-    public Optional<LocalEngine> enginesElsewhere() {
-        ClusterMember joined = member;
-        if (joined == null || joined.engine().isPresent()) {
+    public Optional<LocalEngine> remoteEngine() {
+        ClusterMember currentMember = member;
+        if (currentMember == null || currentMember.engine().isPresent()) {
             return Optional.empty();
         }
-        String name = joined.archive().committed().family();
-        Optional<String> version = joined.peers().stream()
+        String name = currentMember.archive().committed().family();
+        Optional<String> version = currentMember.peers().stream()
                 .flatMap(peer -> Optional.ofNullable(peer.lastKnown()).stream())
                 .flatMap(status -> Optional.ofNullable(status.engine()).stream())
                 .map(EngineSummary::version)
                 .findFirst();
-        return version.flatMap(known -> ManagedEngine.families().stream()
+        return version.flatMap(peerVersion -> ManagedEngine.flavors().stream()
                 .filter(family -> family.name().equals(name))
                 .findFirst()
                 .map(family -> new LocalEngine(
-                        "", 0, Optional.empty(), family.sessions().greetingVersion(known), Optional.empty(), family)));
+                        "",
+                        0,
+                        Optional.empty(),
+                        family.sessions().greetingVersion(peerVersion),
+                        Optional.empty(),
+                        family)));
     }
 
-    private Optional<MySqlProcess> running() {
-        ClusterMember joined = member;
-        return joined == null ? Optional.empty() : joined.engine().filter(MySqlProcess::alive);
+    private Optional<MySqlProcess> runningEngine() {
+        ClusterMember currentMember = member;
+        return currentMember == null ? Optional.empty() : currentMember.engine().filter(MySqlProcess::isAlive);
     }
 
-    private static Optional<EngineAccess> place(MySqlProcess engine) {
+    private static Optional<EngineAccess> tryAccess(MySqlProcess engine) {
         try {
             return Optional.of(engine.access());
         } catch (EngineException e) { // The engine has just stopped.
@@ -295,22 +307,22 @@ public final class ProxyView implements ClusterAccess, CommitGate {
     }
 
     private static String host(MySqlProcess engine, EngineAccess access) {
-        return engine.managed() ? "127.0.0.1" : access.host();
+        return engine.isManaged() ? "127.0.0.1" : access.host();
     }
 
     /** Returns the source of this node's database accounts, or empty if the engine is not running. */
     public Optional<EngineAccounts.Source> accounts() {
-        return running().flatMap(engine -> place(engine)
+        return runningEngine().flatMap(engine -> tryAccess(engine)
                 .map(access -> new EngineAccounts.Source(
                         access.administration(),
                         engine.family().accounts(),
                         host(engine, access),
-                        awaitAccounts(engine))));
+                        accountSyncStatement(engine))));
     }
 
     /** Returns the source of the engine's connection activity, or empty if the engine is not running. */
     public Optional<EngineMonitor.Source> activity() {
-        return running().flatMap(engine -> place(engine)
+        return runningEngine().flatMap(engine -> tryAccess(engine)
                 .map(access -> new EngineMonitor.Source(
                         access.administration(), engine.family().activity())));
     }
@@ -319,30 +331,32 @@ public final class ProxyView implements ClusterAccess, CommitGate {
      * Returns a statement that waits until a follower's engine has applied the latest account change, or empty if no
      * wait is needed.
      */
-    private Optional<String> awaitAccounts(MySqlProcess engine) {
+    private Optional<String> accountSyncStatement(MySqlProcess engine) {
         CommittedHistory history = history();
         return role().writable() || history.accountsSeq() <= history.appliedSeq()
                 ? Optional.empty()
-                : Optional.of(engine.family().sessions().awaitApplied(history.position(), ACCOUNTS_WAIT));
+                : Optional.of(engine.family().sessions().awaitAppliedQuery(history.position(), ACCOUNT_SYNC_TIMEOUT));
     }
 
     @Override
-    public boolean isCommitted(Gtid gtid) {
-        ClusterMember joined = member;
-        return joined != null && joined.archive().isCommitted(gtid);
+    public boolean isCommitted(TransactionId gtid) {
+        ClusterMember currentMember = member;
+        return currentMember != null && currentMember.archive().isCommitted(gtid);
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(Gtid gtid) {
-        ClusterMember joined = member;
-        return joined == null
+    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
+        ClusterMember currentMember = member;
+        return currentMember == null
                 ? CompletableFuture.completedFuture(false)
-                : joined.archive().whenCommitted(gtid);
+                : currentMember.archive().whenCommitted(gtid);
     }
 
     @Override
     public long decidingEpoch() {
-        ClusterMember joined = member;
-        return joined == null ? 0 : joined.role().view().decidingEpoch(joined.own(), joined.archive());
+        ClusterMember currentMember = member;
+        return currentMember == null
+                ? 0
+                : currentMember.role().view().decidingEpoch(currentMember.localId(), currentMember.archive());
     }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.node.tls;
 
 import io.shareddb.log.io.DurableFiles;
-import io.shareddb.log.tls.CertificateMaker;
+import io.shareddb.log.tls.CertificateIssuer;
 import io.shareddb.log.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,9 +28,9 @@ import java.util.List;
  */
 public record CertificateFiles(Path certificate, Path key) {
     /** Long, so that clients that pin a self-signed certificate rarely need to update it. */
-    private static final Duration VALID = Duration.ofDays(3650);
+    private static final Duration VALIDITY = Duration.ofDays(3650);
 
-    private static final Duration CLOCKS_DIFFER = Duration.ofDays(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
 
     /**
      * The parsed content of the files.
@@ -54,14 +54,14 @@ public record CertificateFiles(Path certificate, Path key) {
      *     file
      */
     Content read() throws IOException {
-        Content content = new Content(PemFiles.certificates(certificate), PemFiles.key(key));
-        if (!belongTogether(content)) {
+        Content content = new Content(PemFiles.readCertificates(certificate), PemFiles.readPrivateKey(key));
+        if (!keyMatchesCertificate(content)) {
             throw new IOException(key + " is not the private key of the certificate in " + certificate);
         }
         return content;
     }
 
-    private static boolean belongTogether(Content content) throws IOException {
+    private static boolean keyMatchesCertificate(Content content) throws IOException {
         String algorithm = content.key().getAlgorithm();
         if (!algorithm.equals(content.certificate().getPublicKey().getAlgorithm())) {
             return false;
@@ -82,10 +82,10 @@ public record CertificateFiles(Path certificate, Path key) {
     }
 
     /** Returns the later of the two modification times. */
-    FileTime changed() throws IOException {
-        FileTime first = Files.getLastModifiedTime(certificate);
-        FileTime second = Files.getLastModifiedTime(key);
-        return first.compareTo(second) > 0 ? first : second;
+    FileTime lastModified() throws IOException {
+        FileTime certificateTime = Files.getLastModifiedTime(certificate);
+        FileTime keyTime = Files.getLastModifiedTime(key);
+        return certificateTime.compareTo(keyTime) > 0 ? certificateTime : keyTime;
     }
 
     boolean exist() {
@@ -99,28 +99,28 @@ public record CertificateFiles(Path certificate, Path key) {
      * @param name the subject's common name
      * @param hosts the subject's host names and addresses
      */
-    void make(String name, List<String> hosts) throws IOException {
-        KeyPair keys = CertificateMaker.newKeys();
+    void generate(String name, List<String> hosts) throws IOException {
+        KeyPair keys = CertificateIssuer.generateKeyPair();
         Instant now = Instant.now();
-        X509Certificate made = CertificateMaker.selfSigned(
-                keys, new CertificateMaker.Content(name, hosts, now.minus(CLOCKS_DIFFER), now.plus(VALID)));
+        X509Certificate generated = CertificateIssuer.selfSigned(
+                keys, new CertificateIssuer.Content(name, hosts, now.minus(MAX_CLOCK_SKEW), now.plus(VALIDITY)));
         try {
             write(key, pem("PRIVATE KEY", keys.getPrivate().getEncoded()), "rw-------");
-            write(certificate, pem("CERTIFICATE", made.getEncoded()), "rw-r--r--");
+            write(certificate, pem("CERTIFICATE", generated.getEncoded()), "rw-r--r--");
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException("a certificate that was just made has its encoding", e);
         }
     }
 
-    private static String pem(String what, byte[] content) {
+    private static String pem(String label, byte[] content) {
         String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-        return "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n";
+        return "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n";
     }
 
     private static void write(Path file, String text, String permissions) throws IOException {
         DurableFiles.write(
                 file,
                 text.getBytes(StandardCharsets.US_ASCII),
-                draft -> Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions)));
+                tempFile -> Files.setPosixFilePermissions(tempFile, PosixFilePermissions.fromString(permissions)));
     }
 }

@@ -24,10 +24,10 @@ final class CurrentKeyManager extends X509ExtendedKeyManager {
      *
      * @param peers provides the certificate for other nodes; if {@code null}, they get the same one as clients
      */
-    CurrentKeyManager(CertificateFiles.Content first, @Nullable PeerTls peers) {
+    CurrentKeyManager(CertificateFiles.Content initial, @Nullable PeerTls peers) {
         this.peers = peers;
-        current = first;
-        previous = first;
+        current = initial;
+        previous = initial;
     }
 
     void set(CertificateFiles.Content next) {
@@ -44,22 +44,22 @@ final class CurrentKeyManager extends X509ExtendedKeyManager {
     }
 
     private CertificateFiles.Content byAlias(String alias) {
-        CertificateFiles.Content newest = current;
-        return alias.equals(alias(newest)) ? newest : previous;
+        CertificateFiles.Content latest = current;
+        return alias.equals(alias(latest)) ? latest : previous;
     }
 
-    private boolean fits(String keyType) {
+    private boolean matchesKeyType(String keyType) {
         return keyType.equals(current.key().getAlgorithm());
     }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        if (peers != null && engine != null && peers.isAskedFor(engine)) {
+        if (peers != null && engine != null && peers.isRequestedBy(engine)) {
             String alias = peers.tls().keys().chooseEngineServerAlias(keyType, issuers, engine);
             return alias == null ? null : NODE_PREFIX + alias;
         }
-        return fits(keyType) ? alias(current) : null;
+        return matchesKeyType(keyType) ? alias(current) : null;
     }
 
     @Override
@@ -69,7 +69,7 @@ final class CurrentKeyManager extends X509ExtendedKeyManager {
 
     @Override
     public String @Nullable [] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-        return fits(keyType) ? new String[] {alias(current)} : null;
+        return matchesKeyType(keyType) ? new String[] {alias(current)} : null;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.shareddb.node.tls;
 
-import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.cluster.member.ClusterSecret;
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
 import io.shareddb.log.tls.NodeTls;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<ClusterSecret> secrets) {
     private static final Logger log = LoggerFactory.getLogger(NodeTrust.class);
-    private static final Duration EXPIRES_SOON = Duration.ofDays(30);
+    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
 
     /**
      * Creates the credentials from the configuration. A standalone node without a secret generates one. Takes a few
@@ -39,13 +39,13 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
      */
     public static NodeTrust of(NodeConfig config) throws IOException {
         TrustConfig trust = config.trust();
-        String cluster = config.cluster().name();
-        String text = trust.secret().isPresent()
+        String clusterName = config.cluster().name();
+        String secretText = trust.secret().isPresent()
                 ? trust.secret().get().value()
-                : Files.readString(ClusterSecretFile.findOrMake(config.dataDirectory()))
+                : Files.readString(ClusterSecretFile.findOrCreate(config.dataDirectory()))
                         .strip();
-        ClusterSecret secret = new ClusterSecret(text, cluster);
-        Optional<ClusterSecret> previous = trust.previous().map(other -> new ClusterSecret(other.value(), cluster));
+        ClusterSecret secret = new ClusterSecret(secretText, clusterName);
+        Optional<ClusterSecret> previous = trust.previous().map(other -> new ClusterSecret(other.value(), clusterName));
         Optional<NodeTls> tls = Optional.empty();
         if (trust.tls() && trust.files().isPresent()) {
             tls = Optional.of(ofFiles(config.nodeName(), trust.files().get()));
@@ -58,7 +58,7 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
             log.warn(
                     "{} trusts every connection to its port {} as a node, because CLUSTER_TLS=off",
                     config.nodeName(),
-                    config.ports().api());
+                    config.ports().cluster());
         }
         return new NodeTrust(
                 tls,
@@ -72,17 +72,18 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
     }
 
     /** Returns a cipher whose output only nodes of this cluster can decrypt. */
-    public Sealer sealer(Purpose purpose) {
-        return new Sealer(secrets.stream().map(secret -> secret.key(purpose)).toList());
+    public AeadCipher sealer(Purpose purpose) {
+        return new AeadCipher(
+                secrets.stream().map(secret -> secret.key(purpose)).toList());
     }
 
     private static NodeTls ofFiles(String node, TrustConfig.Files files) throws IOException {
         NodeTls tls = NodeTls.ofFiles(files.certificate(), files.key(), files.authorities());
-        if (tls.expires().isBefore(Instant.now().plus(EXPIRES_SOON))) {
+        if (tls.expiresAt().isBefore(Instant.now().plus(EXPIRY_WARNING_PERIOD))) {
             log.warn(
                     "{} will be refused by the other nodes after {}, when its certificate {} expires",
                     node,
-                    tls.expires(),
+                    tls.expiresAt(),
                     files.certificate());
         }
         return tls;

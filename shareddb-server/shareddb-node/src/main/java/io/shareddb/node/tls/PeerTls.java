@@ -26,16 +26,17 @@ import javax.net.ssl.SSLParameters;
  * @param user the user name with which nodes log in to each other
  */
 public record PeerTls(NodeTls tls, String user) {
-    private static final String NO_DOMAIN = ".invalid"; // An SNI name needs a domain, and no real host has this one.
+    private static final String RESERVED_DOMAIN =
+            ".invalid"; // An SNI name needs a domain, and no real host has this one.
 
     private SNIServerName serverName() {
-        return new SNIHostName(user + NO_DOMAIN);
+        return new SNIHostName(user + RESERVED_DOMAIN);
     }
 
     /** Returns the client-side TLS context, which trusts only nodes of the cluster. */
-    public SslContext client() {
+    public SslContext clientContext() {
         SSLParameters parameters = tls.parameters();
-        SslContext plain = new JdkSslContext(
+        SslContext delegate = new JdkSslContext(
                 tls.context(),
                 true,
                 Arrays.asList(parameters.getCipherSuites()),
@@ -44,18 +45,18 @@ public record PeerTls(NodeTls tls, String user) {
                 ClientAuth.NONE,
                 parameters.getProtocols(),
                 false);
-        return new DelegatingSslContext(plain) {
+        return new DelegatingSslContext(delegate) {
             @Override
             protected void initEngine(SSLEngine engine) {
-                SSLParameters named = engine.getSSLParameters();
-                named.setServerNames(List.of(serverName()));
-                engine.setSSLParameters(named);
+                SSLParameters engineParameters = engine.getSSLParameters();
+                engineParameters.setServerNames(List.of(serverName()));
+                engine.setSSLParameters(engineParameters);
             }
         };
     }
 
     /** Returns whether the client of {@code engine} requested the node certificate in the current handshake. */
-    boolean isAskedFor(SSLEngine engine) {
+    boolean isRequestedBy(SSLEngine engine) {
         return engine.getHandshakeSession() instanceof ExtendedSSLSession session
                 && session.getRequestedServerNames().contains(serverName());
     }

@@ -65,8 +65,8 @@ class NodeMetricsTest {
     }
 
     /** Returns the metric names as they appear in queries. */
-    private Set<String> names() {
-        return metrics.text()
+    private Set<String> exportedNames() {
+        return metrics.scrape()
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.replaceAll("[{ ].*", ""))
@@ -74,14 +74,14 @@ class NodeMetricsTest {
     }
 
     @Test
-    void figuresAreThoseOfTheMoment() {
-        assertThat(metrics.text()).contains("shareddb_proxy_connections_total 0.0\n");
+    void scrapeReturnsCurrentValues() {
+        assertThat(metrics.scrape()).contains("shareddb_proxy_connections_total 0.0\n");
         proxy.connections.increment();
         sync.recordValue(100);
-        statements.count(
+        statements.record(
                 statements.counter("SELECT 1", "SELECT 1", true), "", new Execution(300, true, true, false, 1, 0));
 
-        assertThat(metrics.text())
+        assertThat(metrics.scrape())
                 .contains("shareddb_proxy_connections_total 1.0\n")
                 .contains("shareddb_proxy_sessions 7.0\n")
                 .contains("shareddb_committed_seq 12.0\n")
@@ -98,40 +98,41 @@ class NodeMetricsTest {
     }
 
     @Test
-    void everyMetricIsExplained() {
-        String text = metrics.text();
-        Set<String> helped = text.lines()
+    void everyMetricHasHelpText() {
+        String text = metrics.scrape();
+        Set<String> namesWithHelp = text.lines()
                 .filter(line -> line.startsWith("# HELP shareddb"))
                 .map(line -> line.split(" ", 4)[2])
                 .collect(Collectors.toSet());
         assertThat(text.lines()
                         .filter(line -> line.startsWith("# TYPE shareddb"))
                         .map(line -> line.split(" ", 4)[2]))
-                .allMatch(helped::contains);
+                .allMatch(namesWithHelp::contains);
     }
 
     @Test
-    void dashboardAsksForMetricsThatExist() throws Exception {
+    void dashboardUsesOnlyExistingMetrics() throws Exception {
         JsonNode dashboard = JsonMapper.builder()
                 .build()
                 .readTree(DEPLOY.resolve("grafana-dashboard.json").toFile());
         System.gc(); // The pause metrics appear only after the first collection.
-        while (!names().contains("jvm_gc_pause_seconds_max")) { // The JVM reports a pause on another thread.
+        while (!exportedNames().contains("jvm_gc_pause_seconds_max")) { // The JVM reports a pause on another thread.
             System.gc();
         }
-        assertThat(asked(dashboard.findValuesAsText("expr").stream()))
+        assertThat(referencedMetrics(dashboard.findValuesAsText("expr").stream()))
                 .hasSizeGreaterThan(20)
-                .isSubsetOf(names());
-        assertThat(asked(dashboard.findValuesAsText("definition").stream())).isSubsetOf(names());
+                .isSubsetOf(exportedNames());
+        assertThat(referencedMetrics(dashboard.findValuesAsText("definition").stream()))
+                .isSubsetOf(exportedNames());
     }
 
     @Test
-    void alertsAskForMetricsThatExist() throws Exception {
+    void alertsUseOnlyExistingMetrics() throws Exception {
         JsonNode rules = new YAMLMapper()
                 .readTree(DEPLOY.resolve("prometheus-rules.yaml").toFile());
-        assertThat(asked(rules.findValuesAsText("expr").stream()))
+        assertThat(referencedMetrics(rules.findValuesAsText("expr").stream()))
                 .hasSizeGreaterThan(8)
-                .isSubsetOf(names());
+                .isSubsetOf(exportedNames());
         for (JsonNode rule : rules.path("groups").path(0).path("rules")) {
             assertThat(rule.path("annotations").path("summary").asText()).isNotEmpty();
         }
@@ -140,7 +141,7 @@ class NodeMetricsTest {
     @Test
     void referencePageMatchesTheMetrics() throws Exception {
         String page =
-                REFERENCE_INTRODUCTION + referenceRows(metrics.text().lines().toList());
+                REFERENCE_INTRODUCTION + referenceRows(metrics.scrape().lines().toList());
         if (Boolean.getBoolean("shareddb.docs.write")) {
             Files.writeString(REFERENCE, page);
         }
@@ -173,7 +174,7 @@ class NodeMetricsTest {
                 .collect(Collectors.toMap(parts -> parts[2], parts -> parts[3])));
     }
 
-    private static Set<String> asked(Stream<String> expressions) {
+    private static Set<String> referencedMetrics(Stream<String> expressions) {
         return expressions
                 .flatMap(text -> METRIC.matcher(text).results().map(found -> found.group()))
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -29,30 +29,32 @@ class RuntimeSettingsTest {
     }
 
     @Test
-    void changeCountsAtOnceAndAfterARestartUntilItIsTakenBack() {
+    void changeAppliesImmediatelyAndSurvivesRestartUntilReset() {
         RuntimeSettings settings = start();
-        List<Integer> heard = new ArrayList<>();
-        settings.onChange(config -> heard.add(config.limits().maxConnections()));
-        settings.take(settings.changedBy(Map.of("MAX_CONNECTIONS", Optional.of("60")), 3));
-        assertThat(heard).containsExactly(50, 60);
+        List<Integer> notifiedLimits = new ArrayList<>();
+        settings.onChange(config -> notifiedLimits.add(config.limits().maxConnections()));
+        settings.applyIfNewer(settings.prepareChange(Map.of("MAX_CONNECTIONS", Optional.of("60")), 3));
+        assertThat(notifiedLimits).containsExactly(50, 60);
 
-        RuntimeSettings again = start();
-        assertThat(again.now().limits().maxConnections()).isEqualTo(60);
-        assertThat(again.now().settings().source(Setting.MAX_CONNECTIONS)).isEqualTo("cluster");
-        again.take(again.changedBy(Map.of("MAX_CONNECTIONS", Optional.empty()), 3));
-        assertThat(again.now().limits().maxConnections()).isEqualTo(50);
-        assertThat(again.now().settings().source(Setting.MAX_CONNECTIONS)).isEqualTo("environment");
+        RuntimeSettings restarted = start();
+        assertThat(restarted.current().limits().maxConnections()).isEqualTo(60);
+        assertThat(restarted.current().settings().source(Setting.MAX_CONNECTIONS))
+                .isEqualTo("cluster");
+        restarted.applyIfNewer(restarted.prepareChange(Map.of("MAX_CONNECTIONS", Optional.empty()), 3));
+        assertThat(restarted.current().limits().maxConnections()).isEqualTo(50);
+        assertThat(restarted.current().settings().source(Setting.MAX_CONNECTIONS))
+                .isEqualTo("environment");
     }
 
     @Test
-    void olderChangesOfOtherNodesDoNotCount() {
+    void olderChangesFromPeersAreIgnored() {
         RuntimeSettings settings = start();
-        settings.take(new ChangedSettings(4, 2, Map.of("MAX_CONNECTIONS", "70")));
-        settings.take(new ChangedSettings(4, 1, Map.of("MAX_CONNECTIONS", "71")));
-        settings.take(new ChangedSettings(3, 9, Map.of("MAX_CONNECTIONS", "72")));
-        assertThat(settings.now().limits().maxConnections()).isEqualTo(70);
-        settings.take(new ChangedSettings(5, 1, Map.of("MAX_CONNECTIONS", "73", "OF_A_LATER_VERSION", "x")));
-        assertThat(settings.now().limits().maxConnections()).isEqualTo(73);
+        settings.applyIfNewer(new ChangedSettings(4, 2, Map.of("MAX_CONNECTIONS", "70")));
+        settings.applyIfNewer(new ChangedSettings(4, 1, Map.of("MAX_CONNECTIONS", "71")));
+        settings.applyIfNewer(new ChangedSettings(3, 9, Map.of("MAX_CONNECTIONS", "72")));
+        assertThat(settings.current().limits().maxConnections()).isEqualTo(70);
+        settings.applyIfNewer(new ChangedSettings(5, 1, Map.of("MAX_CONNECTIONS", "73", "OF_A_LATER_VERSION", "x")));
+        assertThat(settings.current().limits().maxConnections()).isEqualTo(73);
     }
 
     @ParameterizedTest
@@ -63,8 +65,8 @@ class RuntimeSettingsTest {
         "DB_INIT_PASS, other, 409, needs-restart",
         "NO_SETTING, 1, 404, no-such-setting",
     })
-    void whatCannotBeChangedSaysWhy(String name, String value, int status, String code) {
-        assertThatThrownBy(() -> start().changedBy(Map.of(name, Optional.of(value)), 1))
+    void rejectedChangeReportsTheReason(String name, String value, int status, String code) {
+        assertThatThrownBy(() -> start().prepareChange(Map.of(name, Optional.of(value)), 1))
                 .isInstanceOfSatisfying(ProblemException.class, refused -> {
                     assertThat(refused.problem().status()).isEqualTo(status);
                     assertThat(refused.problem().code()).isEqualTo(code);
@@ -72,12 +74,13 @@ class RuntimeSettingsTest {
     }
 
     @Test
-    void secretsAreNotShownAndAddressesAreCheckedByTheRulesOfNow() {
+    void secretsAreHiddenAndAddressesAreCheckedAgainstCurrentRules() {
         RuntimeSettings settings = start();
         assertThat(settings.groups().toString()).doesNotContain("secret,").contains("MAX_CONNECTIONS");
-        assertThat(settings.rule("192.0.2.9")).isEmpty();
-        settings.take(settings.changedBy(Map.of("ALLOWED_CLIENTS", Optional.of("127.0.0.1, 10.0.0.0/8")), 1));
-        assertThat(settings.rule("10.1.2.3")).contains("10.0.0.0/8");
-        assertThatThrownBy(() -> settings.rule("example.org")).isInstanceOf(ProblemException.class);
+        assertThat(settings.findRule("192.0.2.9")).isEmpty();
+        settings.applyIfNewer(
+                settings.prepareChange(Map.of("ALLOWED_CLIENTS", Optional.of("127.0.0.1, 10.0.0.0/8")), 1));
+        assertThat(settings.findRule("10.1.2.3")).contains("10.0.0.0/8");
+        assertThatThrownBy(() -> settings.findRule("example.org")).isInstanceOf(ProblemException.class);
     }
 }

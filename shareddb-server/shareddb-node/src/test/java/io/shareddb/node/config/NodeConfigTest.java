@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeConfigTest {
-    private static final Map<String, String> ALONE = Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1");
+    private static final Map<String, String> SINGLE_NODE = Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1");
 
     @TempDir
     Path directory;
@@ -37,7 +37,7 @@ class NodeConfigTest {
         assertThat(config.cluster().peers())
                 .containsExactly(new PeerAddress("db1", 7071), new PeerAddress("db2", 7071), new PeerAddress("::1", 9));
         assertThat(config.access().user()).isEqualTo("root");
-        assertThat(config.access().whitelist())
+        assertThat(config.access().allowedClients())
                 .contains("127.0.0.1", "172.16.0.0/12")
                 .doesNotContain("0.0.0.0/0");
         assertThat(config.access().leaderWait()).isEqualTo(Duration.ofSeconds(10));
@@ -71,7 +71,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void engineThatSomebodyElseRunsGetsNoMemoryFromUs() {
+    void engineMemoryIsRejectedForExternalEngine() {
         Map<String, String> environment =
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "PEERS", "db1,db2", "ENGINE_MEMORY", "4GiB");
         assertThat(NodeConfig.read(environment, Map.of()).engine().memoryMegabytes())
@@ -87,7 +87,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void nodesMayBeFoundByAName() {
+    void nodesCanBeDiscoveredThroughDns() {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "DISCOVERY", "dns:db.example:7100"), Map.of());
         assertThat(config.cluster().discovery().dns()).contains(new PeerAddress("db.example", 7100));
@@ -111,9 +111,9 @@ class NodeConfigTest {
                 .isEqualTo(new DiscoveryConfig.Flux(
                         new FluxApplication("shop", URI.create("http://127.0.0.1:16127/")), 33950));
         assertThat(config.ports()).isEqualTo(new Ports("0.0.0.0", "203.0.113.7", 3307, 3307, 7071, 33950, 8008));
-        Map<String, String> named =
+        Map<String, String> withDiscovery =
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "DISCOVERY", "flux:shop:7100");
-        assertThat(NodeConfig.read(named, Map.of())
+        assertThat(NodeConfig.read(withDiscovery, Map.of())
                         .cluster()
                         .discovery()
                         .flux()
@@ -170,9 +170,9 @@ class NodeConfigTest {
     void storageDefaultsFitASmallDisk() {
         SettingReader reader = new SettingReader(new SettingSources(Map.of(), Map.of()));
 
-        assertThat(StorageConfig.read(reader, 2_000_000_000L))
+        assertThat(StorageConfigReader.read(reader, 2_000_000_000L))
                 .isEqualTo(new StorageLimits(400_000_000, Duration.ofDays(7), 300_000_000, 160_000_000));
-        assertThat(StorageConfig.read(reader, 500_000_000_000L))
+        assertThat(StorageConfigReader.read(reader, 500_000_000_000L))
                 .isEqualTo(new StorageLimits(4_000_000_000L, Duration.ofDays(7), 2_000_000_000, 512_000_000));
     }
 
@@ -186,15 +186,15 @@ class NodeConfigTest {
         "AuthMasterOnly, did you mean LOGIN_ON_LEADER_ONLY?"
     })
     void unknownVariablesFail(String variable, String hint) {
-        Map<String, String> environment = new HashMap<>(ALONE);
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.put(variable, "3");
 
         assertThat(problems(environment)).containsExactly(variable + ": unknown setting (expected: " + hint + ")");
     }
 
     @Test
-    void variablesOfOthersAreSkipped() {
-        Map<String, String> environment = new HashMap<>(ALONE);
+    void unrelatedVariablesAreIgnored() {
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.putAll(Map.of(
                 "PATH",
                 "/bin",
@@ -213,12 +213,12 @@ class NodeConfigTest {
     }
 
     @Test
-    void flagsComeBeforeEnvironmentBeforeFile() throws IOException {
+    void flagsOverrideEnvironmentWhichOverridesFile() throws IOException {
         Path file = Files.writeString(
                 directory.resolve("node.conf"),
                 "cluster-name = file\nDB_USER = file\nINIT_DB_NAME = file\nexpected = 1\n",
                 java.nio.charset.StandardCharsets.UTF_8);
-        Map<String, String> environment = new HashMap<>(ALONE);
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.putAll(Map.of(
                 "CONFIG_FILE", file.toString(), "SHAREDDB_CLUSTER_NAME", "environment", "DB_USER", "environment"));
         Map<Setting, String> flags = Map.of(Setting.CLUSTER_NAME, "flag");
@@ -234,8 +234,8 @@ class NodeConfigTest {
     }
 
     @Test
-    void originalsSpellingOfAuthMasterOnlyIsKnown() {
-        Map<String, String> environment = new HashMap<>(ALONE);
+    void fluxSpellingOfAuthMasterOnlyIsAccepted() {
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.put("authMasterOnly", "true");
 
         assertThat(NodeConfig.read(environment, Map.of()).access().leaderOnly()).isTrue();
@@ -243,9 +243,9 @@ class NodeConfigTest {
 
     @Test
     void prefixedVariableWinsButTwoNamesOfOneSettingMustAgree() {
-        Map<String, String> environment = new HashMap<>(ALONE);
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.putAll(Map.of("CLIENT_PORT", "1", "SHAREDDB_CLIENT_PORT", "2"));
-        assertThat(NodeConfig.read(environment, Map.of()).ports().mysql()).isEqualTo(2);
+        assertThat(NodeConfig.read(environment, Map.of()).ports().client()).isEqualTo(2);
 
         environment.putAll(Map.of("ALLOWED_CLIENTS", "10.0.0.1", "WHITELIST", "10.0.0.2"));
         assertThat(problems(environment)).singleElement().asString().startsWith("WHITELIST: ");
@@ -253,14 +253,14 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @CsvSource({"PEERS, ''", "DISCOVERY, ''", "PEERS, tcp://db1:7071", "SECRETS_BY_ADDRESS, true"})
-    void dangerousSlipsAreRefused(String variable, String value) {
+    void dangerousMistakesAreRejected(String variable, String value) {
         assertThat(problems(Map.of("DB_INIT_PASS", "secret", variable, value)))
                 .anyMatch(problem -> problem.startsWith(variable + ": "));
     }
 
     @Test
     void secretsAreNotShown() {
-        NodeConfig config = NodeConfig.read(ALONE, Map.of());
+        NodeConfig config = NodeConfig.read(SINGLE_NODE, Map.of());
         Map<String, String> tooLong = Map.of("DB_INIT_PASS", "x".repeat(129), "CLUSTER_SIZE", "1");
 
         assertThat(config.toString()).doesNotContain("secret=secret").contains("***");
@@ -279,7 +279,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void tlsHasBothFilesOrNone() throws IOException {
+    void clientTlsRequiresBothCertificateAndKey() throws IOException {
         String file = Files.writeString(directory.resolve("some.crt"), "").toString();
         Map<String, String> environment =
                 Map.of("DB_INIT_PASS", "p", "CLUSTER_SIZE", "1", "CLIENT_TLS", "always", "CLIENT_TLS_CERT", file);
@@ -292,7 +292,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void nodesWithPeersShareASecretThatIsNotThePasswordOfClients() throws IOException {
+    void nodesWithPeersRequireAClusterSecret() throws IOException {
         Map<String, String> peers =
                 Map.of("DB_INIT_PASS", "secret", "PEERS", "db1,db2,db3", "DATA_DIR", directory.toString());
         assertThat(problems(peers))
@@ -311,24 +311,24 @@ class NodeConfigTest {
     }
 
     @Test
-    void nodeThatBeganAloneKeepsItsSecretWhenOthersCome() throws IOException {
-        Map<String, String> alone = new HashMap<>(ALONE);
-        alone.put("DATA_DIR", directory.toString());
-        assertThat(NodeConfig.read(alone, Map.of()).trust().secret()).isEmpty();
+    void singleNodeKeepsGeneratedSecretWhenPeersAreAdded() throws IOException {
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
+        environment.put("DATA_DIR", directory.toString());
+        assertThat(NodeConfig.read(environment, Map.of()).trust().secret()).isEmpty();
 
-        Path made = ClusterSecretFile.findOrMake(directory);
-        String secret = Files.readString(made).strip();
-        alone.put("PEERS", "db2");
+        Path secretFile = ClusterSecretFile.findOrCreate(directory);
+        String secret = Files.readString(secretFile).strip();
+        environment.put("PEERS", "db2");
         assertThat(secret).matches("key:[0-9a-f]{64}");
-        assertThat(Files.getPosixFilePermissions(made))
+        assertThat(Files.getPosixFilePermissions(secretFile))
                 .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
-        assertThat(ClusterSecretFile.findOrMake(directory)).hasContent(secret);
-        assertThat(NodeConfig.read(alone, Map.of()).trust().secret()).contains(new Secret(secret));
+        assertThat(ClusterSecretFile.findOrCreate(directory)).hasContent(secret);
+        assertThat(NodeConfig.read(environment, Map.of()).trust().secret()).contains(new Secret(secret));
     }
 
     @Test
     void sizesAndAgesHaveUnits() {
-        Map<String, String> environment = new HashMap<>(ALONE);
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.put("HISTORY_RETENTION_SIZE", "2TB");
         environment.put("HISTORY_RETENTION_AGE", "36h");
         environment.put("DISK_WARN", "10GB");
@@ -345,10 +345,10 @@ class NodeConfigTest {
     }
 
     @Test
-    void nodesSpeakInClearOnLoopbackOnly() {
-        Map<String, String> plain = new HashMap<>(ALONE);
+    void clusterTlsCanBeDisabledOnlyOnLoopback() {
+        Map<String, String> plain = new HashMap<>(SINGLE_NODE);
         plain.put("CLUSTER_TLS", "off");
-        assertThat(NodeConfig.read(ALONE, Map.of()).trust().tls()).isTrue();
+        assertThat(NodeConfig.read(SINGLE_NODE, Map.of()).trust().tls()).isTrue();
         assertThat(NodeConfig.read(plain, Map.of()).trust().tls()).isFalse();
 
         plain.put("BIND_ADDRESS", "0.0.0.0");
@@ -358,9 +358,9 @@ class NodeConfigTest {
     }
 
     @Test
-    void certificatesComeInThreeFiles() throws IOException {
+    void clusterTlsRequiresCertificateKeyAndCa() throws IOException {
         Path file = Files.writeString(directory.resolve("node.pem"), "");
-        Map<String, String> environment = new HashMap<>(ALONE);
+        Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.put("CLUSTER_TLS_CERT", file.toString());
         environment.put("CLUSTER_TLS_KEY", directory.resolve("missing").toString());
         assertThat(problems(environment))

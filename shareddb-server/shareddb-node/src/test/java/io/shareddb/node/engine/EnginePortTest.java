@@ -21,33 +21,34 @@ class EnginePortTest {
     Path directory;
 
     @Test
-    void nodesThatStartTogetherChooseDifferentOnes() throws IOException {
+    void nodesThatStartTogetherChooseDifferentPorts() throws IOException {
         Set<Integer> chosen = new HashSet<>();
         for (int i = 0; i < 9; i++) {
-            chosen.add(EnginePort.of(node(7071 + 2 * i, Map.of()), layout("node" + i)));
+            chosen.add(EnginePort.select(node(7071 + 2 * i, Map.of()), layout("node" + i)));
         }
 
         assertThat(chosen).hasSize(9).allMatch(port -> port >= 20_000 && port < 32_768);
     }
 
     @Test
-    void itStaysTheSame() throws IOException {
-        int first = EnginePort.of(node(7071, Map.of()), layout("node"));
+    void portIsKeptAcrossRestarts() throws IOException {
+        int first = EnginePort.select(node(7071, Map.of()), layout("node"));
 
-        assertThat(EnginePort.of(node(7081, Map.of()), layout("node"))).isEqualTo(first);
+        assertThat(EnginePort.select(node(7081, Map.of()), layout("node"))).isEqualTo(first);
     }
 
     @Test
-    void anotherOneWhenItWasTaken() throws IOException {
-        int first = EnginePort.of(node(7071, Map.of()), layout("node"));
-        try (ServerSocket stranger = new ServerSocket(first, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(EnginePort.of(node(7071, Map.of()), layout("node"))).isNotEqualTo(stranger.getLocalPort());
+    void newPortIsChosenIfStoredPortIsInUse() throws IOException {
+        int first = EnginePort.select(node(7071, Map.of()), layout("node"));
+        try (ServerSocket otherListener = new ServerSocket(first, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(EnginePort.select(node(7071, Map.of()), layout("node")))
+                    .isNotEqualTo(otherListener.getLocalPort());
         }
     }
 
     @Test
-    void theConfiguredOneIsTakenAsItIs() throws IOException {
-        assertThat(EnginePort.of(node(7071, Map.of("ENGINE_PORT", "3306")), layout("node")))
+    void configuredPortIsUsedUnchanged() throws IOException {
+        assertThat(EnginePort.select(node(7071, Map.of("ENGINE_PORT", "3306")), layout("node")))
                 .isEqualTo(3306);
     }
 
@@ -55,10 +56,10 @@ class EnginePortTest {
         return new NodeLayout(Files.createDirectories(directory.resolve(node)));
     }
 
-    private static NodeConfig node(int api, Map<String, String> more) {
+    private static NodeConfig node(int clusterPort, Map<String, String> extraSettings) {
         Map<String, String> environment =
-                new HashMap<>(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "CLUSTER_PORT", "" + api));
-        environment.putAll(more);
+                new HashMap<>(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "CLUSTER_PORT", "" + clusterPort));
+        environment.putAll(extraSettings);
         return NodeConfig.read(environment, Map.of());
     }
 }

@@ -14,23 +14,23 @@ class PidFileTest {
     Path directory;
 
     @Test
-    void holdsTheProcessIdWhileItIsTaken() throws IOException {
+    void containsProcessIdWhileLocked() throws IOException {
         Path file = directory.resolve("operator.pid");
-        PidFile held = PidFile.take(file);
-        try (held) {
+        PidFile pidFile = PidFile.acquire(file);
+        try (pidFile) {
             assertThat(PidFile.read(file)).hasValue(ProcessHandle.current().pid());
-            assertThat(PidFile.taken(file)).isTrue();
+            assertThat(PidFile.isLocked(file)).isTrue();
         }
-        assertThat(PidFile.taken(file)).isFalse();
+        assertThat(PidFile.isLocked(file)).isFalse();
         assertThat(PidFile.read(file)).isEmpty();
     }
 
     @Test
-    void secondTakerIsToldWhoHasIt() throws IOException {
+    void secondAcquireFailsAndNamesTheOwner() throws IOException {
         Path file = directory.resolve("operator.pid");
-        PidFile held = PidFile.take(file);
-        try (held) {
-            assertThatThrownBy(() -> PidFile.take(file))
+        PidFile pidFile = PidFile.acquire(file);
+        try (pidFile) {
+            assertThatThrownBy(() -> PidFile.acquire(file))
                     .isInstanceOf(DirectoryInUseException.class)
                     .hasMessageContaining(directory.toString())
                     .hasMessageContaining(String.valueOf(ProcessHandle.current().pid()));
@@ -38,11 +38,11 @@ class PidFileTest {
     }
 
     @Test
-    void fileOfADeadProcessIsNoObstacle() throws IOException {
+    void staleFileDoesNotBlockAcquire() throws IOException {
         Path file = Files.writeString(directory.resolve("operator.pid"), "4194300\n");
 
-        PidFile held = PidFile.take(file);
-        try (held) {
+        PidFile pidFile = PidFile.acquire(file);
+        try (pidFile) {
             assertThat(PidFile.read(file)).hasValue(ProcessHandle.current().pid());
         }
     }

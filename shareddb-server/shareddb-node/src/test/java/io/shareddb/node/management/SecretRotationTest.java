@@ -17,7 +17,7 @@ class SecretRotationTest implements SecretRotation.Cluster {
     Path directory;
 
     @Test
-    void eventComesOnceWhenAllNodesUseTheNewSecret() {
+    void eventIsPublishedOnceWhenAllNodesUseTheNewSecret() {
         try (SecretRotation before = rotation("old")) {
             before.start(false);
         }
@@ -43,7 +43,7 @@ class SecretRotationTest implements SecretRotation.Cluster {
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return true;
     }
 

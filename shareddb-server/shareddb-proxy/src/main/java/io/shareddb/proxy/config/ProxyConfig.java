@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param eventLoops the number of event loop threads
  * @param consistency the consistency level of reads on followers, unless the session or the statement overrides it
  * @param limits the limits on connections and command size
- * @param times the timeouts
+ * @param timeouts the timeouts
  * @param tls the TLS settings for client connections
  */
 public record ProxyConfig(
@@ -25,7 +25,7 @@ public record ProxyConfig(
         int eventLoops,
         Consistency consistency,
         Limits limits,
-        Times times,
+        Timeouts timeouts,
         ClientTls tls) {
     /**
      * The limits on client connections and command size.
@@ -50,7 +50,7 @@ public record ProxyConfig(
      * @param leaderWait how long a statement waits for a leader before it fails
      * @param ownWriteWait how long a local read waits for the writes that it must see before it is routed to the leader
      */
-    public record Times(
+    public record Timeouts(
             Duration handshake,
             Duration idle,
             Duration interactiveIdle,
@@ -72,7 +72,7 @@ public record ProxyConfig(
                 Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())),
                 Consistency.NODE,
                 new Limits(6000, 0, 1000, 256L << 20),
-                new Times(
+                new Timeouts(
                         Duration.ofSeconds(10),
                         Duration.ofHours(8),
                         Duration.ofHours(8),
@@ -84,19 +84,19 @@ public record ProxyConfig(
     }
 
     public ProxyConfig with(Limits newLimits) {
-        return new ProxyConfig(host, port, clients, eventLoops, consistency, newLimits, times, tls);
+        return new ProxyConfig(host, port, clients, eventLoops, consistency, newLimits, timeouts, tls);
     }
 
-    public ProxyConfig with(Times newTimes) {
-        return new ProxyConfig(host, port, clients, eventLoops, consistency, limits, newTimes, tls);
+    public ProxyConfig with(Timeouts newTimeouts) {
+        return new ProxyConfig(host, port, clients, eventLoops, consistency, limits, newTimeouts, tls);
     }
 
     public ProxyConfig with(Consistency newConsistency) {
-        return new ProxyConfig(host, port, clients, eventLoops, newConsistency, limits, times, tls);
+        return new ProxyConfig(host, port, clients, eventLoops, newConsistency, limits, timeouts, tls);
     }
 
     public ProxyConfig with(ClientTls newTls) {
-        return new ProxyConfig(host, port, clients, eventLoops, consistency, limits, times, newTls);
+        return new ProxyConfig(host, port, clients, eventLoops, consistency, limits, timeouts, newTls);
     }
 
     public ProxyConfig withMaxConnections(int maxConnections) {
@@ -110,14 +110,14 @@ public record ProxyConfig(
     }
 
     public ProxyConfig withTimeouts(Duration handshake, Duration idle) {
-        return with(new Times(
+        return with(new Timeouts(
                 handshake,
                 idle,
                 idle,
-                times.slowReader(),
-                times.engineIdle(),
-                times.leaderWait(),
-                times.ownWriteWait()));
+                timeouts.slowReader(),
+                timeouts.engineIdle(),
+                timeouts.leaderWait(),
+                timeouts.ownWriteWait()));
     }
 
     public ProxyConfig withMaxPerAddress(int maxPerAddress) {
@@ -131,24 +131,24 @@ public record ProxyConfig(
     }
 
     /** Returns a copy with new timeouts for clients that do not read and for unused backend connections. */
-    public ProxyConfig withPatience(Duration slowReader, Duration engineIdle) {
-        return with(new Times(
-                times.handshake(),
-                times.idle(),
-                times.interactiveIdle(),
+    public ProxyConfig withInactivityTimeouts(Duration slowReader, Duration engineIdle) {
+        return with(new Timeouts(
+                timeouts.handshake(),
+                timeouts.idle(),
+                timeouts.interactiveIdle(),
                 slowReader,
                 engineIdle,
-                times.leaderWait(),
-                times.ownWriteWait()));
+                timeouts.leaderWait(),
+                timeouts.ownWriteWait()));
     }
 
     public ProxyConfig withWaits(Duration leaderWait, Duration ownWriteWait) {
-        return with(new Times(
-                times.handshake(),
-                times.idle(),
-                times.interactiveIdle(),
-                times.slowReader(),
-                times.engineIdle(),
+        return with(new Timeouts(
+                timeouts.handshake(),
+                timeouts.idle(),
+                timeouts.interactiveIdle(),
+                timeouts.slowReader(),
+                timeouts.engineIdle(),
                 leaderWait,
                 ownWriteWait));
     }

@@ -17,9 +17,9 @@ public final class ProxyMetrics {
     public final LongAdder connections = new LongAdder();
     public final LongAdder refused = new LongAdder();
     public final LongAdder deniedLogins = new LongAdder();
-    public final LongAdder idleCuts = new LongAdder();
+    public final LongAdder idleDisconnects = new LongAdder();
     public final LongAdder slowReaders = new LongAdder();
-    public final LongAdder rests = new LongAdder();
+    public final LongAdder backendReleases = new LongAdder();
     public final LongAdder reused = new LongAdder();
     public final LongAdder localStatements = new LongAdder();
     public final LongAdder leaderStatements = new LongAdder();
@@ -34,18 +34,18 @@ public final class ProxyMetrics {
     public final LongAdder waitingForLeader = new LongAdder(); // A gauge of the current number.
     public final LongAdder retried = new LongAdder();
     public final LongAdder resolvedCommits = new LongAdder();
-    public final LongAdder lostWithEngine = new LongAdder(); // Reset whenever the node's role reads it.
+    public final LongAdder engineConnectionLosses = new LongAdder(); // Reset whenever the node's role reads it.
 
-    private final Map<SessionPin.Reason, LongAdder> ties = new EnumMap<>(SessionPin.Reason.class);
+    private final Map<SessionPin.Reason, LongAdder> pinCounts = new EnumMap<>(SessionPin.Reason.class);
 
     public ProxyMetrics() {
         for (SessionPin.Reason reason : SessionPin.Reason.values()) {
-            ties.put(reason, new LongAdder());
+            pinCounts.put(reason, new LongAdder());
         }
     }
 
-    public void tied(SessionPin.Reason reason) {
-        LongAdder counter = ties.get(reason);
+    public void recordPin(SessionPin.Reason reason) {
+        LongAdder counter = pinCounts.get(reason);
         if (counter != null) {
             counter.increment();
         }
@@ -55,9 +55,9 @@ public final class ProxyMetrics {
      * Returns the number of sessions that were pinned to the leader, by the first reason for pinning. The map contains
      * every reason.
      */
-    public Map<SessionPin.Reason, Long> ties() {
+    public Map<SessionPin.Reason, Long> pinCounts() {
         Map<SessionPin.Reason, Long> counts = new EnumMap<>(SessionPin.Reason.class);
-        ties.forEach((reason, counter) -> counts.put(reason, counter.sum()));
+        pinCounts.forEach((reason, counter) -> counts.put(reason, counter.sum()));
         return counts;
     }
 
@@ -66,7 +66,7 @@ public final class ProxyMetrics {
         return writers;
     }
 
-    public void gateWaited(long nanos) {
+    public void recordGateWait(long nanos) {
         gateNanos.recordValue(Math.min(Math.max(nanos, 0), MAX_NANOS));
     }
 
@@ -84,9 +84,9 @@ public final class ProxyMetrics {
                 connections.sum(),
                 refused.sum(),
                 deniedLogins.sum(),
-                idleCuts.sum(),
+                idleDisconnects.sum(),
                 slowReaders.sum(),
-                rests.sum(),
+                backendReleases.sum(),
                 reused.sum(),
                 localStatements.sum(),
                 leaderStatements.sum(),

@@ -13,22 +13,22 @@ public final class WriterCount {
     /**
      * Records a commit. A session is counted at most once per round.
      *
-     * @param countedIn the value that this method returned for the session's previous commit
+     * @param lastCountedRound the value that this method returned for the session's previous commit
      * @return the current round, which the session passes with its next commit
      */
-    public int add(int countedIn) {
-        int now = round.get();
-        if (countedIn != now) {
+    public int recordCommit(int lastCountedRound) {
+        int currentRound = round.get();
+        if (lastCountedRound != currentRound) {
             count.increment();
         }
-        return now;
+        return currentRound;
     }
 
     /**
      * Returns the number of sessions that committed since the previous call, and starts a new round. Only one thread
      * may call this method.
      */
-    public int take() {
+    public int countAndReset() {
         round.incrementAndGet();
         return (int) Math.min(count.sumThenReset(), Integer.MAX_VALUE);
     }

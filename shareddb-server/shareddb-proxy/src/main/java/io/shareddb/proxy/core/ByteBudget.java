@@ -22,10 +22,10 @@ public final class ByteBudget {
      *
      * @param urgent whether the session may hold locks for which holders of other reservations wait. An urgent request
      *     bypasses the queue and may use up to twice the budget
-     * @param granted runs on any thread if the reservation is granted later; must not block
+     * @param onGranted runs on any thread if the reservation is granted later; must not block
      */
-    public synchronized Reservation reserve(long bytes, boolean urgent, Runnable granted) {
-        Reservation reservation = new Reservation(bytes, urgent, granted);
+    public synchronized Reservation reserve(long bytes, boolean urgent, Runnable onGranted) {
+        Reservation reservation = new Reservation(bytes, urgent, onGranted);
         if ((urgent || waiting.isEmpty()) && fits(reservation)) {
             usedBytes += bytes;
         } else {
@@ -48,14 +48,14 @@ public final class ByteBudget {
             if ((next.urgent || !blocked) && fits(next)) {
                 queue.remove();
                 usedBytes += next.bytes;
-                next.granted.run();
+                next.onGranted.run();
             } else {
                 blocked = true;
             }
         }
     }
 
-    private synchronized boolean waits(Reservation reservation) {
+    private synchronized boolean isWaiting(Reservation reservation) {
         return waiting.contains(reservation);
     }
 
@@ -67,16 +67,16 @@ public final class ByteBudget {
     public final class Reservation {
         private final long bytes;
         private final boolean urgent;
-        private final Runnable granted;
+        private final Runnable onGranted;
 
-        private Reservation(long bytes, boolean urgent, Runnable granted) {
+        private Reservation(long bytes, boolean urgent, Runnable onGranted) {
             this.urgent = urgent;
             this.bytes = bytes;
-            this.granted = granted;
+            this.onGranted = onGranted;
         }
 
         public boolean isGranted() {
-            return !waits(this);
+            return !isWaiting(this);
         }
 
         /** Returns whether any session is waiting for this budget. */

@@ -27,18 +27,18 @@ public final class CommitPolicy {
     /**
      * Returns the check for a success response.
      *
-     * @param atLeader whether the response came on the session's connection to the leader
+     * @param onLeaderConnection whether the response came on the session's connection to the leader
      * @param localEngine whether that connection leads directly to this node's engine
      */
-    public static Check onSuccess(boolean reportsCommit, boolean atLeader, boolean localEngine) {
-        if (!reportsCommit || !atLeader) {
+    public static Check onSuccess(boolean reportsCommit, boolean onLeaderConnection, boolean localEngine) {
+        if (!reportsCommit || !onLeaderConnection) {
             return Check.NONE;
         }
         return localEngine ? Check.AWAIT_LOG : Check.DONE_BY_LEADER;
     }
 
     /** Returns the step that follows the wait for the log. */
-    public static Step onLogAnswer(boolean committed, boolean setsGlobals) {
+    public static Step onLogResult(boolean committed, boolean setsGlobals) {
         if (!committed) {
             return Step.RESOLVE;
         }
@@ -48,7 +48,7 @@ public final class CommitPolicy {
     /**
      * Returns the step that follows an attempt to store global variables. A node that still leads retries by itself.
      */
-    public static Step onVariablesStored(boolean stored, boolean stillLeads) {
-        return stored || stillLeads ? Step.RELEASE : Step.REPORT_UNKNOWN;
+    public static Step onVariablesStored(boolean stored, boolean stillLeader) {
+        return stored || stillLeader ? Step.RELEASE : Step.REPORT_UNKNOWN;
     }
 }

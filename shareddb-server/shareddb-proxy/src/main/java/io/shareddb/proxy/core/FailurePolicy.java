@@ -24,14 +24,15 @@ public final class FailurePolicy {
     private FailurePolicy() {}
 
     /** Returns the outcome of a command that was sent on a connection that is now lost. It is never retried. */
-    public static Outcome onConnectionLost(boolean killed, boolean atLeader, boolean inTransaction, boolean mayCommit) {
+    public static Outcome onConnectionLost(
+            boolean killed, boolean onLeaderConnection, boolean inTransaction, boolean mayCommit) {
         if (killed) {
             return Outcome.KILLED;
         }
-        if (atLeader && mayCommit) {
+        if (onLeaderConnection && mayCommit) {
             return Outcome.UNKNOWN;
         }
-        return atLeader && inTransaction ? Outcome.ROLLED_BACK : Outcome.CONNECTION_LOST;
+        return onLeaderConnection && inTransaction ? Outcome.ROLLED_BACK : Outcome.CONNECTION_LOST;
     }
 
     /**

@@ -10,25 +10,26 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tracks the connections that have not logged in yet, by session id. Thread-safe. */
 public final class LoginSlots {
     private final Set<Long> pending = ConcurrentHashMap.newKeySet();
-    private final Map<Long, InetAddress> strangers = new ConcurrentHashMap<>(); // A subset of the pending connections.
+    private final Map<Long, InetAddress> unknownAddresses =
+            new ConcurrentHashMap<>(); // A subset of the pending connections.
 
     /**
      * Acquires a slot for a connection.
      *
-     * @param stranger the connection's address if it belongs to no known client or node
+     * @param unknownAddress the connection's address if it belongs to no known client or node
      */
-    public void take(long id, Optional<InetAddress> stranger) {
+    public void acquire(long id, Optional<InetAddress> unknownAddress) {
         pending.add(id);
-        stranger.ifPresent(address -> strangers.put(id, address));
+        unknownAddress.ifPresent(address -> unknownAddresses.put(id, address));
     }
 
     /** Releases the slot of a connection that has logged in or closed. Idempotent. */
-    public void free(long id) {
+    public void release(long id) {
         pending.remove(id);
-        strangers.remove(id);
+        unknownAddresses.remove(id);
     }
 
-    public int taken() {
+    public int usedSlots() {
         return pending.size();
     }
 
@@ -36,7 +37,8 @@ public final class LoginSlots {
      * Returns whether a connection from an unknown address is within its quota. Unknown addresses share half of the
      * {@code slots}, and each address may use a tenth of the {@code slots}.
      */
-    public boolean hasRoomForStranger(InetAddress address, int slots) {
-        return strangers.size() <= slots / 2 && Collections.frequency(strangers.values(), address) <= slots / 10;
+    public boolean hasRoomForUnknownAddress(InetAddress address, int slots) {
+        return unknownAddresses.size() <= slots / 2
+                && Collections.frequency(unknownAddresses.values(), address) <= slots / 10;
     }
 }

@@ -13,7 +13,7 @@ public final class Router {
     }
 
     /** The engines that can execute a command. */
-    public enum Need {
+    public enum EngineRequirement {
         ANY_ENGINE,
         /** The command refers to the previous statement, such as its warnings. */
         LAST_ENGINE,
@@ -31,7 +31,7 @@ public final class Router {
     }
 
     /** The facts about a session and its connections. The router reads only those that it needs. */
-    public interface Facts {
+    public interface RoutingContext {
         /** Returns whether the client is another node's proxy. */
         boolean isPeer();
 
@@ -50,34 +50,35 @@ public final class Router {
          * Returns whether this node's engine is running. The check is expensive, so the router calls it only if the
          * session has no connection.
          */
-        boolean engineRuns();
+        boolean isEngineRunning();
 
-        boolean knowsLeader();
+        boolean isLeaderKnown();
     }
 
     private Router() {}
 
     /** Returns the destination of a command. The connection to it need not be open yet. */
-    public static Route route(Role role, Need need, Facts session) {
+    public static Route route(Role role, EngineRequirement requirement, RoutingContext session) {
         if (role == Role.SWITCHING && !session.inTransaction()) {
             return Route.WAIT; // Open transactions may finish, but no new one starts.
         }
         if (role == Role.LEADER || role == Role.SWITCHING) {
-            return session.hasLeaderConnection() || session.engineRuns() ? Route.LEADER : Route.WAIT;
+            return session.hasLeaderConnection() || session.isEngineRunning() ? Route.LEADER : Route.WAIT;
         }
         if (session.isPeer()) {
             return Route.WAIT; // A command is never forwarded twice.
         }
         if (role == Role.FOLLOWER
-                && allowsFollower(need, session)
-                && (session.hasLocalConnection() || session.engineRuns())) {
+                && allowsFollower(requirement, session)
+                && (session.hasLocalConnection() || session.isEngineRunning())) {
             return Route.LOCAL;
         }
-        return session.hasLeaderConnection() || session.knowsLeader() ? Route.LEADER : Route.WAIT;
+        return session.hasLeaderConnection() || session.isLeaderKnown() ? Route.LEADER : Route.WAIT;
     }
 
-    private static boolean allowsFollower(Need need, Facts session) {
-        return (need == Need.ANY_ENGINE || (need == Need.LAST_ENGINE && !session.lastUsedLeader()))
+    private static boolean allowsFollower(EngineRequirement requirement, RoutingContext session) {
+        return (requirement == EngineRequirement.ANY_ENGINE
+                        || (requirement == EngineRequirement.LAST_ENGINE && !session.lastUsedLeader()))
                 && !session.isPinned();
     }
 }

@@ -15,26 +15,26 @@ import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.config.ProxyMetrics;
-import io.shareddb.proxy.core.CrashSuspects;
 import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
 import io.shareddb.proxy.mysql.auth.FailedLogins;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
+import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.BinlogReaders;
-import io.shareddb.proxy.mysql.client.IdleWatch;
+import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.ProxyContext;
-import io.shareddb.proxy.mysql.client.ReadProgress;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.session.SessionMonitor;
-import io.shareddb.proxy.mysql.session.WorkCount;
-import io.shareddb.proxy.mysql.sql.StatementShapes;
+import io.shareddb.proxy.mysql.session.WorkCounter;
+import io.shareddb.proxy.mysql.sql.ClassificationCache;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,7 +69,7 @@ public final class MySqlProxy implements AutoCloseable {
     private static final int HIGH_WATER_BYTES = 32 << 10; // The kernel's socket buffer absorbs larger bursts.
     private static final int BACKLOG = 1024;
     private static final int MAX_DIGESTS = 1_000;
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(3);
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(3);
 
     private final ProxyContext context;
     private final AtomicReference<ProxyConfig> config;
@@ -125,7 +125,7 @@ public final class MySqlProxy implements AutoCloseable {
         authExecutor.allowCoreThreadTimeOut(true);
         SessionRegistry sessions = new SessionRegistry(random);
         ProxyMetrics metrics = new ProxyMetrics();
-        BackendPool pool = new BackendPool(config.times().engineIdle().dividedBy(2), metrics, () -> cluster.history()
+        BackendPool pool = new BackendPool(config.timeouts().engineIdle().dividedBy(2), metrics, () -> cluster.history()
                 .accountsSeq());
         AtomicReference<ProxyConfig> current = new AtomicReference<>(config);
         ProxyContext context = new ProxyContext(
@@ -133,7 +133,7 @@ public final class MySqlProxy implements AutoCloseable {
                 cluster,
                 new EngineCache(cluster),
                 new EngineConnector(),
-                new StatementShapes(),
+                new ClassificationCache(),
                 gate,
                 accounts,
                 peers,
@@ -142,17 +142,17 @@ public final class MySqlProxy implements AutoCloseable {
                 new StatementStatistics(MAX_DIGESTS, System::currentTimeMillis),
                 sessions,
                 new NodeMemory(Runtime.getRuntime().maxMemory()),
-                new ReadProgress(cluster.history(), config.times().ownWriteWait()),
-                new CrashSuspects(System::nanoTime),
+                new AppliedWatermark(cluster.history(), config.timeouts().ownWriteWait()),
+                new PoisonQueryGuard(System::nanoTime),
                 pool,
-                new IdleWatch(config, sessions, pool),
+                new IdleReaper(config, sessions, pool),
                 new FailedLogins(System::nanoTime),
                 new BinlogReaders(),
                 new AuthWorker(authExecutor),
-                checker(),
+                newCheckExecutor(),
                 random);
         EventLoopGroup loops = EventLoops.start(config.eventLoops(), "proxy");
-        context.idle().start(loops);
+        context.idleReaper().start(loops);
         return new MySqlProxy(context, current, loops, authExecutor);
     }
 
@@ -169,7 +169,7 @@ public final class MySqlProxy implements AutoCloseable {
                     "listening for clients: address={} maxConnections={} sockets={}",
                     listener.localAddress(),
                     context.config().limits().maxConnections(),
-                    EventLoops.kind(loops));
+                    EventLoops.transportName(loops));
         }
     }
 
@@ -177,7 +177,7 @@ public final class MySqlProxy implements AutoCloseable {
      * Creates the executor for statement checks. A single thread bounds their heap usage, and the memory budget for
      * long statements bounds the queue.
      */
-    private static Executor checker() {
+    private static Executor newCheckExecutor() {
         return new ThreadPoolExecutor(
                 0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
     }
@@ -197,7 +197,7 @@ public final class MySqlProxy implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        new Admission(context).accept(channel);
+                        new HandshakeHandler(context).accept(channel);
                     }
                 })
                 .bind(new InetSocketAddress(config.host(), config.port()))
@@ -215,10 +215,10 @@ public final class MySqlProxy implements AutoCloseable {
         context.pool().clear();
         if (!view.writable()) {
             // Reads must see the commits that this node acknowledged as leader.
-            context.progress().seen(context.cluster().history().committedSeq());
+            context.watermark().recordSeen(context.cluster().history().committedSeq());
         }
         if (!view.readable()) {
-            context.progress().engineLost();
+            context.watermark().engineLost();
         }
         for (SessionHandle session : context.sessions().all()) {
             session.eventLoop().execute(session::roleChanged);
@@ -226,8 +226,9 @@ public final class MySqlProxy implements AutoCloseable {
     }
 
     /** Applies the limits, timeouts and read consistency of {@code other}. Clients stay connected. */
-    public void change(ProxyConfig other) {
-        config.updateAndGet(now -> now.with(other.limits()).with(other.times()).with(other.consistency()));
+    public void reconfigure(ProxyConfig other) {
+        config.updateAndGet(
+                previous -> previous.with(other.limits()).with(other.timeouts()).with(other.consistency()));
     }
 
     /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */
@@ -242,7 +243,7 @@ public final class MySqlProxy implements AutoCloseable {
 
     /** Returns a view of the work that sessions do on this node's engine. */
     public Clients clients() {
-        WorkCount work = new WorkCount(context.sessions());
+        WorkCounter work = new WorkCounter(context.sessions());
         return new Clients() {
             @Override
             public void beforeWrites(EngineProcess engine) {
@@ -253,18 +254,18 @@ public final class MySqlProxy implements AutoCloseable {
             }
 
             @Override
-            public int writers() {
-                return context.metrics().writers().take();
+            public int pollWriterCount() {
+                return context.metrics().writers().countAndReset();
             }
 
             @Override
-            public int lostStatements() {
-                return (int) context.metrics().lostWithEngine.sumThenReset();
+            public int pollLostStatementCount() {
+                return (int) context.metrics().engineConnectionLosses.sumThenReset();
             }
 
             @Override
             public CompletionStage<Work> work() {
-                return work.now();
+                return work.count();
             }
         };
     }
@@ -291,11 +292,11 @@ public final class MySqlProxy implements AutoCloseable {
 
     /** Returns the number of logged-in clients, excluding peers. */
     public int clientCount() {
-        return context.sessions().clients();
+        return context.sessions().clientCount();
     }
 
     /** Returns the number of client and peer sessions, including those that are still logging in. */
-    public int sessions() {
+    public int sessionCount() {
         return context.sessions().all().size();
     }
 
@@ -303,7 +304,7 @@ public final class MySqlProxy implements AutoCloseable {
     @Override
     public void close() {
         registration.close();
-        stopListening().ifPresent(open -> open.close().awaitUninterruptibly());
+        stopListening().ifPresent(serverChannel -> serverChannel.close().awaitUninterruptibly());
         for (SessionHandle session : context.sessions().all()) {
             session.eventLoop().execute(session::shutDown);
         }
@@ -320,9 +321,9 @@ public final class MySqlProxy implements AutoCloseable {
 
     private void awaitSessions() {
         CountDownLatch never = new CountDownLatch(1);
-        long end = System.nanoTime() + LAST_ANSWERS.toNanos();
+        long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
         try {
-            while (!context.sessions().all().isEmpty() && System.nanoTime() - end < 0) {
+            while (!context.sessions().all().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
                 boolean unused = never.await(10, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {

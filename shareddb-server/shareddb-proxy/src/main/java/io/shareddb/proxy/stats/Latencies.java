@@ -27,7 +27,7 @@ public final class Latencies {
     }
 
     /** Returns the exclusive upper bound of {@code bucket}, in microseconds. */
-    public static long end(int bucket) {
+    public static long upperBoundMicros(int bucket) {
         if (bucket < SUB_BUCKETS) {
             return bucket + 1L;
         }
@@ -36,7 +36,7 @@ public final class Latencies {
     }
 
     /** Returns the midpoint of {@code bucket}, in microseconds. */
-    public static double middle(int bucket) {
-        return ((bucket == 0 ? 0 : end(bucket - 1)) + end(bucket)) / 2.0;
+    public static double midpointMicros(int bucket) {
+        return ((bucket == 0 ? 0 : upperBoundMicros(bucket - 1)) + upperBoundMicros(bucket)) / 2.0;
     }
 }

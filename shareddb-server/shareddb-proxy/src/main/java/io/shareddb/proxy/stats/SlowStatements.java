@@ -11,22 +11,22 @@ import java.util.function.LongSupplier;
 /** The slowest statements of each hour of the last week. Thread-safe. */
 public final class SlowStatements {
     /** The minimum duration of a slow statement. */
-    public static final Duration LIMIT = Duration.ofMillis(100);
+    public static final Duration THRESHOLD = Duration.ofMillis(100);
 
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
-    private static final int HOURS = 7 * 24;
-    private static final int KEPT_NEW = 100; // This applies to the current and the previous hour.
-    private static final int KEPT_OLD = 20;
+    private static final int RETENTION_HOURS = 7 * 24;
+    private static final int MAX_PER_RECENT_HOUR = 100; // This applies to the current and the previous hour.
+    private static final int MAX_PER_OLD_HOUR = 20;
 
-    private static final Comparator<SlowStatement> FASTER =
+    private static final Comparator<SlowStatement> BY_DURATION =
             Comparator.comparingLong(statement -> statement.execution().micros());
 
     private final LongSupplier clock;
     private final Deque<Hour> hours = new ArrayDeque<>(); // Guarded by this. The newest hour is first.
 
     private record Hour(long number, PriorityQueue<SlowStatement> slowest) {
-        void keep(int most) {
-            while (slowest.size() > most) {
+        void trimTo(int maxSize) {
+            while (slowest.size() > maxSize) {
                 slowest.poll();
             }
         }
@@ -43,7 +43,7 @@ public final class SlowStatements {
 
     /** Returns whether a statement with this duration counts as slow. */
     public static boolean isSlow(long micros) {
-        return micros >= LIMIT.toNanos() / 1_000;
+        return micros >= THRESHOLD.toNanos() / 1_000;
     }
 
     /** Records {@code statement} if it is among the slowest of its hour. */
@@ -51,23 +51,23 @@ public final class SlowStatements {
         long number = statement.atMillis() / HOUR_MILLIS;
         Hour newest = hours.peekFirst();
         if (newest == null || newest.number() != number) {
-            newest = new Hour(number, new PriorityQueue<>(FASTER));
+            newest = new Hour(number, new PriorityQueue<>(BY_DURATION));
             hours.addFirst(newest);
-            hours.stream().skip(2).forEach(old -> old.keep(KEPT_OLD));
-            if (hours.size() > HOURS) {
+            hours.stream().skip(2).forEach(old -> old.trimTo(MAX_PER_OLD_HOUR));
+            if (hours.size() > RETENTION_HOURS) {
                 hours.removeLast();
             }
         }
         newest.slowest().add(statement);
-        newest.keep(KEPT_NEW);
+        newest.trimTo(MAX_PER_RECENT_HOUR);
     }
 
     /** Returns the statements that completed within the last {@code range}, newest first. */
     public synchronized List<SlowStatement> since(Duration range) {
-        long from = clock.getAsLong() - range.toMillis();
+        long fromMillis = clock.getAsLong() - range.toMillis();
         return hours.stream()
                 .flatMap(hour -> hour.slowest().stream())
-                .filter(statement -> statement.atMillis() >= from)
+                .filter(statement -> statement.atMillis() >= fromMillis)
                 .sorted(Comparator.comparingLong(SlowStatement::atMillis).reversed())
                 .toList();
     }

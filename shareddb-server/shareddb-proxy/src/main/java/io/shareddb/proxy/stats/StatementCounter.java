@@ -4,24 +4,24 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the executions of one digest. The counts never decrease. Thread-safe, except for {@link #take}. */
+/** Counts the executions of one digest. The counts never decrease. Thread-safe, except for {@link #delta}. */
 public final class StatementCounter {
     /** The value of {@code database} after executions in different databases. */
-    private static final String SEVERAL = "";
+    private static final String MULTIPLE_DATABASES = "";
 
     private final String text;
     private final AtomicLongArray latencies = new AtomicLongArray(Latencies.BUCKETS);
     private final LongAdder micros = new LongAdder();
     private final LongAdder errors = new LongAdder();
-    private final LongAdder leader = new LongAdder();
+    private final LongAdder leaderExecutions = new LongAdder();
     private final LongAdder fullScans = new LongAdder();
     private final LongAdder rowsSent = new LongAdder();
     private final LongAdder rowsChanged = new LongAdder();
     private volatile @Nullable String database;
     private volatile boolean retired;
 
-    private final long[] taken = new long[Latencies.BUCKETS]; // Guarded by the caller of take().
-    private final long[] takenSums = new long[6];
+    private final long[] baselineLatencies = new long[Latencies.BUCKETS]; // Guarded by the caller of take().
+    private final long[] baselineSums = new long[6];
 
     StatementCounter(String text) {
         this.text = text;
@@ -48,7 +48,7 @@ public final class StatementCounter {
         latencies.incrementAndGet(Latencies.bucket(execution.micros()));
         micros.add(execution.micros());
         if (execution.leader()) {
-            leader.increment();
+            leaderExecutions.increment();
         }
         if (execution.failed()) {
             errors.increment();
@@ -62,37 +62,44 @@ public final class StatementCounter {
         if (execution.rowsChanged() != 0) {
             rowsChanged.add(execution.rowsChanged());
         }
-        String known = database;
-        if (!usedDatabase.equals(known) && !SEVERAL.equals(known)) {
-            database = known == null ? usedDatabase : SEVERAL;
+        String currentDatabase = database;
+        if (!usedDatabase.equals(currentDatabase) && !MULTIPLE_DATABASES.equals(currentDatabase)) {
+            database = currentDatabase == null ? usedDatabase : MULTIPLE_DATABASES;
         }
     }
 
     /**
-     * Returns the totals added since the last call with {@code keep} set.
+     * Returns the totals added since the last call with {@code reset} set.
      *
-     * @param keep whether to start a new interval; if false, the next call includes these totals again
+     * @param reset whether to start a new interval; if false, the next call includes these totals again
      */
-    Totals take(boolean keep) {
+    Totals delta(boolean reset) {
         long[] counts = new long[Latencies.BUCKETS];
         for (int i = 0; i < counts.length; i++) {
-            long now = latencies.get(i);
-            counts[i] = now - taken[i];
-            if (keep) {
-                taken[i] = now;
+            long current = latencies.get(i);
+            counts[i] = current - baselineLatencies[i];
+            if (reset) {
+                baselineLatencies[i] = current;
             }
         }
-        LongAdder[] adders = {micros, errors, leader, fullScans, rowsSent, rowsChanged};
+        LongAdder[] adders = {micros, errors, leaderExecutions, fullScans, rowsSent, rowsChanged};
         long[] sums = new long[adders.length];
         for (int i = 0; i < sums.length; i++) {
             long now = adders[i].sum();
-            sums[i] = now - takenSums[i];
-            if (keep) {
-                takenSums[i] = now;
+            sums[i] = now - baselineSums[i];
+            if (reset) {
+                baselineSums[i] = now;
             }
         }
-        String known = database;
+        String currentDatabase = database;
         return Totals.of(
-                SEVERAL.equals(known) ? null : known, sums[0], sums[1], sums[2], sums[3], sums[4], sums[5], counts);
+                MULTIPLE_DATABASES.equals(currentDatabase) ? null : currentDatabase,
+                sums[0],
+                sums[1],
+                sums[2],
+                sums[3],
+                sums[4],
+                sums[5],
+                counts);
     }
 }

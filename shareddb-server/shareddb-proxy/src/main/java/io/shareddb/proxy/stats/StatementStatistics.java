@@ -23,31 +23,32 @@ public final class StatementStatistics {
     /** The digest for all statements that have no counter of their own. */
     public static final String OTHERS = "(other statements)";
 
-    private static final long SHORT_MILLIS = Duration.ofMinutes(5).toMillis();
-    private static final long LONG_MILLIS = Duration.ofHours(1).toMillis();
+    private static final long SHORT_INTERVAL_MILLIS = Duration.ofMinutes(5).toMillis();
+    private static final long LONG_INTERVAL_MILLIS = Duration.ofHours(1).toMillis();
     private static final int SHORT_INTERVALS = 12;
     private static final int LONG_INTERVALS = 7 * 24;
-    private static final int KEPT_SHORT = 200; // This is the number of digests per interval.
-    private static final int KEPT_LONG = 100;
-    private static final int MAX_KNOWN = 2_000;
-    private static final int MAX_KEY = 1_000;
+    private static final int MAX_SHORT_INTERVAL_DIGESTS = 200; // This is the number of digests per interval.
+    private static final int MAX_LONG_INTERVAL_DIGESTS = 100;
+    private static final int MAX_CACHED_KEYS = 2_000;
+    private static final int MAX_KEY_LENGTH = 1_000;
 
     private final int maxDigests;
     private final LongSupplier clock;
     private final Map<String, StatementCounter> counters = new ConcurrentHashMap<>();
     // The key is the normalized or the original SQL.
-    private final Map<String, StatementCounter> known = new ConcurrentHashMap<>();
+    private final Map<String, StatementCounter> countersByKey = new ConcurrentHashMap<>();
     private final StatementCounter others = new StatementCounter(OTHERS);
-    private final StatementCounter atLeader = new StatementCounter("leader");
-    private final StatementCounter atFollower = new StatementCounter("follower");
+    private final StatementCounter leaderCounter = new StatementCounter("leader");
+    private final StatementCounter followerCounter = new StatementCounter("follower");
     private final SlowStatements slow;
 
-    private final Deque<Interval> shortOnes = new ArrayDeque<>(); // This field and the following are guarded by this.
-    private final Deque<Interval> longOnes = new ArrayDeque<>();
+    private final Deque<Interval> shortIntervals =
+            new ArrayDeque<>(); // This field and the following are guarded by this.
+    private final Deque<Interval> longIntervals = new ArrayDeque<>();
     private Map<String, Totals> retired = new HashMap<>();
-    private Map<String, Totals> hour = new HashMap<>();
-    private long hourStart;
-    private long start;
+    private Map<String, Totals> currentHour = new HashMap<>();
+    private long hourStartMillis;
+    private long intervalStartMillis;
 
     /**
      * The totals of one time interval, by digest.
@@ -71,8 +72,8 @@ public final class StatementStatistics {
         this.maxDigests = maxDigests;
         this.clock = clock;
         this.slow = new SlowStatements(clock);
-        this.start = clock.getAsLong();
-        this.hourStart = start;
+        this.intervalStartMillis = clock.getAsLong();
+        this.hourStartMillis = intervalStartMillis;
     }
 
     /**
@@ -82,7 +83,7 @@ public final class StatementStatistics {
      * @param sql the text, with one character per byte
      */
     public StatementCounter counter(String key, String sql, boolean backslashEscapes) {
-        StatementCounter found = known.get(key);
+        StatementCounter found = countersByKey.get(key);
         if (found != null && !found.isRetired()) {
             return found;
         }
@@ -91,35 +92,35 @@ public final class StatementStatistics {
         if (counter == null) {
             counter = add(digest);
         }
-        if (key.length() <= MAX_KEY) {
-            if (known.size() >= MAX_KNOWN) {
-                known.clear(); // Entries that are still in use will soon be added again.
+        if (key.length() <= MAX_KEY_LENGTH) {
+            if (countersByKey.size() >= MAX_CACHED_KEYS) {
+                countersByKey.clear(); // Entries that are still in use will soon be added again.
             }
-            known.put(key, counter);
+            countersByKey.put(key, counter);
         }
         return counter;
     }
 
     private synchronized StatementCounter add(String digest) {
         if (counters.size() >= maxDigests) {
-            retireSome();
+            retireLeastUsed();
         }
         return counters.computeIfAbsent(digest, StatementCounter::new);
     }
 
     /** Retires the least used tenth of the counters. */
-    private void retireSome() {
-        Map<StatementCounter, Long> used = new HashMap<>();
+    private void retireLeastUsed() {
+        Map<StatementCounter, Long> usage = new HashMap<>();
         counters.values()
-                .forEach(counter -> used.put(counter, counter.take(false).count()));
-        used.entrySet().stream()
+                .forEach(counter -> usage.put(counter, counter.delta(false).count()));
+        usage.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
                 .limit(Math.max(1, maxDigests / 10))
                 .forEach(entry -> {
                     StatementCounter counter = entry.getKey();
                     counter.retire();
                     counters.remove(counter.text());
-                    retired.merge(OTHERS, counter.take(true), Totals::plus);
+                    retired.merge(OTHERS, counter.delta(true), Totals::plus);
                 });
     }
 
@@ -129,17 +130,17 @@ public final class StatementStatistics {
     }
 
     /** Records a completed statement. */
-    public void count(StatementCounter counter, String database, Execution execution) {
+    public void record(StatementCounter counter, String database, Execution execution) {
         (counter.isRetired() ? others : counter).add(database, execution);
-        (execution.leader() ? atLeader : atFollower).add("", execution);
+        (execution.leader() ? leaderCounter : followerCounter).add("", execution);
     }
 
     /**
      * Returns the totals since startup of all statements that the leader executed, or of those that this follower
      * executed.
      */
-    public synchronized Totals all(boolean leader) {
-        return (leader ? atLeader : atFollower).take(false);
+    public synchronized Totals lifetimeTotals(boolean leader) {
+        return (leader ? leaderCounter : followerCounter).delta(false);
     }
 
     /**
@@ -151,30 +152,34 @@ public final class StatementStatistics {
         roll(now);
         long from = now - range.toMillis();
         List<Interval> intervals = new ArrayList<>();
-        boolean coarse = range.toMillis() > LONG_MILLIS;
+        boolean coarse = range.toMillis() > LONG_INTERVAL_MILLIS;
         if (coarse) {
-            longOnes.stream().filter(interval -> interval.endMillis() > from).forEach(intervals::add);
-            if (!hour.isEmpty()) {
-                intervals.add(new Interval(hourStart, start, hour));
+            longIntervals.stream()
+                    .filter(interval -> interval.endMillis() > from)
+                    .forEach(intervals::add);
+            if (!currentHour.isEmpty()) {
+                intervals.add(new Interval(hourStartMillis, intervalStartMillis, currentHour));
             }
         } else {
-            shortOnes.stream().filter(interval -> interval.endMillis() > from).forEach(intervals::add);
+            shortIntervals.stream()
+                    .filter(interval -> interval.endMillis() > from)
+                    .forEach(intervals::add);
         }
-        intervals.add(new Interval(start, now, current(false)));
+        intervals.add(new Interval(intervalStartMillis, now, current(false)));
         return intervals;
     }
 
-    private Map<String, Totals> current(boolean ends) {
+    private Map<String, Totals> current(boolean reset) {
         Map<String, Totals> totals = new HashMap<>(retired);
-        counters.values().forEach(counter -> put(totals, counter, ends));
-        put(totals, others, ends);
+        counters.values().forEach(counter -> put(totals, counter, reset));
+        put(totals, others, reset);
         return totals;
     }
 
-    private static void put(Map<String, Totals> totals, StatementCounter counter, boolean ends) {
-        Totals taken = counter.take(ends);
-        if (taken.latencies().length > 0) {
-            totals.merge(counter.text(), taken, Totals::plus);
+    private static void put(Map<String, Totals> totals, StatementCounter counter, boolean reset) {
+        Totals delta = counter.delta(reset);
+        if (delta.latencies().length > 0) {
+            totals.merge(counter.text(), delta, Totals::plus);
         }
     }
 
@@ -184,20 +189,26 @@ public final class StatementStatistics {
     }
 
     private void roll(long now) {
-        if (now / SHORT_MILLIS == start / SHORT_MILLIS) {
+        if (now / SHORT_INTERVAL_MILLIS == intervalStartMillis / SHORT_INTERVAL_MILLIS) {
             return;
         }
         Map<String, Totals> ended = current(true);
         retired = new HashMap<>();
-        add(shortOnes, new Interval(start, now, most(ended, KEPT_SHORT)), SHORT_INTERVALS);
-        ended.forEach((digest, totals) -> hour.merge(digest, totals, Totals::plus));
-        hour = most(hour, KEPT_SHORT);
-        if (now / LONG_MILLIS != hourStart / LONG_MILLIS) {
-            add(longOnes, new Interval(hourStart, now, most(hour, KEPT_LONG)), LONG_INTERVALS);
-            hour = new HashMap<>();
-            hourStart = now;
+        add(
+                shortIntervals,
+                new Interval(intervalStartMillis, now, topByTime(ended, MAX_SHORT_INTERVAL_DIGESTS)),
+                SHORT_INTERVALS);
+        ended.forEach((digest, totals) -> currentHour.merge(digest, totals, Totals::plus));
+        currentHour = topByTime(currentHour, MAX_SHORT_INTERVAL_DIGESTS);
+        if (now / LONG_INTERVAL_MILLIS != hourStartMillis / LONG_INTERVAL_MILLIS) {
+            add(
+                    longIntervals,
+                    new Interval(hourStartMillis, now, topByTime(currentHour, MAX_LONG_INTERVAL_DIGESTS)),
+                    LONG_INTERVALS);
+            currentHour = new HashMap<>();
+            hourStartMillis = now;
         }
-        start = now;
+        intervalStartMillis = now;
     }
 
     private static void add(Deque<Interval> intervals, Interval ended, int most) {
@@ -207,14 +218,14 @@ public final class StatementStatistics {
         }
     }
 
-    /** Returns the {@code kept} digests with the highest total time, and merges the rest into {@link #OTHERS}. */
-    public static Map<String, Totals> most(Map<String, Totals> totals, int kept) {
+    /** Returns the {@code limit} digests with the highest total time, and merges the rest into {@link #OTHERS}. */
+    public static Map<String, Totals> topByTime(Map<String, Totals> totals, int limit) {
         Map<String, Totals> most = new HashMap<>();
         totals.entrySet().stream()
                 .sorted(Comparator.comparingLong(
                         (Map.Entry<String, Totals> entry) -> -entry.getValue().micros()))
                 .forEach(entry ->
-                        most.merge(most.size() < kept ? entry.getKey() : OTHERS, entry.getValue(), Totals::plus));
+                        most.merge(most.size() < limit ? entry.getKey() : OTHERS, entry.getValue(), Totals::plus));
         return most;
     }
 }

@@ -37,9 +37,9 @@ public record Totals(
 
     /** Returns the counts of all buckets, starting at bucket 0. */
     public long[] allLatencies() {
-        long[] all = new long[Latencies.BUCKETS];
-        System.arraycopy(latencies, 0, all, firstBucket, latencies.length);
-        return all;
+        long[] buckets = new long[Latencies.BUCKETS];
+        System.arraycopy(latencies, 0, buckets, firstBucket, latencies.length);
+        return buckets;
     }
 
     /** Returns the sum of these totals and {@code other}. */
@@ -50,9 +50,9 @@ public record Totals(
         if (other.latencies.length == 0) {
             return this;
         }
-        long[] all = allLatencies();
+        long[] buckets = allLatencies();
         for (int i = 0; i < other.latencies.length; i++) {
-            all[other.firstBucket + i] += other.latencies[i];
+            buckets[other.firstBucket + i] += other.latencies[i];
         }
         return of(
                 database != null && database.equals(other.database) ? database : null,
@@ -62,13 +62,13 @@ public record Totals(
                 fullScans + other.fullScans,
                 rowsSent + other.rowsSent,
                 rowsChanged + other.rowsChanged,
-                all);
+                buckets);
     }
 
     /**
      * Creates totals without the empty buckets at both ends.
      *
-     * @param all the counts of all buckets, starting at bucket 0
+     * @param buckets the counts of all buckets, starting at bucket 0
      */
     static Totals of(
             @Nullable String database,
@@ -78,16 +78,16 @@ public record Totals(
             long fullScans,
             long rowsSent,
             long rowsChanged,
-            long[] all) {
+            long[] buckets) {
         int first = 0;
-        int end = all.length;
-        while (first < end && all[first] == 0) {
+        int end = buckets.length;
+        while (first < end && buckets[first] == 0) {
             first++;
         }
-        while (end > first && all[end - 1] == 0) {
+        while (end > first && buckets[end - 1] == 0) {
             end--;
         }
-        long[] used = Arrays.copyOfRange(all, first, end);
+        long[] used = Arrays.copyOfRange(buckets, first, end);
         return new Totals(database, micros, errors, leader, fullScans, rowsSent, rowsChanged, first, used);
     }
 }

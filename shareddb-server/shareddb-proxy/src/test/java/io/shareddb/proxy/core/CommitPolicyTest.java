@@ -14,19 +14,22 @@ class CommitPolicyTest {
         "false, true, true, NONE",
         "false, true, false, NONE"
     })
-    void success(boolean reportsCommit, boolean atLeader, boolean localEngine, CommitPolicy.Check expected) {
-        assertThat(CommitPolicy.onSuccess(reportsCommit, atLeader, localEngine)).isEqualTo(expected);
+    void onlyCommitOnLocalLeaderEngineAwaitsLog(
+            boolean reportsCommit, boolean onLeaderConnection, boolean localEngine, CommitPolicy.Check expected) {
+        assertThat(CommitPolicy.onSuccess(reportsCommit, onLeaderConnection, localEngine))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"true, false, RELEASE", "true, true, STORE_VARIABLES", "false, false, RESOLVE", "false, true, RESOLVE"})
-    void logAnswer(boolean committed, boolean setsGlobals, CommitPolicy.Step expected) {
-        assertThat(CommitPolicy.onLogAnswer(committed, setsGlobals)).isEqualTo(expected);
+    void logResultDeterminesNextStep(boolean committed, boolean setsGlobals, CommitPolicy.Step expected) {
+        assertThat(CommitPolicy.onLogResult(committed, setsGlobals)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"true, true, RELEASE", "true, false, RELEASE", "false, true, RELEASE", "false, false, REPORT_UNKNOWN"})
-    void storedVariables(boolean stored, boolean stillLeads, CommitPolicy.Step expected) {
-        assertThat(CommitPolicy.onVariablesStored(stored, stillLeads)).isEqualTo(expected);
+    void outcomeIsUnknownIfLeadershipIsLostBeforeVariablesAreStored(
+            boolean stored, boolean stillLeader, CommitPolicy.Step expected) {
+        assertThat(CommitPolicy.onVariablesStored(stored, stillLeader)).isEqualTo(expected);
     }
 }

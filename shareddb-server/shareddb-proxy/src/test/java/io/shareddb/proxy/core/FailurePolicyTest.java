@@ -16,7 +16,7 @@ class FailurePolicyTest {
         "false, true, false, false, CONNECTION_LOST",
         "false, false, true, true, CONNECTION_LOST"
     })
-    void lostConnection(
+    void outcomeOfLostConnectionDependsOnSessionState(
             boolean killed,
             boolean atLeader,
             boolean inTransaction,
@@ -37,7 +37,8 @@ class FailurePolicyTest {
         "false, false, true, CLOSE",
         "false, true, true, CLOSE"
     })
-    void formerLeader(boolean remote, boolean inTransaction, boolean mayCommit, FailurePolicy.Drain expected) {
+    void connectionToFormerLeaderIsDrainedOrClosed(
+            boolean remote, boolean inTransaction, boolean mayCommit, FailurePolicy.Drain expected) {
         assertThat(FailurePolicy.onLeaderChange(remote, inTransaction, mayCommit))
                 .isEqualTo(expected);
     }

@@ -16,21 +16,21 @@ class LoginSlotsTest {
 
     private void flood(int host) throws UnknownHostException {
         InetAddress address = InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) host});
-        while (slots.hasRoomForStranger(address, SLOTS)) {
-            slots.take(nextId++, Optional.of(address));
+        while (slots.hasRoomForUnknownAddress(address, SLOTS)) {
+            slots.acquire(nextId++, Optional.of(address));
         }
     }
 
     @Test
     void unknownAddressesLeaveRoomForClientsAndPeers() throws UnknownHostException {
         flood(1);
-        assertThat(slots.taken()).isBetween(1, SLOTS / 10 + 1);
+        assertThat(slots.usedSlots()).isBetween(1, SLOTS / 10 + 1);
         for (int host = 2; host < 100; host++) {
             flood(host);
         }
-        assertThat(slots.taken()).isEqualTo(SLOTS / 2 + 1);
-        LongStream.range(0, nextId).forEach(slots::free);
-        assertThat(slots.hasRoomForStranger(InetAddress.getLoopbackAddress(), SLOTS))
+        assertThat(slots.usedSlots()).isEqualTo(SLOTS / 2 + 1);
+        LongStream.range(0, nextId).forEach(slots::release);
+        assertThat(slots.hasRoomForUnknownAddress(InetAddress.getLoopbackAddress(), SLOTS))
                 .isTrue();
     }
 }

@@ -26,12 +26,13 @@ class RouterTest {
         "UNREADABLE, ANY_ENGINE, engine reader leader, LEADER",
         "UNREADABLE, ANY_ENGINE, engine reader, WAIT"
     })
-    void routes(Router.Role role, Router.Need need, String facts, Router.Route expected) {
-        assertThat(Router.route(role, need, new Given(List.of(facts.split(" ")))))
+    void routeDependsOnRoleAndSessionState(
+            Router.Role role, Router.EngineRequirement need, String facts, Router.Route expected) {
+        assertThat(Router.route(role, need, new FakeFacts(List.of(facts.split(" ")))))
                 .isEqualTo(expected);
     }
 
-    private record Given(List<String> facts) implements Router.Facts {
+    private record FakeFacts(List<String> facts) implements Router.RoutingContext {
         @Override
         public boolean isPeer() {
             return facts.contains("peer");
@@ -63,12 +64,12 @@ class RouterTest {
         }
 
         @Override
-        public boolean engineRuns() {
+        public boolean isEngineRunning() {
             return facts.contains("engine");
         }
 
         @Override
-        public boolean knowsLeader() {
+        public boolean isLeaderKnown() {
             return facts.contains("leader");
         }
     }

@@ -1,12 +1,12 @@
 package io.shareddb.proxy.examples;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
-import io.shareddb.proxy.mysql.auth.Whitelist;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.cluster.SingleEngine;
 import java.io.IOException;
@@ -25,9 +25,9 @@ final class ProxyAlone {
      */
     static MySqlProxy start(int enginePort, String version, Credentials account) throws IOException {
         SingleEngine engine = new SingleEngine(new LocalEngine(
-                "127.0.0.1", enginePort, Optional.empty(), version, Optional.of(account), new MariaDbFamily()));
+                "127.0.0.1", enginePort, Optional.empty(), version, Optional.of(account), new MariaDbFlavor()));
         return MySqlProxy.start(
-                ProxyConfig.of("127.0.0.1", 0, Whitelist.parse("127.0.0.1")),
+                ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1")),
                 engine,
                 engine,
                 Accounts.single(account),

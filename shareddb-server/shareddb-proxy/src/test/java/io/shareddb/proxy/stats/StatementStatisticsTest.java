@@ -17,7 +17,7 @@ class StatementStatisticsTest {
     private final StatementStatistics statistics = new StatementStatistics(10, clock::get);
 
     private void run(String sql, Execution execution) {
-        statistics.count(statistics.counter(sql, sql, true), "shop", execution);
+        statistics.record(statistics.counter(sql, sql, true), "shop", execution);
     }
 
     private Map<String, Totals> since(Duration range) {
@@ -28,7 +28,7 @@ class StatementStatisticsTest {
         return all;
     }
 
-    private void pass(Duration time) {
+    private void advanceClock(Duration time) {
         for (long minute = 0; minute < time.toMinutes(); minute++) {
             clock.addAndGet(Duration.ofMinutes(1).toMillis());
             statistics.roll();
@@ -53,7 +53,7 @@ class StatementStatisticsTest {
     }
 
     @Test
-    void leastUsedOnesBecomeOthersAndNothingIsLost() {
+    void leastUsedDigestsAreMergedWithoutLosingCounts() {
         for (int i = 0; i < 1_000; i++) {
             run("SELECT a FROM used", FAST);
             run("SELECT a FROM t" + i, FAST);
@@ -68,13 +68,13 @@ class StatementStatisticsTest {
     }
 
     @Test
-    void counterThatWasTakenBeforeItWasRetiredCountsForOthers() {
+    void retiredCounterCountsAsOtherStatements() {
         StatementCounter held = statistics.counter("SELECT 1", "SELECT 1", true);
         for (int i = 0; i < 100; i++) {
             run("SELECT a FROM t" + i, FAST);
         }
         assertThat(held.isRetired()).isTrue();
-        statistics.count(held, "shop", FAST);
+        statistics.record(held, "shop", FAST);
         assertThat(since(Duration.ofHours(1)).values().stream()
                         .mapToLong(Totals::count)
                         .sum())
@@ -82,23 +82,23 @@ class StatementStatisticsTest {
     }
 
     @Test
-    void oldStatementsAreInLongRangesAlone() {
+    void oldStatementsAppearOnlyInLongRanges() {
         run("SELECT a FROM old", FAST);
-        pass(Duration.ofHours(3));
+        advanceClock(Duration.ofHours(3));
         run("SELECT a FROM new", FAST);
 
         assertThat(since(Duration.ofHours(1))).containsOnlyKeys("SELECT a FROM new");
         assertThat(since(Duration.ofDays(1))).containsOnlyKeys("SELECT a FROM old", "SELECT a FROM new");
 
-        pass(Duration.ofDays(8));
+        advanceClock(Duration.ofDays(8));
         assertThat(since(Duration.ofDays(7))).isEmpty();
-        assertThat(statistics.all(true).count()).isEqualTo(2);
+        assertThat(statistics.lifetimeTotals(true).count()).isEqualTo(2);
     }
 
     @Test
     void bucketsAreSmallEnough() {
         for (long micros = 1; micros < Duration.ofMinutes(70).toMillis() * 1_000; micros += 1 + micros / 50) {
-            double middle = Latencies.middle(Latencies.bucket(micros));
+            double middle = Latencies.midpointMicros(Latencies.bucket(micros));
             assertThat(middle).isBetween(micros * 0.85, micros * 1.15 + 1);
         }
         assertThat(Latencies.bucket(Long.MAX_VALUE)).isEqualTo(Latencies.BUCKETS - 1);

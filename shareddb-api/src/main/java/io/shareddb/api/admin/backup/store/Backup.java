@@ -39,10 +39,10 @@ public record Backup(
         String createdBy,
         Verification verification,
         List<TableChecksum> tables) {
-    static final String MANIFEST = ".json";
+    static final String MANIFEST_SUFFIX = ".json";
 
-    private static final Pattern ID = Pattern.compile("b-\\d{8}-\\d{6}-[0-9a-f]{4}");
-    private static final DateTimeFormatter STAMP =
+    private static final Pattern ID_PATTERN = Pattern.compile("b-\\d{8}-\\d{6}-[0-9a-f]{4}");
+    private static final DateTimeFormatter ID_TIME_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The origin of a backup. Retention deletes only scheduled backups. */
@@ -77,11 +77,12 @@ public record Backup(
     }
 
     public static boolean isId(String text) {
-        return ID.matcher(text).matches();
+        return ID_PATTERN.matcher(text).matches();
     }
 
     public static String newId(Instant now) {
-        return "b-" + STAMP.format(now) + "-" + UUID.randomUUID().toString().substring(0, 4);
+        return "b-" + ID_TIME_FORMAT.format(now) + "-"
+                + UUID.randomUUID().toString().substring(0, 4);
     }
 
     static Backup parse(byte[] json) throws IOException {
@@ -96,7 +97,7 @@ public record Backup(
         return Instant.parse(at);
     }
 
-    public Backup with(Verification other, List<TableChecksum> otherTables) {
+    public Backup with(Verification newVerification, List<TableChecksum> newTables) {
         return new Backup(
                 id,
                 name,
@@ -111,8 +112,8 @@ public record Backup(
                 seconds,
                 node,
                 createdBy,
-                other,
-                otherTables);
+                newVerification,
+                newTables);
     }
 
     public Backup withoutTables() {

@@ -30,19 +30,19 @@ public record BackupCatalog(
      */
     public record Listing(List<StoredBackup> items, List<String> warnings) {}
 
-    private record Source(BackupStore store, Contents contents) {}
+    private record Source(BackupStore store, PendingListing contents) {}
 
     /** The pending listing of one store. For a peer, the request has already been sent. */
-    private interface Contents {
+    private interface PendingListing {
         List<Backup> await() throws IOException;
     }
 
     public Listing list() {
         List<Source> sources = new ArrayList<>();
         sources.add(new Source(directory, directory::list));
-        Peers.askAll(nodes, node -> PeerStore.listRequest()).responses().forEach((node, response) -> {
+        Peers.broadcast(nodes, node -> PeerStore.listRequest()).responses().forEach((node, response) -> {
             PeerStore peer = new PeerStore(names.apply(node), node, nodes);
-            sources.add(new Source(peer, () -> peer.listed(response)));
+            sources.add(new Source(peer, () -> peer.awaitList(response)));
         });
         bucket.ifPresent(store -> sources.add(new Source(store, store::list)));
         Map<String, StoredBackup> found = new HashMap<>();
@@ -69,27 +69,27 @@ public record BackupCatalog(
      *
      * @throws ProblemException if no backup matches, or if the name is ambiguous
      */
-    public StoredBackup find(String wanted) {
+    public StoredBackup find(String idOrName) {
         Listing listing = list();
         List<StoredBackup> found = listing.items().stream()
-                .filter(item -> wanted.equals(item.backup().id())
-                        || wanted.equals(item.backup().file()))
+                .filter(item -> idOrName.equals(item.backup().id())
+                        || idOrName.equals(item.backup().file()))
                 .toList();
         if (found.isEmpty()) {
             found = listing.items().stream()
-                    .filter(item -> wanted.equals(item.backup().name()))
+                    .filter(item -> idOrName.equals(item.backup().name()))
                     .toList();
         }
         if (found.size() > 1) {
             throw new ProblemException(
-                    Problem.conflict(found.size() + " backups have the name " + wanted + " (expected: an id)"));
+                    Problem.conflict(found.size() + " backups have the name " + idOrName + " (expected: an id)"));
         }
         return found.stream()
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
                         "no-such-backup",
-                        "Backup " + wanted + " does not exist",
+                        "Backup " + idOrName + " does not exist",
                         ("shareddb backup list shows all backups. " + String.join(" ", listing.warnings())).strip())));
     }
 

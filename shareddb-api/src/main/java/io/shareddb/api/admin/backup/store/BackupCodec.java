@@ -35,10 +35,10 @@ import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
  */
 public final class BackupCodec {
     /** The suffix of an OpenPGP file. */
-    public static final String ENCRYPTED = ".gpg";
+    public static final String ENCRYPTED_SUFFIX = ".gpg";
 
     /** The suffix of a gzip file. */
-    public static final String COMPRESSED = ".gz";
+    public static final String COMPRESSED_SUFFIX = ".gz";
 
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -54,20 +54,21 @@ public final class BackupCodec {
 
     /** Returns the file name suffix for the output of {@link #encrypt}; empty if encryption is disabled. */
     public String suffix() {
-        return key.isEmpty() ? "" : ENCRYPTED;
+        return key.isEmpty() ? "" : ENCRYPTED_SUFFIX;
     }
 
     /**
      * Detects a file's outermost format from its first byte, without consuming that byte. Returns the format's suffix,
      * or an empty string for plain SQL.
      */
-    public static String layerOf(BufferedInputStream in) throws IOException {
+    public static String detectSuffix(BufferedInputStream in) throws IOException {
         in.mark(1);
         int first = in.read();
         in.reset();
         return switch (first) {
-            case 0x1f -> COMPRESSED;
-            case 0x8c, 0xc3 -> ENCRYPTED; // These bytes start a session key packet in the old and the new format.
+            case 0x1f -> COMPRESSED_SUFFIX;
+            case 0x8c, 0xc3 ->
+                ENCRYPTED_SUFFIX; // These bytes start a session key packet in the old and the new format.
             default -> "";
         };
     }
@@ -124,9 +125,10 @@ public final class BackupCodec {
     public InputStream decode(InputStream file) throws IOException {
         try {
             BufferedInputStream outer = buffered(file);
-            BufferedInputStream plain = layerOf(outer).equals(ENCRYPTED) ? buffered(decrypt(outer)) : outer;
-            InputStream sql = layerOf(plain).equals(COMPRESSED) ? new GZIPInputStream(plain, BUFFER_BYTES) : plain;
-            return checked(sql, () -> {
+            BufferedInputStream plain = detectSuffix(outer).equals(ENCRYPTED_SUFFIX) ? buffered(decrypt(outer)) : outer;
+            InputStream sql =
+                    detectSuffix(plain).equals(COMPRESSED_SUFFIX) ? new GZIPInputStream(plain, BUFFER_BYTES) : plain;
+            return withEndCheck(sql, () -> {
                 // Drain each layer so that it reaches its end and runs its checks.
                 plain.transferTo(OutputStream.nullOutputStream());
                 outer.transferTo(OutputStream.nullOutputStream());
@@ -154,9 +156,9 @@ public final class BackupCodec {
             if (new BcPGPObjectFactory(in).nextObject() instanceof PGPEncryptedDataList list
                     && !key.isEmpty()
                     && list.get(0) instanceof PGPPBEEncryptedData data) {
-                InputStream clear = data.getDataStream(
+                InputStream plaintext = data.getDataStream(
                         new BcPBEDataDecryptorFactory(key.toCharArray(), new BcPGPDigestCalculatorProvider()));
-                return checked(literal(clear), () -> {
+                return withEndCheck(literalData(plaintext), () -> {
                     if (!data.verify()) {
                         throw new PGPException("the integrity check failed");
                     }
@@ -168,8 +170,8 @@ public final class BackupCodec {
         }
     }
 
-    private static InputStream literal(InputStream clear) throws IOException, PGPException {
-        Object packet = new BcPGPObjectFactory(clear).nextObject();
+    private static InputStream literalData(InputStream plaintext) throws IOException, PGPException {
+        Object packet = new BcPGPObjectFactory(plaintext).nextObject();
         if (packet instanceof PGPCompressedData compressed) {
             packet = new BcPGPObjectFactory(compressed.getDataStream()).nextObject();
         }
@@ -179,23 +181,23 @@ public final class BackupCodec {
         throw new PGPException("the file contains no data");
     }
 
-    private interface Check {
+    private interface EndCheck {
         void run() throws IOException, PGPException;
     }
 
-    private static InputStream checked(InputStream in, Check atEnd) {
+    private static InputStream withEndCheck(InputStream in, EndCheck atEnd) {
         return new BulkInputStream() {
             private boolean ended;
 
             @Override
-            protected int readSome(byte[] into, int offset, int length) throws IOException {
+            protected int readBulk(byte[] buffer, int offset, int length) throws IOException {
                 try {
-                    int some = ended ? -1 : in.read(into, offset, length);
-                    if (some < 0 && !ended) {
+                    int bytesRead = ended ? -1 : in.read(buffer, offset, length);
+                    if (bytesRead < 0 && !ended) {
                         atEnd.run();
                         ended = true;
                     }
-                    return some;
+                    return bytesRead;
                 } catch (EOFException | ZipException | PGPException e) {
                     throw damaged(e);
                 }

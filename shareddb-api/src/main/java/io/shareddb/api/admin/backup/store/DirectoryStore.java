@@ -27,21 +27,21 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
 
     /** Deletes the files that this node was writing when it was killed. */
     public void deleteUnfinished() throws IOException {
-        Folders.delete(unfinished());
+        Folders.delete(unfinishedDirectory());
     }
 
-    private Path unfinished() {
+    private Path unfinishedDirectory() {
         return directory.resolve(".unfinished-" + name);
     }
 
     /** Creates an empty temporary file. The caller must pass it to {@link #add} or delete it. */
     public Path newFile() throws IOException {
-        return Files.createTempFile(DurableFiles.createDirectories(unfinished()), "", "");
+        return Files.createTempFile(DurableFiles.createDirectories(unfinishedDirectory()), "", "");
     }
 
-    /** Durably moves {@code written} into place as the file of {@code backup}, and writes the manifest. */
-    public void add(Backup backup, Path written) throws IOException {
-        DurableFiles.move(written, file(backup));
+    /** Durably moves {@code temporaryFile} into place as the file of {@code backup}, and writes the manifest. */
+    public void add(Backup backup, Path temporaryFile) throws IOException {
+        DurableFiles.move(temporaryFile, file(backup));
         try {
             update(backup);
         } catch (IOException e) {
@@ -52,7 +52,8 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
 
     /** Replaces the manifest. */
     public void update(Backup backup) throws IOException {
-        DurableFiles.move(Files.write(newFile(), backup.toJson()), directory.resolve(backup.id() + Backup.MANIFEST));
+        DurableFiles.move(
+                Files.write(newFile(), backup.toJson()), directory.resolve(backup.id() + Backup.MANIFEST_SUFFIX));
     }
 
     /** Returns the free space of the directory's disk, in bytes, even if the directory does not exist yet. */
@@ -72,14 +73,15 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
     public List<Backup> list() throws IOException {
         List<Backup> all = new ArrayList<>();
         if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> manifests = Files.newDirectoryStream(directory, "b-*" + Backup.MANIFEST)) {
-                manifests.forEach(path -> readable(path).ifPresent(all::add));
+            try (DirectoryStream<Path> manifests =
+                    Files.newDirectoryStream(directory, "b-*" + Backup.MANIFEST_SUFFIX)) {
+                manifests.forEach(path -> tryReadManifest(path).ifPresent(all::add));
             }
         }
         return all;
     }
 
-    private Optional<Backup> readable(Path manifest) {
+    private Optional<Backup> tryReadManifest(Path manifest) {
         try {
             return Optional.of(Backup.parse(Files.readAllBytes(manifest)).withoutTables())
                     .filter(backup -> Files.exists(file(backup)));
@@ -94,7 +96,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
         if (!Backup.isId(id)) {
             throw new NoSuchFileException(id);
         }
-        return Backup.parse(Files.readAllBytes(directory.resolve(id + Backup.MANIFEST)));
+        return Backup.parse(Files.readAllBytes(directory.resolve(id + Backup.MANIFEST_SUFFIX)));
     }
 
     @Override
@@ -109,7 +111,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
 
     @Override
     public void delete(Backup backup) throws IOException {
-        Files.deleteIfExists(directory.resolve(backup.id() + Backup.MANIFEST));
+        Files.deleteIfExists(directory.resolve(backup.id() + Backup.MANIFEST_SUFFIX));
         Files.deleteIfExists(file(backup));
     }
 }

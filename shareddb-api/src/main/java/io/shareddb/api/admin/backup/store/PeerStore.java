@@ -16,57 +16,57 @@ import java.util.concurrent.CompletionException;
 /** The backup directory of another node, accessed through that node's backup endpoints. */
 public record PeerStore(String name, NodeId node, NodeRequests nodes) implements BackupStore {
     /** The query parameter that restricts a backup request to the receiving node's own directory. */
-    public static final String HERE = "here";
+    public static final String LOCAL_ONLY_PARAMETER = "here";
 
-    private static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+    private static final Caller CLUSTER_CALLER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
 
     @Override
     public List<Backup> list() throws IOException {
-        return listed(nodes.send(node, listRequest()).toCompletableFuture());
+        return awaitList(nodes.send(node, listRequest()).toCompletableFuture());
     }
 
     static ForwardedRequest listRequest() {
-        return request("GET", "", Map.of(HERE, "true"));
+        return request("GET", "", Map.of(LOCAL_ONLY_PARAMETER, "true"));
     }
 
     /** Waits for the peer's response to {@link #listRequest} and parses it. */
-    List<Backup> listed(CompletableFuture<ForwardedResponse> response) throws IOException {
-        return List.of(ClusterJson.mapper().readValue(body(response), Backup[].class));
+    List<Backup> awaitList(CompletableFuture<ForwardedResponse> future) throws IOException {
+        return List.of(ClusterJson.mapper().readValue(awaitBody(future), Backup[].class));
     }
 
     @Override
     public Backup manifest(String id) throws IOException {
-        return Backup.parse(ask("GET", "/" + id, Map.of(HERE, "true")));
+        return Backup.parse(send("GET", "/" + id, Map.of(LOCAL_ONLY_PARAMETER, "true")));
     }
 
     @Override
     public byte[] read(Backup backup, long offset) throws IOException {
-        return ask(
+        return send(
                 "GET",
                 "/" + backup.id() + "/file",
-                Map.of(HERE, "true", ForwardedRequest.RANGE, "bytes=" + offset + "-"));
+                Map.of(LOCAL_ONLY_PARAMETER, "true", ForwardedRequest.RANGE, "bytes=" + offset + "-"));
     }
 
     @Override
     public void delete(Backup backup) throws IOException {
-        ask("DELETE", "/" + backup.id(), Map.of(HERE, "true"));
+        send("DELETE", "/" + backup.id(), Map.of(LOCAL_ONLY_PARAMETER, "true"));
     }
 
-    private byte[] ask(String method, String path, Map<String, String> query) throws IOException {
-        return body(nodes.send(node, request(method, path, query)).toCompletableFuture());
+    private byte[] send(String method, String path, Map<String, String> query) throws IOException {
+        return awaitBody(nodes.send(node, request(method, path, query)).toCompletableFuture());
     }
 
     private static ForwardedRequest request(String method, String path, Map<String, String> query) {
-        return new ForwardedRequest(method, "/v1/backups" + path, query, CLUSTER, new byte[0]);
+        return new ForwardedRequest(method, "/v1/backups" + path, query, CLUSTER_CALLER, new byte[0]);
     }
 
-    private byte[] body(CompletableFuture<ForwardedResponse> response) throws IOException {
+    private byte[] awaitBody(CompletableFuture<ForwardedResponse> future) throws IOException {
         try {
-            ForwardedResponse answer = response.join();
-            if (answer.status() >= 300) {
-                throw new IOException(name + ": " + answer.json().path("detail").asText());
+            ForwardedResponse reply = future.join();
+            if (reply.status() >= 300) {
+                throw new IOException(name + ": " + reply.json().path("detail").asText());
             }
-            return answer.body();
+            return reply.body();
         } catch (CompletionException e) {
             throw new IOException(name + " is unreachable", e);
         }

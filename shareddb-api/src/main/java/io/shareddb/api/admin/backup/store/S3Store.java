@@ -5,7 +5,7 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +32,8 @@ public final class S3Store implements BackupStore {
 
     private final Bucket bucket;
     private final Client client;
-    private volatile Map<String, Backup> listed = Map.of(); // The key is the backup's id and the object's version.
+    private volatile Map<String, Backup> manifestCache =
+            Map.of(); // The key is the backup's id and the object's version.
 
     /**
      * The location and credentials of a bucket.
@@ -68,7 +69,7 @@ public final class S3Store implements BackupStore {
     }
 
     /** Uploads the file, then its manifest. */
-    public void add(Backup backup, Path file, Workspace workspace) throws IOException {
+    public void add(Backup backup, Path file, TaskContext workspace) throws IOException {
         long partBytes = Math.max(MIN_PART_BYTES, backup.bytes() / MAX_PARTS + 1);
         if (partBytes > MAX_PART_BYTES) {
             throw new IOException(
@@ -82,27 +83,27 @@ public final class S3Store implements BackupStore {
         Supplier<Request> request = () -> object(backup.file()).query("uploadId", upload);
         try (InputStream in = Files.newInputStream(file)) {
             StringBuilder parts = new StringBuilder("<CompleteMultipartUpload>");
-            for (long at = 0; at < backup.bytes(); at += partBytes) {
+            for (long offset = 0; offset < backup.bytes(); offset += partBytes) {
                 workspace.report("Uploading to " + name());
-                byte[] part = new byte[(int) Math.min(partBytes, backup.bytes() - at)];
+                byte[] part = new byte[(int) Math.min(partBytes, backup.bytes() - offset)];
                 new DataInputStream(in).readFully(part);
-                String number = String.valueOf(at / partBytes + 1);
-                String tag = call(() -> request.get()
+                String number = String.valueOf(offset / partBytes + 1);
+                String etag = call(() -> request.get()
                         .query("partNumber", number)
                         .method(HttpMethod.PUT)
                         .requestBody(part)
                         .responseExpectStatusCode(200)
                         .firstHeader("ETag")
                         .orElseThrow());
-                parts.append("<Part><PartNumber>" + number + "</PartNumber><ETag>" + tag + "</ETag></Part>");
+                parts.append("<Part><PartNumber>" + number + "</PartNumber><ETag>" + etag + "</ETag></Part>");
             }
-            String answer = call(() -> request.get()
+            String response = call(() -> request.get()
                     .method(HttpMethod.POST)
                     .header("Content-Type", "application/xml")
                     .requestBody(parts + "</CompleteMultipartUpload>")
                     .responseAsUtf8());
-            if (answer.contains("<Error>")) { // S3 sends status 200 before it knows the outcome.
-                throw new IOException(name() + ": " + answer);
+            if (response.contains("<Error>")) { // S3 sends status 200 before it knows the outcome.
+                throw new IOException(name() + ": " + response);
             }
         } catch (IOException e) {
             abort(request.get(), e);
@@ -122,7 +123,7 @@ public final class S3Store implements BackupStore {
     /** Replaces the manifest. */
     public void update(Backup backup) throws IOException {
         byte[] json = backup.toJson();
-        call(() -> object(backup.id() + Backup.MANIFEST)
+        call(() -> object(backup.id() + Backup.MANIFEST_SUFFIX)
                 .method(HttpMethod.PUT)
                 .requestBody(json)
                 .responseAsBytes());
@@ -143,26 +144,26 @@ public final class S3Store implements BackupStore {
             for (XmlElement object : page.childrenWithName("Contents")) {
                 addIfManifest(object, all);
             }
-            token = text(page, "NextContinuationToken");
+            token = childText(page, "NextContinuationToken");
         } while (!token.isEmpty());
-        listed = all;
+        manifestCache = all;
         return List.copyOf(all.values());
     }
 
     private void addIfManifest(XmlElement object, Map<String, Backup> all) throws IOException {
-        String id = text(object, "Key").substring(bucket.prefix().length()).replace(Backup.MANIFEST, "");
-        String version = id + text(object, "ETag") + text(object, "LastModified");
+        String id = childText(object, "Key").substring(bucket.prefix().length()).replace(Backup.MANIFEST_SUFFIX, "");
+        String version = id + childText(object, "ETag") + childText(object, "LastModified");
         if (Backup.isId(id)) {
             try {
-                Backup known = listed.get(version);
-                all.put(version, known == null ? manifest(id).withoutTables() : known);
+                Backup cached = manifestCache.get(version);
+                all.put(version, cached == null ? manifest(id).withoutTables() : cached);
             } catch (JsonProcessingException e) {
                 log.warn("skipping the unreadable backup manifest {}{}: {}", name(), id, e.getOriginalMessage());
             }
         }
     }
 
-    private static String text(XmlElement parent, String child) {
+    private static String childText(XmlElement parent, String child) {
         return parent.childrenWithName(child).stream()
                 .map(element -> element.content())
                 .findFirst()
@@ -171,7 +172,7 @@ public final class S3Store implements BackupStore {
 
     @Override
     public Backup manifest(String id) throws IOException {
-        return Backup.parse(call(object(id + Backup.MANIFEST)::responseAsBytes));
+        return Backup.parse(call(object(id + Backup.MANIFEST_SUFFIX)::responseAsBytes));
     }
 
     @Override
@@ -182,7 +183,7 @@ public final class S3Store implements BackupStore {
 
     @Override
     public void delete(Backup backup) throws IOException {
-        call(object(backup.id() + Backup.MANIFEST).method(HttpMethod.DELETE)::responseAsBytes);
+        call(object(backup.id() + Backup.MANIFEST_SUFFIX).method(HttpMethod.DELETE)::responseAsBytes);
         call(object(backup.file()).method(HttpMethod.DELETE)::responseAsBytes);
     }
 

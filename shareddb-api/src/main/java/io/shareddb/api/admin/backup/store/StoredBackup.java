@@ -17,15 +17,15 @@ import java.util.function.LongConsumer;
  * @param stores at least one store, the nearest first
  */
 public record StoredBackup(Backup backup, List<BackupStore> stores) {
-    private static final int ROUNDS = 3;
+    private static final int ATTEMPTS_PER_STORE = 3;
 
-    private interface Question<T> {
-        T ask(BackupStore store) throws IOException;
+    private interface StoreRequest<T> {
+        T execute(BackupStore store) throws IOException;
     }
 
     /** Reads the full manifest, including its table checksums. */
     public Backup manifest() throws IOException {
-        return firstAnswer(store -> store.manifest(backup.id()));
+        return tryEachStore(store -> store.manifest(backup.id()));
     }
 
     /** Returns the JSON representation that the API uses. */
@@ -46,31 +46,31 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
      *
      * @param from the start offset, inclusive
      * @param to the end offset, exclusive
-     * @param reached receives the current offset whenever a chunk is fetched
+     * @param progress receives the current offset whenever a chunk is fetched
      */
-    public InputStream open(long from, long to, LongConsumer reached) {
+    public InputStream open(long from, long to, LongConsumer progress) {
         return new BulkInputStream() {
             private ByteBuffer chunk = ByteBuffer.allocate(0);
             private long at = from;
 
             @Override
-            protected int readSome(byte[] into, int offset, int length) throws IOException {
+            protected int readBulk(byte[] buffer, int offset, int length) throws IOException {
                 if (at >= to) {
                     return -1;
                 }
                 if (!chunk.hasRemaining()) {
-                    chunk = firstAnswer(store -> chunk(store, at));
-                    reached.accept(at);
+                    chunk = tryEachStore(store -> readChunk(store, at));
+                    progress.accept(at);
                 }
-                int some = (int) Math.min(to - at, Math.min(length, chunk.remaining()));
-                chunk.get(into, offset, some);
-                at += some;
-                return some;
+                int bytesRead = (int) Math.min(to - at, Math.min(length, chunk.remaining()));
+                chunk.get(buffer, offset, bytesRead);
+                at += bytesRead;
+                return bytesRead;
             }
         };
     }
 
-    private ByteBuffer chunk(BackupStore store, long offset) throws IOException {
+    private ByteBuffer readChunk(BackupStore store, long offset) throws IOException {
         byte[] bytes = store.read(backup, offset);
         if (bytes.length == 0) {
             throw new DumpException(
@@ -79,12 +79,12 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
         return ByteBuffer.wrap(bytes);
     }
 
-    private <T> T firstAnswer(Question<T> question) throws IOException {
+    private <T> T tryEachStore(StoreRequest<T> request) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return question.ask(stores.get((attempt - 1) % stores.size()));
+                return request.execute(stores.get((attempt - 1) % stores.size()));
             } catch (IOException e) {
-                if (attempt == ROUNDS * stores.size()) {
+                if (attempt == ATTEMPTS_PER_STORE * stores.size()) {
                     throw e;
                 }
             }

@@ -47,11 +47,11 @@ final class AuditTable implements AuditRecords {
         tables.write(connection -> writeHead(connection, update.apply(readHead(connection, " FOR UPDATE"))));
     }
 
-    private static Head readHead(Connection connection, String lock) throws SQLException {
+    private static Head readHead(Connection connection, String lockClause) throws SQLException {
         List<Head> rows = ClusterTables.query(
                 connection,
                 row -> new Head(row.getLong(1), row.getString(2), row.getBytes(3)),
-                "SELECT number, hash, seal FROM shareddb.audit_head WHERE id = 1" + lock);
+                "SELECT number, hash, seal FROM shareddb.audit_head WHERE id = 1" + lockClause);
         return rows.isEmpty() ? Head.NONE : rows.get(0);
     }
 

@@ -30,43 +30,46 @@ import org.slf4j.LoggerFactory;
 final class ClusterTables implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterTables.class);
 
-    private static final Set<Integer> MISSING = Set.of(1049, 1146);
-    private static final Set<Integer> REPEATABLE = Set.of(1205, 1213);
-    private static final int ATTEMPTS = 5;
+    private static final Set<Integer> MISSING_SCHEMA_ERRORS = Set.of(1049, 1146);
+    private static final Set<Integer> RETRYABLE_ERRORS = Set.of(1205, 1213);
+    private static final int MAX_ATTEMPTS = 5;
 
-    private static final String TEXT = " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
-    private static final List<String> DEFINITIONS = List.of(
+    private static final String UTF8_BINARY = " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
+    private static final List<String> SCHEMA_DDL = List.of(
             "CREATE DATABASE IF NOT EXISTS shareddb",
-            "CREATE TABLE IF NOT EXISTS shareddb.tokens (id VARCHAR(20)" + TEXT + " NOT NULL PRIMARY KEY,"
-                    + " name VARCHAR(100)" + TEXT + " NOT NULL, scope VARCHAR(20)" + TEXT + " NOT NULL,"
-                    + " hash CHAR(64)" + TEXT + " NOT NULL UNIQUE, created_by VARCHAR(200)" + TEXT + " NOT NULL,"
+            "CREATE TABLE IF NOT EXISTS shareddb.tokens (id VARCHAR(20)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
+                    + " name VARCHAR(100)" + UTF8_BINARY + " NOT NULL, scope VARCHAR(20)" + UTF8_BINARY + " NOT NULL,"
+                    + " hash CHAR(64)" + UTF8_BINARY + " NOT NULL UNIQUE, created_by VARCHAR(200)" + UTF8_BINARY
+                    + " NOT NULL,"
                     + " created_millis BIGINT NOT NULL, expires_millis BIGINT, used_millis BIGINT) ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.secrets (name VARCHAR(200)" + TEXT + " NOT NULL,"
-                    + " version INT NOT NULL, sealed MEDIUMBLOB NOT NULL, changed_by VARCHAR(200)" + TEXT + " NOT NULL,"
-                    + " changed_millis BIGINT NOT NULL, read_by VARCHAR(200)" + TEXT + ", read_millis BIGINT,"
+            "CREATE TABLE IF NOT EXISTS shareddb.secrets (name VARCHAR(200)" + UTF8_BINARY + " NOT NULL,"
+                    + " version INT NOT NULL, sealed MEDIUMBLOB NOT NULL, changed_by VARCHAR(200)" + UTF8_BINARY
+                    + " NOT NULL,"
+                    + " changed_millis BIGINT NOT NULL, read_by VARCHAR(200)" + UTF8_BINARY + ", read_millis BIGINT,"
                     + " PRIMARY KEY (name, version)) ENGINE=InnoDB",
             "CREATE TABLE IF NOT EXISTS shareddb.audit (number BIGINT NOT NULL PRIMARY KEY," + " entry MEDIUMTEXT"
-                    + TEXT + " NOT NULL, hash CHAR(64)" + TEXT + " NOT NULL) ENGINE=InnoDB",
+                    + UTF8_BINARY + " NOT NULL, hash CHAR(64)" + UTF8_BINARY + " NOT NULL) ENGINE=InnoDB",
             "CREATE TABLE IF NOT EXISTS shareddb.audit_head (id INT NOT NULL PRIMARY KEY, number BIGINT NOT NULL,"
-                    + " hash CHAR(64)" + TEXT + " NOT NULL, seal VARBINARY(200) NOT NULL) ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.requests (id CHAR(64)" + TEXT + " NOT NULL PRIMARY KEY,"
+                    + " hash CHAR(64)" + UTF8_BINARY + " NOT NULL, seal VARBINARY(200) NOT NULL) ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.requests (id CHAR(64)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
                     + " sealed MEDIUMBLOB NOT NULL, expires_millis BIGINT NOT NULL, KEY (expires_millis))"
                     + " ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.logouts (id VARCHAR(40)" + TEXT + " NOT NULL PRIMARY KEY,"
+            "CREATE TABLE IF NOT EXISTS shareddb.logouts (id VARCHAR(40)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
                     + " expires_millis BIGINT NOT NULL) ENGINE=InnoDB");
 
-    private static final int OPTION_PREVENTS = 1290;
+    private static final int ER_OPTION_PREVENTS_STATEMENT = 1290;
 
-    private static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final SqlConnections.Options READING = new SqlConnections.Options("", false, "node", LIMIT);
-    private static final SqlConnections.Options READING_ANY = new SqlConnections.Options("", false, "eventual", LIMIT);
-    private static final SqlConnections.Options WRITING = new SqlConnections.Options("", true, "", LIMIT);
+    private static final Caller CLUSTER_CALLER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final SqlConnections.Options READ_OPTIONS = new SqlConnections.Options("", false, "node", TIMEOUT);
+    private static final SqlConnections.Options LOCAL_READ_OPTIONS =
+            new SqlConnections.Options("", false, "eventual", TIMEOUT);
+    private static final SqlConnections.Options WRITE_OPTIONS = new SqlConnections.Options("", true, "", TIMEOUT);
 
-    private static final int MAX_NOTES = 100;
+    private static final int MAX_QUEUED_WRITES = 100;
 
     private final SqlConnections connections;
-    private final ThreadPoolExecutor notes;
+    private final ThreadPoolExecutor backgroundWriter;
 
     /**
      * A unit of work that runs on one connection. A write runs as one transaction and is repeated after a retryable
@@ -74,32 +77,32 @@ final class ClusterTables implements AutoCloseable {
      */
     @FunctionalInterface
     interface Work<T> {
-        T in(Connection connection) throws SQLException;
+        T run(Connection connection) throws SQLException;
     }
 
     ClusterTables(SqlConnections connections) {
         this.connections = connections;
-        notes = new ThreadPoolExecutor(
+        backgroundWriter = new ThreadPoolExecutor(
                 1,
                 1,
                 10,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_NOTES),
+                new LinkedBlockingQueue<>(MAX_QUEUED_WRITES),
                 task -> {
                     Thread thread = new Thread(task, "cluster-tables");
                     thread.setDaemon(true);
                     return thread;
                 },
                 new ThreadPoolExecutor.DiscardPolicy());
-        notes.allowCoreThreadTimeOut(true);
+        backgroundWriter.allowCoreThreadTimeOut(true);
     }
 
     /**
      * Runs {@link #write} in the background and returns immediately. The write is lost if it fails or the queue is
      * full.
      */
-    void note(Work<?> work) {
-        notes.execute(() -> {
+    void writeAsync(Work<?> work) {
+        backgroundWriter.execute(() -> {
             try {
                 write(work);
             } catch (ProblemException e) {
@@ -110,45 +113,45 @@ final class ClusterTables implements AutoCloseable {
 
     @Override
     public void close() {
-        notes.shutdownNow();
+        backgroundWriter.shutdownNow();
     }
 
     /**
      * Runs a read. Falls back to {@link #readLocally} if there is no leader.
      *
-     * @param empty the result if the tables do not exist yet
+     * @param defaultValue the result if the tables do not exist yet
      * @throws ProblemException if the database is unavailable
      */
-    <T> T read(T empty, Work<T> work) {
+    <T> T read(T defaultValue, Work<T> work) {
         try {
-            return read(READING, empty, work);
+            return read(READ_OPTIONS, defaultValue, work);
         } catch (SQLException e) {
-            if (e.getErrorCode() != OPTION_PREVENTS) {
+            if (e.getErrorCode() != ER_OPTION_PREVENTS_STATEMENT) {
                 throw unavailable(e);
             }
         }
-        return readLocally(empty, work); // There is no leader, so accept possibly stale data.
+        return readLocally(defaultValue, work); // There is no leader, so accept possibly stale data.
     }
 
     /**
      * Runs a read on this node's data, without waiting for replication or for a leader.
      *
-     * @param empty the result if the tables do not exist yet
+     * @param defaultValue the result if the tables do not exist yet
      */
-    <T> T readLocally(T empty, Work<T> work) {
+    <T> T readLocally(T defaultValue, Work<T> work) {
         try {
-            return read(READING_ANY, empty, work);
+            return read(LOCAL_READ_OPTIONS, defaultValue, work);
         } catch (SQLException e) {
             throw unavailable(e);
         }
     }
 
-    private <T> T read(SqlConnections.Options options, T empty, Work<T> work) throws SQLException {
-        try (SqlSession session = connections.open(CLUSTER, options)) {
-            return work.in(session.connection());
+    private <T> T read(SqlConnections.Options options, T defaultValue, Work<T> work) throws SQLException {
+        try (SqlSession session = connections.open(CLUSTER_CALLER, options)) {
+            return work.run(session.connection());
         } catch (SQLException e) {
-            if (MISSING.contains(e.getErrorCode())) {
-                return empty;
+            if (MISSING_SCHEMA_ERRORS.contains(e.getErrorCode())) {
+                return defaultValue;
             }
             throw e;
         }
@@ -163,11 +166,11 @@ final class ClusterTables implements AutoCloseable {
      */
     <T> T write(Work<T> work) {
         for (int attempt = 1; ; attempt++) {
-            try (SqlSession session = connections.open(CLUSTER, WRITING)) {
+            try (SqlSession session = connections.open(CLUSTER_CALLER, WRITE_OPTIONS)) {
                 Connection connection = session.connection();
                 connection.setAutoCommit(false);
                 try {
-                    T result = work.in(connection);
+                    T result = work.run(connection);
                     connection.commit();
                     return result;
                 } catch (SQLException | RuntimeException e) {
@@ -175,12 +178,13 @@ final class ClusterTables implements AutoCloseable {
                     throw e;
                 }
             } catch (SQLException e) {
-                boolean again = MISSING.contains(e.getErrorCode()) || REPEATABLE.contains(e.getErrorCode());
-                if (!again || attempt == ATTEMPTS) {
+                boolean retryable =
+                        MISSING_SCHEMA_ERRORS.contains(e.getErrorCode()) || RETRYABLE_ERRORS.contains(e.getErrorCode());
+                if (!retryable || attempt == MAX_ATTEMPTS) {
                     throw unavailable(e);
                 }
-                if (MISSING.contains(e.getErrorCode())) {
-                    create();
+                if (MISSING_SCHEMA_ERRORS.contains(e.getErrorCode())) {
+                    createSchema();
                 }
             }
         }
@@ -221,11 +225,11 @@ final class ClusterTables implements AutoCloseable {
         }
     }
 
-    private void create() {
-        try (SqlSession session = connections.open(CLUSTER, WRITING);
+    private void createSchema() {
+        try (SqlSession session = connections.open(CLUSTER_CALLER, WRITE_OPTIONS);
                 Statement statement = session.connection().createStatement()) {
-            for (String definition : DEFINITIONS) {
-                statement.execute(definition);
+            for (String ddl : SCHEMA_DDL) {
+                statement.execute(ddl);
             }
         } catch (SQLException e) {
             throw unavailable(e);

@@ -14,11 +14,11 @@ final class IdempotencyTable implements IdempotencyRecords {
     }
 
     @Override
-    public boolean putIfAbsent(String id, byte[] sealed, long expiresMillis) {
+    public boolean putIfAbsent(String id, byte[] ciphertext, long expiresMillis) {
         return tables.write(connection -> {
             try {
                 String sql = "INSERT INTO shareddb.requests (id, sealed, expires_millis) VALUES (?, ?, ?)";
-                return ClusterTables.update(connection, sql, id, sealed, expiresMillis) > 0;
+                return ClusterTables.update(connection, sql, id, ciphertext, expiresMillis) > 0;
             } catch (SQLIntegrityConstraintViolationException e) {
                 return false;
             }
@@ -37,9 +37,9 @@ final class IdempotencyTable implements IdempotencyRecords {
     }
 
     @Override
-    public void update(String id, byte[] sealed) {
-        tables.write(connection ->
-                ClusterTables.update(connection, "UPDATE shareddb.requests SET sealed = ? WHERE id = ?", sealed, id));
+    public void update(String id, byte[] ciphertext) {
+        tables.write(connection -> ClusterTables.update(
+                connection, "UPDATE shareddb.requests SET sealed = ? WHERE id = ?", ciphertext, id));
     }
 
     @Override
@@ -49,7 +49,7 @@ final class IdempotencyTable implements IdempotencyRecords {
 
     @Override
     public void deleteExpired(long nowMillis) {
-        tables.note(connection -> ClusterTables.update(
+        tables.writeAsync(connection -> ClusterTables.update(
                 connection, "DELETE FROM shareddb.requests WHERE expires_millis < ? LIMIT 100", nowMillis));
     }
 }

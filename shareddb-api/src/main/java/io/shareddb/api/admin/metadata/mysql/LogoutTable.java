@@ -15,7 +15,7 @@ final class LogoutTable implements LogoutRecords {
 
     @Override
     public void add(String sessionId, long expiresMillis, long nowMillis) {
-        tables.note(connection -> {
+        tables.writeAsync(connection -> {
             ClusterTables.update(connection, "DELETE FROM shareddb.logouts WHERE expires_millis < ?", nowMillis);
             return ClusterTables.update(
                     connection,

@@ -21,10 +21,10 @@ final class SecretTable implements SecretRecords {
         String sql = "SELECT name, version, changed_millis, changed_by, read_millis, read_by FROM shareddb.secrets s"
                 + " WHERE version = (SELECT MAX(version) FROM shareddb.secrets o WHERE o.name = s.name)"
                 + " ORDER BY name";
-        return tables.read(List.of(), connection -> ClusterTables.query(connection, SecretTable::summary, sql));
+        return tables.read(List.of(), connection -> ClusterTables.query(connection, SecretTable::mapSummary, sql));
     }
 
-    private static Summary summary(ResultSet row) throws SQLException {
+    private static Summary mapSummary(ResultSet row) throws SQLException {
         return new Summary(
                 row.getString(1), row.getInt(2), row.getLong(3), row.getString(4), row.getLong(5), row.getString(6));
     }
@@ -39,19 +39,19 @@ final class SecretTable implements SecretRecords {
         return tables.read(Optional.empty(), connection -> selectOne(connection, name, version, ""));
     }
 
-    private static Optional<Version> selectOne(Connection connection, String name, int version, String lock)
+    private static Optional<Version> selectOne(Connection connection, String name, int version, String lockClause)
             throws SQLException {
         String condition = " WHERE name = ?" + (version == 0 ? "" : " AND version = " + version);
-        return select(connection, condition + " ORDER BY version DESC LIMIT 1" + lock, name).stream()
+        return select(connection, condition + " ORDER BY version DESC LIMIT 1" + lockClause, name).stream()
                 .findFirst();
     }
 
     private static List<Version> select(Connection connection, String condition, Object... values) throws SQLException {
         String sql = "SELECT name, version, sealed, changed_by, changed_millis, read_millis FROM shareddb.secrets";
-        return ClusterTables.query(connection, SecretTable::version, sql + condition, values);
+        return ClusterTables.query(connection, SecretTable::mapVersion, sql + condition, values);
     }
 
-    private static Version version(ResultSet row) throws SQLException {
+    private static Version mapVersion(ResultSet row) throws SQLException {
         return new Version(
                 row.getString(1), row.getInt(2), row.getBytes(3), row.getString(4), row.getLong(5), row.getLong(6));
     }
@@ -79,7 +79,7 @@ final class SecretTable implements SecretRecords {
     }
 
     @Override
-    public void reseal(String name, int version, byte[] sealed) {
+    public void replaceCiphertext(String name, int version, byte[] sealed) {
         tables.write(connection -> ClusterTables.update(
                 connection,
                 "UPDATE shareddb.secrets SET sealed = ? WHERE name = ? AND version = ?",
@@ -90,7 +90,7 @@ final class SecretTable implements SecretRecords {
 
     @Override
     public void recordRead(String name, int version, String reader, long readMillis) {
-        tables.note(connection -> ClusterTables.update(
+        tables.writeAsync(connection -> ClusterTables.update(
                 connection,
                 "UPDATE shareddb.secrets SET read_by = ?, read_millis = ? WHERE name = ? AND version = ?",
                 reader,

@@ -29,10 +29,10 @@ final class TokenTable implements TokenRecords {
     private List<Token> select(String condition, Object... values) {
         String sql = "SELECT id, name, scope, created_by, created_millis, expires_millis, used_millis"
                 + " FROM shareddb.tokens " + condition;
-        return tables.read(List.of(), connection -> ClusterTables.query(connection, TokenTable::token, sql, values));
+        return tables.read(List.of(), connection -> ClusterTables.query(connection, TokenTable::mapToken, sql, values));
     }
 
-    private static Token token(ResultSet row) throws SQLException {
+    private static Token mapToken(ResultSet row) throws SQLException {
         // getLong returns 0 for NULL.
         return new Token(
                 row.getString(1),
@@ -68,7 +68,7 @@ final class TokenTable implements TokenRecords {
 
     @Override
     public void recordUse(String hash, long usedMillis) {
-        tables.note(connection -> ClusterTables.update(
+        tables.writeAsync(connection -> ClusterTables.update(
                 connection, "UPDATE shareddb.tokens SET used_millis = ? WHERE hash = ?", usedMillis, hash));
     }
 

@@ -21,20 +21,20 @@ class BackupCodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "key"})
-    void aFileIsReadBackUnlessItIsCutOrChanged(String key) throws IOException {
+    void fileRoundTripsUnlessTruncatedOrModified(String key) throws IOException {
         byte[] file = write(key);
         assertThat(read(key, file)).isEqualTo(SQL);
-        for (int at : List.of(file.length / 2, file.length - 1)) {
+        for (int offset : List.of(file.length / 2, file.length - 1)) {
             byte[] changed = file.clone();
-            changed[at] ^= 1;
+            changed[offset] ^= 1;
             assertThatThrownBy(() -> read(key, changed)).isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> read(key, Arrays.copyOf(file, at))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> read(key, Arrays.copyOf(file, offset))).isInstanceOf(IOException.class);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "another"})
-    void aWrongKeyIsNoFaultOfTheFile(String key) {
+    void wrongKeyIsNotReportedAsCorruption(String key) {
         assertThatThrownBy(() -> read(key, write("key")))
                 .hasMessageContaining("BACKUP_KEY")
                 .isNotInstanceOf(DumpException.class);

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
  */
 public final class AccountReader {
     /** The error codes with which various statements report an unknown account. */
-    private static final Set<Integer> UNKNOWN = Set.of(1133, 1141, 1396);
+    private static final Set<Integer> UNKNOWN_ACCOUNT_ERRORS = Set.of(1133, 1141, 1396);
 
-    private static final int QUERY_SECONDS = 5;
+    private static final int QUERY_TIMEOUT_SECONDS = 5;
     private static final String GRANTEES = "SELECT DISTINCT GRANTEE FROM information_schema.USER_PRIVILEGES";
 
     private AccountReader() {}
@@ -36,36 +36,36 @@ public final class AccountReader {
      * @param user the user name, or an empty string for an anonymous account, which matches every name
      * @param host the client address or pattern that the account matches
      * @param method the authentication method; if the account has several, the one that requires a password
-     * @param stored the password hash that the engine stores, or empty for an empty password
+     * @param passwordHash the password hash that the engine stores, or empty for an empty password
      * @param locked whether logins are disabled, as for a role on MySQL
      */
-    public record Account(String user, String host, String method, Bytes stored, boolean locked) {}
+    public record Account(String user, String host, String method, Bytes passwordHash, boolean locked) {}
 
     /** Returns the accounts that can match a client named {@code user}: those with that name and the anonymous ones. */
     public static List<Account> find(Connection connection, String user) throws SQLException {
         String sql = GRANTEES + " WHERE GRANTEE LIKE '''''@%' OR LEFT(GRANTEE, ?) = ?";
-        String start = "'" + user + "'@'";
+        String prefix = "'" + user + "'@'";
         try (PreparedStatement query = connection.prepareStatement(sql)) {
-            query.setQueryTimeout(QUERY_SECONDS);
-            query.setInt(1, start.codePointCount(0, start.length()));
-            query.setString(2, start);
+            query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+            query.setInt(1, prefix.codePointCount(0, prefix.length()));
+            query.setString(2, prefix);
             List<Account> found = new ArrayList<>();
-            for (Name name : names(query)) {
+            for (AccountName name : readNames(query)) {
                 if (name.user().isEmpty() || name.user().equals(user)) { // The SQL comparison was case-insensitive.
-                    describe(connection, name.user(), name.host()).ifPresent(found::add);
+                    readAccount(connection, name.user(), name.host()).ifPresent(found::add);
                 }
             }
             return found;
         }
     }
 
-    /** Returns whether any account matches {@code wanted}. */
-    public static boolean any(Connection connection, Predicate<Account> wanted) throws SQLException {
+    /** Returns whether any account matches {@code predicate}. */
+    public static boolean anyMatch(Connection connection, Predicate<Account> predicate) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(GRANTEES)) {
-            query.setQueryTimeout(QUERY_SECONDS);
-            for (Name name : names(query)) {
-                if (describe(connection, name.user(), name.host())
-                        .filter(wanted)
+            query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+            for (AccountName name : readNames(query)) {
+                if (readAccount(connection, name.user(), name.host())
+                        .filter(predicate)
                         .isPresent()) {
                     return true;
                 }
@@ -74,25 +74,26 @@ public final class AccountReader {
         }
     }
 
-    private record Name(String user, String host) {}
+    private record AccountName(String user, String host) {}
 
-    private static List<Name> names(PreparedStatement query) throws SQLException {
-        List<Name> names = new ArrayList<>();
+    private static List<AccountName> readNames(PreparedStatement query) throws SQLException {
+        List<AccountName> names = new ArrayList<>();
         try (ResultSet rows = query.executeQuery()) {
             while (rows.next()) {
                 String grantee = rows.getString(1);
-                int at = grantee.lastIndexOf("'@'"); // Names are quoted, but not escaped.
-                if (at > 0) { // A grantee without a host is a role.
-                    names.add(new Name(grantee.substring(1, at), grantee.substring(at + 3, grantee.length() - 1)));
+                int separator = grantee.lastIndexOf("'@'"); // Names are quoted, but not escaped.
+                if (separator > 0) { // A grantee without a host is a role.
+                    names.add(new AccountName(
+                            grantee.substring(1, separator), grantee.substring(separator + 3, grantee.length() - 1)));
                 }
             }
         }
         return names;
     }
 
-    private static Optional<Account> describe(Connection connection, String user, String host) throws SQLException {
+    private static Optional<Account> readAccount(Connection connection, String user, String host) throws SQLException {
         try (Statement query = connection.createStatement()) {
-            query.setQueryTimeout(QUERY_SECONDS);
+            query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
             try (ResultSet rows =
                     query.executeQuery("SHOW CREATE USER " + Quoting.string(user) + "@" + Quoting.string(host))) {
                 return rows.next() ? Optional.of(parse(user, host, rows.getString(1))) : Optional.empty();
@@ -112,7 +113,7 @@ public final class AccountReader {
     static Account parse(String user, String host, String createUser) {
         SqlTokens tokens = new SqlTokens(createUser, true);
         String method = "";
-        Bytes stored = Bytes.EMPTY;
+        Bytes passwordHash = Bytes.EMPTY;
         boolean identified = false;
         boolean locked = false;
         while (tokens.advance() != SqlTokens.Kind.END) {
@@ -122,35 +123,35 @@ public final class AccountReader {
                 boolean passwordOnly = tokens.is("BY");
                 tokens.advance(); // PASSWORD, or the method
                 method = passwordOnly ? NativePassword.NAME : tokens.text();
-            } else if (identified && tokens.is("OR") && !checkable(method)) {
+            } else if (identified && tokens.is("OR") && !isSupportedMethod(method)) {
                 tokens.advance();
                 method = tokens.text();
-                stored = Bytes.EMPTY;
+                passwordHash = Bytes.EMPTY;
             } else if (tokens.is("OR")) {
                 identified = false; // The rest describes other methods.
-            } else if (identified && stored.isEmpty() && tokens.kind() == SqlTokens.Kind.STRING) {
-                stored = Bytes.of(tokens.text().getBytes(StandardCharsets.ISO_8859_1));
-            } else if (identified && stored.isEmpty() && tokens.kind() == SqlTokens.Kind.WORD) {
-                stored = hex(tokens.text());
+            } else if (identified && passwordHash.isEmpty() && tokens.kind() == SqlTokens.Kind.STRING) {
+                passwordHash = Bytes.of(tokens.text().getBytes(StandardCharsets.ISO_8859_1));
+            } else if (identified && passwordHash.isEmpty() && tokens.kind() == SqlTokens.Kind.WORD) {
+                passwordHash = parseHex(tokens.text());
             } else if (tokens.is("ACCOUNT")) {
                 tokens.advance();
                 locked = tokens.is("LOCK");
             }
             identified &= !tokens.is("REQUIRE");
         }
-        return new Account(user, host, method.isEmpty() ? NativePassword.NAME : method, stored, locked);
+        return new Account(user, host, method.isEmpty() ? NativePassword.NAME : method, passwordHash, locked);
     }
 
     /** Returns whether {@code error} reports an unknown account. */
     static boolean isUnknownAccount(SQLException error) {
-        return UNKNOWN.contains(error.getErrorCode());
+        return UNKNOWN_ACCOUNT_ERRORS.contains(error.getErrorCode());
     }
 
-    private static boolean checkable(String method) {
+    private static boolean isSupportedMethod(String method) {
         return method.equals(NativePassword.NAME) || method.equals(CachingSha2Password.NAME);
     }
 
-    private static Bytes hex(String word) {
+    private static Bytes parseHex(String word) {
         return word.startsWith("0x") ? Bytes.hex(word.substring(2)) : Bytes.EMPTY;
     }
 }

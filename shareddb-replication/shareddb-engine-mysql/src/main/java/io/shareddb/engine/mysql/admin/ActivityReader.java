@@ -15,11 +15,11 @@ import java.util.Map;
 /**
  * Reads the activity of connections from tables that all engines have. Stateless.
  *
- * @param rowsRead the {@code PROCESSLIST} column with the number of rows read, or {@code NULL} if there is none
+ * @param rowsReadColumn the {@code PROCESSLIST} column with the number of rows read, or {@code NULL} if there is none
  * @param locks reads the lock waits between transactions; called only while a transaction is waiting
  */
-public record ActivityReader(String rowsRead, LockWaits locks) implements ActivityDialect {
-    private static final int LIMIT_SECONDS = 2;
+public record ActivityReader(String rowsReadColumn, LockWaits locks) implements ActivityDialect {
+    private static final int QUERY_TIMEOUT_SECONDS = 2;
 
     private static final String TRANSACTIONS = "SELECT trx_id, trx_mysql_thread_id,"
             + " TIMESTAMPDIFF(MICROSECOND, trx_started, NOW(6)) DIV 1000, trx_rows_modified, trx_state = 'LOCK WAIT'"
@@ -45,16 +45,16 @@ public record ActivityReader(String rowsRead, LockWaits locks) implements Activi
     @Override
     public List<ConnectionActivity> read(Connection administration) throws SQLException {
         try (Statement statement = administration.createStatement()) {
-            statement.setQueryTimeout(LIMIT_SECONDS);
-            Map<String, Transaction> transactions = transactions(statement);
+            statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+            Map<String, Transaction> transactions = readTransactions(statement);
             boolean waits =
                     transactions.values().stream().anyMatch(open -> open.state().waits());
-            Map<Long, Long> blockers = waits ? blockers(transactions, locks.read(statement)) : Map.of();
+            Map<Long, Long> blockers = waits ? findBlockers(transactions, locks.read(statement)) : Map.of();
             Map<Long, OpenTransaction> open = new HashMap<>();
             transactions.values().forEach(found -> open.put(found.connection(), found.state()));
             List<ConnectionActivity> connections = new ArrayList<>();
-            try (ResultSet rows =
-                    statement.executeQuery("SELECT ID, STATE, " + rowsRead + " FROM information_schema.PROCESSLIST")) {
+            try (ResultSet rows = statement.executeQuery(
+                    "SELECT ID, STATE, " + rowsReadColumn + " FROM information_schema.PROCESSLIST")) {
                 while (rows.next()) {
                     long id = rows.getLong(1);
                     String state = rows.getString(2);
@@ -71,7 +71,7 @@ public record ActivityReader(String rowsRead, LockWaits locks) implements Activi
         }
     }
 
-    private static Map<String, Transaction> transactions(Statement statement) throws SQLException {
+    private static Map<String, Transaction> readTransactions(Statement statement) throws SQLException {
         Map<String, Transaction> found = new HashMap<>();
         try (ResultSet rows = statement.executeQuery(TRANSACTIONS)) {
             while (rows.next()) {
@@ -87,7 +87,7 @@ public record ActivityReader(String rowsRead, LockWaits locks) implements Activi
      * Maps each waiting connection to its blocker. Other waiters for the same lock also count as blockers, so a blocker
      * that is not waiting itself is preferred.
      */
-    private static Map<Long, Long> blockers(Map<String, Transaction> transactions, List<Wait> waits) {
+    private static Map<Long, Long> findBlockers(Map<String, Transaction> transactions, List<Wait> waits) {
         Map<Long, Long> blockers = new HashMap<>();
         for (boolean waiting : new boolean[] {false, true}) {
             for (Wait wait : waits) {
@@ -102,7 +102,7 @@ public record ActivityReader(String rowsRead, LockWaits locks) implements Activi
     }
 
     /** Runs a query that returns the ids of waiting and blocking transactions, in that column order. */
-    public static List<Wait> waits(Statement statement, String sql) throws SQLException {
+    public static List<Wait> readWaits(Statement statement, String sql) throws SQLException {
         List<Wait> waits = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery(sql)) {
             while (rows.next()) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class AdminSession implements AutoCloseable {
-    private static final int SHOWN_CHARACTERS = 200;
+    private static final int MAX_SQL_CHARACTERS_IN_MESSAGE = 200;
 
     private final Connection connection;
     private boolean discard;
@@ -41,12 +41,12 @@ public final class AdminSession implements AutoCloseable {
     /**
      * Opens a session with a read timeout, for short statements.
      *
-     * @param limit the time without a response after which a statement fails and the connection is abandoned
+     * @param readTimeout the time without a response after which a statement fails and the connection is abandoned
      */
-    public static AdminSession open(DataSource administration, Duration limit) {
+    public static AdminSession open(DataSource administration, Duration readTimeout) {
         AdminSession session = open(administration);
         try {
-            session.connection.setNetworkTimeout(Runnable::run, Math.toIntExact(limit.toMillis()));
+            session.connection.setNetworkTimeout(Runnable::run, Math.toIntExact(readTimeout.toMillis()));
             return session;
         } catch (SQLException e) {
             session.close();
@@ -58,7 +58,7 @@ public final class AdminSession implements AutoCloseable {
         try {
             executeRaw(sql);
         } catch (SQLException e) {
-            throw failed(sql, e);
+            throw toEngineException(sql, e);
         }
     }
 
@@ -87,7 +87,7 @@ public final class AdminSession implements AutoCloseable {
             }
             return rows;
         } catch (SQLException e) {
-            throw failed(sql, e);
+            throw toEngineException(sql, e);
         }
     }
 
@@ -119,17 +119,17 @@ public final class AdminSession implements AutoCloseable {
     }
 
     /** Wraps {@code e} in an exception whose message contains the statement with its passwords redacted. */
-    private static EngineException failed(String sql, SQLException e) {
-        String shown = sql.replaceAll("(?i)(password\\s*=\\s*)'(?:[^'\\\\]|\\\\.|'')*'", "$1'…'");
+    private static EngineException toEngineException(String sql, SQLException e) {
+        String redactedSql = sql.replaceAll("(?i)(password\\s*=\\s*)'(?:[^'\\\\]|\\\\.|'')*'", "$1'…'");
         // This Connector/J exception has no error code.
         if (e.getClass().getSimpleName().equals("PacketTooBigException")) {
             return new EngineException(
                     "too long for the operator's heap (see -Xmx in operator.jvm): "
-                            + shown.substring(0, Math.min(shown.length(), SHOWN_CHARACTERS)),
+                            + redactedSql.substring(0, Math.min(redactedSql.length(), MAX_SQL_CHARACTERS_IN_MESSAGE)),
                     e);
         }
         return new EngineException(
-                "engine refused: " + shown + ": error " + e.getErrorCode() + " (" + e.getSQLState() + ") "
+                "engine refused: " + redactedSql + ": error " + e.getErrorCode() + " (" + e.getSQLState() + ") "
                         + e.getMessage(),
                 e);
     }
@@ -138,7 +138,7 @@ public final class AdminSession implements AutoCloseable {
      * Provokes a failure on the aborted connection. Pools detect a dead connection only when it fails in use, and would
      * reuse it until then.
      */
-    private void useOnceMore() {
+    private void evictFromPool() {
         try (Statement statement = connection.createStatement()) {
             statement.execute("DO 0");
         } catch (SQLException e) {
@@ -151,7 +151,7 @@ public final class AdminSession implements AutoCloseable {
         try {
             if (discard) {
                 connection.abort(Runnable::run);
-                useOnceMore();
+                evictFromPool();
             }
             connection.close();
         } catch (SQLException e) {

@@ -15,11 +15,11 @@ public final class ApplierLock {
     /**
      * Acquires the lock, waiting if necessary.
      *
-     * @param limit the maximum wait, truncated to whole seconds
+     * @param timeout the maximum wait, truncated to whole seconds
      * @throws EngineException if another session holds the lock for longer than that
      */
-    public static void take(AdminSession session, Duration limit) {
-        if (!"1".equals(session.value("SELECT GET_LOCK(" + NAME + ", " + limit.toSeconds() + ")"))) {
+    public static void acquire(AdminSession session, Duration timeout) {
+        if (!"1".equals(session.value("SELECT GET_LOCK(" + NAME + ", " + timeout.toSeconds() + ")"))) {
             throw new EngineException("the engine's applier is paused for a copy, or is restarting (try again later)");
         }
     }
@@ -29,7 +29,7 @@ public final class ApplierLock {
     }
 
     /** Returns whether a session holds the lock. If so, a stopped applier is only paused and will be restarted. */
-    public static boolean isTaken(AdminSession session) {
+    public static boolean isHeld(AdminSession session) {
         return "0".equals(session.value("SELECT IS_FREE_LOCK(" + NAME + ")"));
     }
 }

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  * file without a character set ({@code CHARACTER SET binary}).
  *
  * @param names the quoted column names; generated columns are omitted, but see {@link #GENERATED}
- * @param expressions the expression that is selected for each column
- * @param loads the conversion for each column on load: an empty string for none, or an expression in which {@code ?}
+ * @param selectExpressions the expression that is selected for each column
+ * @param loadExpressions the conversion for each column on load: an empty string for none, or an expression in which {@code ?}
  *     stands for the bytes
  * @param types the lower-case types from {@code information_schema.columns.data_type}
  */
-public record Columns(List<String> names, List<String> expressions, List<String> loads, List<String> types) {
+public record Columns(
+        List<String> names, List<String> selectExpressions, List<String> loadExpressions, List<String> types) {
     /**
      * The type of the placeholder in a table that has only generated columns. Its value is always the keyword
      * {@code DEFAULT}, so the rows are counted and copied like those of any other table.
@@ -25,30 +26,30 @@ public record Columns(List<String> names, List<String> expressions, List<String>
     public static final String GENERATED = "generated";
 
     /** Loads the bytes from the file unchanged. */
-    private static final String PLAIN = "";
+    private static final String LOAD_UNCHANGED = "";
 
     /** Loads the bytes as text. */
-    private static final String TEXT = "CONVERT(? USING utf8mb4)";
+    private static final String LOAD_AS_TEXT = "CONVERT(? USING utf8mb4)";
 
     /** Returns the non-generated columns of {@code table}, plus the period columns if it is system-versioned. */
     public static Columns of(AdminSession session, TableName table) {
         Builder columns = new Builder();
-        boolean periods = false;
+        boolean hasPeriodColumns = false;
         String generated = "";
         for (Map<String, @Nullable String> row :
                 session.rows("SELECT column_name AS n, data_type AS t, generation_expression AS g FROM"
                         + " information_schema.columns WHERE table_schema=" + Quoting.string(table.database())
                         + " AND table_name=" + Quoting.string(table.name()) + " ORDER BY ordinal_position")) {
             String generation = AdminSession.text(row, "g");
-            boolean period = generation.matches("(?i)ROW (START|END)");
-            periods |= period;
-            if (period || generation.isEmpty()) {
-                columns.add(Quoting.name(AdminSession.text(row, "n")), AdminSession.text(row, "t"));
+            boolean isPeriodColumn = generation.matches("(?i)ROW (START|END)");
+            hasPeriodColumns |= isPeriodColumn;
+            if (isPeriodColumn || generation.isEmpty()) {
+                columns.add(Quoting.identifier(AdminSession.text(row, "n")), AdminSession.text(row, "t"));
             } else {
-                generated = Quoting.name(AdminSession.text(row, "n"));
+                generated = Quoting.identifier(AdminSession.text(row, "n"));
             }
         }
-        if (table.versioned() && !periods) {
+        if (table.isVersioned() && !hasPeriodColumns) {
             List.of("row_start", "row_end").forEach(hidden -> columns.add(hidden, "timestamp"));
         }
         if (columns.names.isEmpty() && !generated.isEmpty()) {
@@ -60,8 +61,8 @@ public record Columns(List<String> names, List<String> expressions, List<String>
     /** Collects columns in order. Not thread-safe. */
     public static final class Builder {
         private final List<String> names = new ArrayList<>();
-        private final List<String> expressions = new ArrayList<>();
-        private final List<String> loads = new ArrayList<>();
+        private final List<String> selectExpressions = new ArrayList<>();
+        private final List<String> loadExpressions = new ArrayList<>();
         private final List<String> types = new ArrayList<>();
 
         /**
@@ -74,13 +75,14 @@ public record Columns(List<String> names, List<String> expressions, List<String>
             names.add(name);
             types.add(dataType.toLowerCase(Locale.ROOT));
             switch (dataType.toLowerCase(Locale.ROOT)) {
-                case GENERATED -> as("'DEFAULT'", "DEFAULT");
+                case GENERATED -> addExpressions("'DEFAULT'", "DEFAULT");
                 case "float" -> // The six displayed digits would lose precision.
-                    as("CAST(CAST(" + name + " AS DOUBLE) AS BINARY)", PLAIN);
+                    addExpressions("CAST(CAST(" + name + " AS DOUBLE) AS BINARY)", LOAD_UNCHANGED);
                 case "bit", "enum", "set" -> // Copied as numbers, because labels and bits are ambiguous.
-                    as("CAST(CAST(" + name + " AS UNSIGNED) AS BINARY)", "CAST(" + TEXT + " AS UNSIGNED)");
+                    addExpressions(
+                            "CAST(CAST(" + name + " AS UNSIGNED) AS BINARY)", "CAST(" + LOAD_AS_TEXT + " AS UNSIGNED)");
                 case "json" -> // MySQL's JSON type does not accept binary strings.
-                    as("CAST(" + name + " AS BINARY)", TEXT);
+                    addExpressions("CAST(" + name + " AS BINARY)", LOAD_AS_TEXT);
                 case "tinyint",
                         "smallint",
                         "mediumint",
@@ -113,20 +115,24 @@ public record Columns(List<String> names, List<String> expressions, List<String>
                         "tinyblob",
                         "blob",
                         "mediumblob",
-                        "longblob" -> as(name, PLAIN);
+                        "longblob" -> addExpressions(name, LOAD_UNCHANGED);
                 default -> // Other types, including addresses and UUIDs, are cast to their binary form.
-                    as("CAST(" + name + " AS BINARY)", PLAIN);
+                    addExpressions("CAST(" + name + " AS BINARY)", LOAD_UNCHANGED);
             }
             return this;
         }
 
-        private void as(String expression, String load) {
-            expressions.add(expression);
-            loads.add(load);
+        private void addExpressions(String expression, String load) {
+            selectExpressions.add(expression);
+            loadExpressions.add(load);
         }
 
         public Columns build() {
-            return new Columns(List.copyOf(names), List.copyOf(expressions), List.copyOf(loads), List.copyOf(types));
+            return new Columns(
+                    List.copyOf(names),
+                    List.copyOf(selectExpressions),
+                    List.copyOf(loadExpressions),
+                    List.copyOf(types));
         }
     }
 }

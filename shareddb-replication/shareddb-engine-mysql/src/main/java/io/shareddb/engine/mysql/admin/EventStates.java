@@ -24,9 +24,10 @@ public final class EventStates {
 
     private static final String PREFIX = "EVENT ";
     private static final String DISABLED = "DISABLED";
-    private static final String NOT_RUNNING = "SELECT event_schema AS es, event_name AS en, definer AS d, status AS s,"
-            + " CONCAT('" + PREFIX + "', SHA2(CONCAT(HEX(event_schema), '.', HEX(event_name)), 256)) AS k"
-            + " FROM information_schema.events WHERE status <> 'ENABLED'";
+    private static final String SELECT_INACTIVE_EVENTS =
+            "SELECT event_schema AS es, event_name AS en, definer AS d, status AS s,"
+                    + " CONCAT('" + PREFIX + "', SHA2(CONCAT(HEX(event_schema), '.', HEX(event_name)), 256)) AS k"
+                    + " FROM information_schema.events WHERE status <> 'ENABLED'";
 
     /**
      * Records the changed event states and returns when a quorum has them. Does nothing unless the event scheduler runs
@@ -36,8 +37,8 @@ public final class EventStates {
         if (!session.value("SELECT @@GLOBAL.event_scheduler").equals("ON")) {
             return; // The states are still those that the applier set.
         }
-        Map<String, String> stale = recorded(session);
-        states(session.rows(NOT_RUNNING)).forEach((key, status) -> {
+        Map<String, String> stale = recordedStates(session);
+        toStateMap(session.rows(SELECT_INACTIVE_EVENTS)).forEach((key, status) -> {
             if (!status.equals(stale.remove(key))) {
                 session.execute("REPLACE INTO " + GlobalVariables.TABLE + " (name, value, changed) VALUES ("
                         + Quoting.string(key) + ", " + Quoting.string(status) + ", 0)");
@@ -54,12 +55,12 @@ public final class EventStates {
      * @param session a session that does not write to the binlog
      */
     static void restore(AdminSession session) {
-        restore(session, () -> recorded(session));
+        restore(session, () -> recordedStates(session));
     }
 
     /** Returns the rows that a leader would record for the current event states. */
-    public static Map<String, String> present(AdminSession session) {
-        return states(session.rows(NOT_RUNNING));
+    public static Map<String, String> currentStates(AdminSession session) {
+        return toStateMap(session.rows(SELECT_INACTIVE_EVENTS));
     }
 
     /**
@@ -67,7 +68,8 @@ public final class EventStates {
      * called only if needed.
      */
     public static void restore(AdminSession session, Supplier<Map<String, String>> rows) {
-        List<Map<String, @Nullable String>> events = session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'");
+        List<Map<String, @Nullable String>> events =
+                session.rows(SELECT_INACTIVE_EVENTS + " AND status <> '" + DISABLED + "'");
         Map<String, String> recorded = events.isEmpty() ? Map.of() : rows.get();
         for (Map<String, @Nullable String> event : events) {
             String status = recorded.get(AdminSession.text(event, "k"));
@@ -84,7 +86,7 @@ public final class EventStates {
      * user the definer.
      */
     private static void alter(AdminSession session, Map<String, @Nullable String> event, String change) {
-        String name = name(event);
+        String name = quotedName(event);
         try {
             session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name
                     + " " + change);
@@ -97,23 +99,24 @@ public final class EventStates {
      * Returns the quoted names of the events that run on the leader but that the applier has disabled on this engine.
      */
     public static Set<String> enabledOnLeader(AdminSession session) {
-        Map<String, String> recorded = recorded(session);
-        return session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'").stream()
+        Map<String, String> recorded = recordedStates(session);
+        return session.rows(SELECT_INACTIVE_EVENTS + " AND status <> '" + DISABLED + "'").stream()
                 .filter(event -> !recorded.containsKey(AdminSession.text(event, "k")))
-                .map(EventStates::name)
+                .map(EventStates::quotedName)
                 .collect(Collectors.toSet());
     }
 
-    private static String name(Map<String, @Nullable String> event) {
-        return Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"));
+    private static String quotedName(Map<String, @Nullable String> event) {
+        return Quoting.identifier(AdminSession.text(event, "es")) + "."
+                + Quoting.identifier(AdminSession.text(event, "en"));
     }
 
-    private static Map<String, String> recorded(AdminSession session) {
-        return states(session.rows(
+    private static Map<String, String> recordedStates(AdminSession session) {
+        return toStateMap(session.rows(
                 "SELECT name AS k, value AS s FROM " + GlobalVariables.TABLE + " WHERE name LIKE '" + PREFIX + "%'"));
     }
 
-    private static Map<String, String> states(List<Map<String, @Nullable String>> rows) {
+    private static Map<String, String> toStateMap(List<Map<String, @Nullable String>> rows) {
         Map<String, String> states = new HashMap<>();
         rows.forEach(row -> states.put(AdminSession.text(row, "k"), AdminSession.text(row, "s")));
         return states;

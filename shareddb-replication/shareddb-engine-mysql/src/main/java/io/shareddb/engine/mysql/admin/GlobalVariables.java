@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.sql.DefinitionSetting;
+import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -30,58 +30,58 @@ public final class GlobalVariables {
     private static final Logger log = LoggerFactory.getLogger(GlobalVariables.class);
 
     /** The name of the table in the {@code mysql} database. */
-    public static final String NAME = "shareddb_variables";
+    public static final String TABLE_NAME = "shareddb_variables";
 
-    static final String TABLE = "mysql." + NAME;
+    static final String TABLE = "mysql." + TABLE_NAME;
     /**
      * The name prefix of a value that MySQL keeps for its next start. {@code SET PERSIST} sets both that value and the
      * current one.
      */
-    private static final String PERSISTED = "PERSIST ";
+    private static final String PERSISTED_PREFIX = "PERSIST ";
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
     private static final int NO_SUCH_TABLE = 1146;
     private static final int WRONG_TYPE = 1232;
 
     /** A condition that selects the variables that can affect the success or the result of a DDL statement. */
-    private static final String OF_DEFINITIONS = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
+    private static final String AFFECTS_DDL = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
             + "'innodb_file_per_table','innodb_ft_server_stopword_table','log_bin_trust_function_creators',"
-            + Stream.of(DefinitionSetting.values())
+            + Stream.of(DdlSetting.values())
                     .map(setting -> "'" + setting.variable() + "'")
                     .collect(Collectors.joining(","))
             + ")";
 
-    private static final String ADOPTION_LOCK = "'shareddb.variables'";
+    private static final String APPLY_LOCK = "'shareddb.variables'";
 
     private final RefusalTable refused;
-    private final boolean persists;
-    private volatile boolean leads;
-    private Map<String, String> known = Map.of(); // On the leader: the recorded or initial values.
-    private long adopted; // The number of the newest change that this engine has.
+    private final boolean supportsPersist;
+    private volatile boolean isLeader;
+    private Map<String, String> lastValues = Map.of(); // On the leader: the recorded or initial values.
+    private long lastAppliedChange; // The number of the newest change that this engine has.
 
     /**
      * Creates an instance for one engine.
      *
-     * @param persists whether the engine supports {@code SET PERSIST}
+     * @param supportsPersist whether the engine supports {@code SET PERSIST}
      */
-    GlobalVariables(RefusalTable refused, boolean persists) {
+    GlobalVariables(RefusalTable refused, boolean supportsPersist) {
         this.refused = refused;
-        this.persists = persists;
+        this.supportsPersist = supportsPersist;
     }
 
     /** Returns whether this instance treats the engine as the leader. */
-    boolean leads() {
-        return leads;
+    boolean isLeader() {
+        return isLeader;
     }
 
     /** Stops treating the engine as the leader, because it follows or has no role yet. */
-    public void leadsNoMore() {
-        leads = false;
+    public void stopLeading() {
+        isLeader = false;
     }
 
     public static boolean hasTable(AdminSession session) {
-        return session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND table_name='" + NAME
-                        + "'")
+        return session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND table_name='"
+                        + TABLE_NAME + "'")
                 .isPresent();
     }
 
@@ -89,59 +89,60 @@ public final class GlobalVariables {
     public static void createTable(AdminSession session) {
         session.execute("SET SESSION sql_log_bin=0");
         try {
-            session.execute(definition());
+            session.execute(createTableSql());
         } finally {
             session.execute("SET SESSION sql_log_bin=1");
         }
     }
 
-    private static String definition() {
+    private static String createTableSql() {
         return "CREATE TABLE IF NOT EXISTS " + TABLE + " (name VARCHAR(100) CHARACTER SET ascii NOT NULL PRIMARY KEY,"
                 + " value TEXT CHARACTER SET utf8mb4, changed BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB";
     }
 
     /** Applies the changes that were recorded since the last call. Costs one short query if there are none. */
-    synchronized void adopt(AdminSession session) {
-        adopted = adopt(session, "TRUE", adopted);
+    synchronized void applyChanges(AdminSession session) {
+        lastAppliedChange = applyChanges(session, "TRUE", lastAppliedChange);
     }
 
-    /** Applies the changes after number {@code after} that affect DDL, and returns the number of the newest one. */
-    long adoptForDefinitions(AdminSession session, long after) {
-        return hasTable(session) ? adopt(session, OF_DEFINITIONS, after) : after;
+    /** Applies the changes after number {@code afterChange} that affect DDL, and returns the number of the newest one. */
+    long applyChangesForDdl(AdminSession session, long afterChange) {
+        return hasTable(session) ? applyChanges(session, AFFECTS_DDL, afterChange) : afterChange;
     }
 
-    private long adopt(AdminSession session, String condition, long after) {
-        String changes = "SELECT name, value, changed FROM " + TABLE + " WHERE changed > " + after + " AND " + condition
-                + " ORDER BY changed LIMIT " + Integer.MAX_VALUE;
+    private long applyChanges(AdminSession session, String condition, long afterChange) {
+        String changes = "SELECT name, value, changed FROM " + TABLE + " WHERE changed > " + afterChange + " AND "
+                + condition + " ORDER BY changed LIMIT " + Integer.MAX_VALUE;
         if (session.rows(changes).isEmpty()) {
-            return after;
+            return afterChange;
         }
-        session.execute("DO GET_LOCK(" + ADOPTION_LOCK + ", 1)"); // An older value must not overwrite a newer one.
+        session.execute("DO GET_LOCK(" + APPLY_LOCK + ", 1)"); // An older value must not overwrite a newer one.
         try {
-            long newest = after;
-            Map<String, String> now = values(session);
+            long newest = afterChange;
+            Map<String, String> currentValues = readValues(session);
             for (Map<String, @Nullable String> change : session.rows(changes)) {
                 String name = AdminSession.text(change, "name");
                 @Nullable String value = change.get("value");
-                if (isShared(name) && (value == null ? now.containsKey(name) : !value.equals(now.get(name)))) {
+                if (isReplicated(name)
+                        && (value == null ? currentValues.containsKey(name) : !value.equals(currentValues.get(name)))) {
                     set(session, name, value);
                 }
                 newest = Long.parseLong(AdminSession.text(change, "changed"));
             }
             return newest;
         } finally {
-            session.execute("DO RELEASE_LOCK(" + ADOPTION_LOCK + ")");
+            session.execute("DO RELEASE_LOCK(" + APPLY_LOCK + ")");
         }
     }
 
     private static void set(AdminSession session, String name, @Nullable String value) {
-        String variable = Quoting.name(name.replace(PERSISTED, ""));
+        String variable = Quoting.identifier(name.replace(PERSISTED_PREFIX, ""));
         try {
             if (value == null) {
                 session.executeRaw("RESET PERSIST IF EXISTS " + variable);
                 return;
             }
-            String target = name.startsWith(PERSISTED) ? "SET PERSIST_ONLY " : "SET GLOBAL ";
+            String target = name.startsWith(PERSISTED_PREFIX) ? "SET PERSIST_ONLY " : "SET GLOBAL ";
             String text = Quoting.string(value);
             try {
                 session.executeRaw(
@@ -161,34 +162,36 @@ public final class GlobalVariables {
     /**
      * Starts treating the engine as the leader. The engine must have applied the entire history and still be read-only.
      */
-    public synchronized void lead(AdminSession session) {
-        adopt(session);
-        known = values(session);
-        leads = true;
+    public synchronized void startLeading(AdminSession session) {
+        applyChanges(session);
+        lastValues = readValues(session);
+        isLeader = true;
     }
 
     /**
      * Records the variables that were set on the writable leader since the last call. Returns when a quorum has them.
      */
     synchronized void record(AdminSession session) {
-        if (!leads) {
+        if (!isLeader) {
             return;
         }
-        Map<String, String> now = values(session);
+        Map<String, String> currentValues = readValues(session);
         Map<String, @Nullable String> changed = new TreeMap<>();
-        now.forEach((name, value) -> {
-            boolean appeared = !known.containsKey(name) && !name.startsWith(PERSISTED); // Added by a plugin.
-            if (!value.equals(known.get(name)) && !appeared && isShared(name)) {
+        currentValues.forEach((name, value) -> {
+            boolean appeared =
+                    !lastValues.containsKey(name) && !name.startsWith(PERSISTED_PREFIX); // Added by a plugin.
+            if (!value.equals(lastValues.get(name)) && !appeared && isReplicated(name)) {
                 changed.put(name, value);
             }
         });
-        known.keySet().stream()
-                .filter(name -> name.startsWith(PERSISTED) && !now.containsKey(name) && isShared(name))
+        lastValues.keySet().stream()
+                .filter(name ->
+                        name.startsWith(PERSISTED_PREFIX) && !currentValues.containsKey(name) && isReplicated(name))
                 .forEach(name -> changed.put(name, null));
         if (!changed.isEmpty()) {
             write(session, changed);
         }
-        known = now;
+        lastValues = currentValues;
     }
 
     private void write(AdminSession session, Map<String, @Nullable String> changed) {
@@ -198,43 +201,43 @@ public final class GlobalVariables {
             if (e.getErrorCode() != NO_SUCH_TABLE) {
                 throw new EngineException("cannot store global variables: " + e.getMessage(), e);
             }
-            session.execute(definition()); // The table was dropped.
+            session.execute(createTableSql()); // The table was dropped.
             write(session, changed);
         }
         log.info("storing global variables for all engines: {}", changed.keySet());
     }
 
     private void replace(AdminSession session, Map<String, @Nullable String> changed) throws SQLException {
-        long number = adopted;
+        long number = lastAppliedChange;
         List<String> rows = new ArrayList<>();
-        for (Map.Entry<String, @Nullable String> one : changed.entrySet()) {
-            String value = one.getValue();
-            rows.add("(" + Quoting.string(one.getKey()) + ", " + (value == null ? "NULL" : Quoting.string(value)) + ", "
-                    + ++number + ")");
+        for (Map.Entry<String, @Nullable String> entry : changed.entrySet()) {
+            String value = entry.getValue();
+            rows.add("(" + Quoting.string(entry.getKey()) + ", " + (value == null ? "NULL" : Quoting.string(value))
+                    + ", " + ++number + ")");
         }
         session.executeRaw("REPLACE INTO " + TABLE + " (name, value, changed) VALUES " + String.join(", ", rows));
-        adopted = number;
+        lastAppliedChange = number;
     }
 
-    private boolean isShared(String name) {
-        String variable = name.replace(PERSISTED, "");
+    private boolean isReplicated(String name) {
+        String variable = name.replace(PERSISTED_PREFIX, "");
         return !UnsharedVariables.contains(variable)
                 && refused.variable(variable.toUpperCase(Locale.ROOT)).isEmpty();
     }
 
     /**
      * Returns the global variables, keyed by lower-case name. The keys of persisted values start with
-     * {@link #PERSISTED}.
+     * {@link #PERSISTED_PREFIX}.
      */
-    private Map<String, String> values(AdminSession session) {
+    private Map<String, String> readValues(AdminSession session) {
         Map<String, String> values = new HashMap<>();
         for (Map<String, @Nullable String> row : session.rows("SHOW GLOBAL VARIABLES")) {
             values.put(AdminSession.text(row, "variable_name"), AdminSession.text(row, "value"));
         }
-        if (persists) {
+        if (supportsPersist) {
             for (Map<String, @Nullable String> row : session.rows(
                     "SELECT variable_name AS n, variable_value AS v FROM performance_schema.persisted_variables")) {
-                values.put(PERSISTED + AdminSession.text(row, "n"), AdminSession.text(row, "v"));
+                values.put(PERSISTED_PREFIX + AdminSession.text(row, "n"), AdminSession.text(row, "v"));
             }
         }
         return values;

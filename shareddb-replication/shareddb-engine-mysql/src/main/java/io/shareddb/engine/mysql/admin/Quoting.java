@@ -8,13 +8,15 @@ public final class Quoting {
         return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
     }
 
-    public static String name(String name) {
+    public static String identifier(String name) {
         return "`" + name.replace("`", "``") + "`";
     }
 
     /** Quotes a role name, or an account in the form {@code user@host} that the engine's tables use. */
     public static String account(String text) {
-        int at = text.lastIndexOf('@');
-        return at < 0 ? name(text) : name(text.substring(0, at)) + "@" + name(text.substring(at + 1));
+        int separator = text.lastIndexOf('@');
+        return separator < 0
+                ? identifier(text)
+                : identifier(text.substring(0, separator)) + "@" + identifier(text.substring(separator + 1));
     }
 }

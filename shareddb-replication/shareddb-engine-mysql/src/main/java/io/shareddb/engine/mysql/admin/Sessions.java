@@ -27,21 +27,21 @@ public final class Sessions {
     private Sessions() {}
 
     /** Kills all sessions that match {@code condition}, except for the calling session. */
-    public static void end(AdminSession session, String condition) {
-        int ended = 0;
+    public static void kill(AdminSession session, String condition) {
+        int killed = 0;
         for (Map<String, @Nullable String> row : session.rows(
                 "SELECT id FROM information_schema.processlist WHERE id<>CONNECTION_ID() AND (" + condition + ")")) {
             try {
                 session.executeRaw("KILL " + AdminSession.text(row, "id"));
-                ended++;
+                killed++;
             } catch (SQLException e) {
                 if (e.getErrorCode() != ERROR_NO_SUCH_THREAD) {
                     throw new EngineException("cannot end a session of the engine: " + e.getMessage(), e);
                 }
             }
         }
-        if (ended > 0) {
-            log.info("ended sessions on the engine: count={}", ended);
+        if (killed > 0) {
+            log.info("ended sessions on the engine: count={}", killed);
         }
     }
 }

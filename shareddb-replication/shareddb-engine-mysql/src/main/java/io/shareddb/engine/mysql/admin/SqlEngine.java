@@ -21,15 +21,15 @@ import org.slf4j.LoggerFactory;
 /** The role change steps that all SQL engines share. {@link Terms} supplies the names that differ between flavors. */
 public abstract class SqlEngine implements Engine {
     private static final Logger log = LoggerFactory.getLogger(SqlEngine.class);
-    private static final int APPLIERS = 8;
+    private static final int PARALLEL_APPLIERS = 8;
     /**
      * The leader scans its variables once in this many polls. The scan only catches changes by routines and events,
      * because changes by statements are recorded immediately.
      */
-    private static final int LOOKS_FOR_VARIABLES = 25;
+    private static final int POLLS_PER_VARIABLE_SCAN = 25;
 
-    private static final int WRITERS_TO_GROUP = 4;
-    private static final int MAX_GROUP = 64;
+    private static final int MIN_WRITERS_FOR_GROUP_COMMIT = 4;
+    private static final int MAX_GROUP_SIZE = 64;
     private static final int MIN_GROUP_MICROS = 700;
     private static final int GROUP_MICROS_PER_WRITER = 40;
 
@@ -39,29 +39,29 @@ public abstract class SqlEngine implements Engine {
 
     private final GlobalVariables variables;
     private final EventStates events = new EventStates();
-    private int looksAtVariables;
+    private int variablePolls;
 
     /**
      * The keywords and variable names of one flavor.
      *
      * @param product the engine's name
-     * @param replica {@code SLAVE} or {@code REPLICA}, as in {@code STOP REPLICA}
-     * @param appliers the variable for the number of applier threads, excluding the coordinator thread
-     * @param oneApplier the value of that variable for serial apply
-     * @param logUpdates the variable that controls whether applied transactions are also written to the engine's binlog
-     * @param groupCount the variable for the number of commits that a group commit waits for
-     * @param groupMicros the variable for the longest wait of a group commit
-     * @param persists whether the engine supports {@code SET PERSIST}
+     * @param replicaKeyword {@code SLAVE} or {@code REPLICA}, as in {@code STOP REPLICA}
+     * @param applierThreadsVariable the variable for the number of applier threads, excluding the coordinator thread
+     * @param serialApplierThreads the value of that variable for serial apply
+     * @param logUpdatesVariable the variable that controls whether applied transactions are also written to the engine's binlog
+     * @param groupCountVariable the variable for the number of commits that a group commit waits for
+     * @param groupMicrosVariable the variable for the longest wait of a group commit
+     * @param supportsPersist whether the engine supports {@code SET PERSIST}
      */
     public record Terms(
             String product,
-            String replica,
-            String appliers,
-            int oneApplier,
-            String logUpdates,
-            String groupCount,
-            String groupMicros,
-            boolean persists) {}
+            String replicaKeyword,
+            String applierThreadsVariable,
+            int serialApplierThreads,
+            String logUpdatesVariable,
+            String groupCountVariable,
+            String groupMicrosVariable,
+            boolean supportsPersist) {}
 
     /**
      * Creates an instance that connects on demand.
@@ -73,22 +73,22 @@ public abstract class SqlEngine implements Engine {
         this.access = access;
         this.terms = terms;
         this.sessions = sessions;
-        this.variables = new GlobalVariables(refused, terms.persists());
+        this.variables = new GlobalVariables(refused, terms.supportsPersist());
     }
 
-    /** Opens a session whose read timeout is {@link Engine#SILENCE}. */
-    protected final AdminSession session() {
-        return AdminSession.open(access.administration(), SILENCE);
+    /** Opens a session whose read timeout is {@link Engine#READ_TIMEOUT}. */
+    protected final AdminSession openSession() {
+        return AdminSession.open(access.administration(), READ_TIMEOUT);
     }
 
-    /** Opens a session whose read timeout is {@link Engine#SILENCE_OF_LEADER}. */
-    protected final AdminSession leadersSession() {
-        return AdminSession.open(access.administration(), SILENCE_OF_LEADER);
+    /** Opens a session whose read timeout is {@link Engine#LEADER_READ_TIMEOUT}. */
+    protected final AdminSession openLeaderSession() {
+        return AdminSession.open(access.administration(), LEADER_READ_TIMEOUT);
     }
 
-    /** Opens a session whose read timeout is {@code timeout} plus {@link Engine#SILENCE_OF_CLOSING}. */
-    protected final AdminSession closingSession(Duration timeout) {
-        return AdminSession.open(access.administration(), SILENCE_OF_CLOSING.plus(timeout));
+    /** Opens a session whose read timeout is {@code timeout} plus {@link Engine#CLOSE_READ_TIMEOUT}. */
+    protected final AdminSession openClosingSession(Duration timeout) {
+        return AdminSession.open(access.administration(), CLOSE_READ_TIMEOUT.plus(timeout));
     }
 
     /** Returns the connection details of the engine. */
@@ -98,19 +98,19 @@ public abstract class SqlEngine implements Engine {
 
     @Override
     public final EngineInfo info() {
-        try (AdminSession session = session()) {
+        try (AdminSession session = openSession()) {
             return new EngineInfo(terms.product(), session.value("SELECT VERSION()"), 0, access.port());
         }
     }
 
     /** Returns the engine's replica status, or empty if the engine was never configured to follow. */
-    protected final Optional<Map<String, @Nullable String>> replication(AdminSession session) {
-        return session.row("SHOW " + terms.replica() + " STATUS");
+    protected final Optional<Map<String, @Nullable String>> replicaStatus(AdminSession session) {
+        return session.row("SHOW " + terms.replicaKeyword() + " STATUS");
     }
 
     /** Returns whether {@code status} shows a running applier. */
-    protected final boolean follows(Map<String, @Nullable String> status) {
-        String prefix = terms.replica().toLowerCase(Locale.ROOT);
+    protected final boolean isApplierRunning(Map<String, @Nullable String> status) {
+        String prefix = terms.replicaKeyword().toLowerCase(Locale.ROOT);
         return AdminSession.text(status, prefix + "_sql_running").equals("Yes")
                 && !AdminSession.text(status, prefix + "_io_running").equals("No");
     }
@@ -127,27 +127,29 @@ public abstract class SqlEngine implements Engine {
     }
 
     /** Stops the applier. Does nothing if it is not running. */
-    protected final void stop(AdminSession session) {
-        session.execute("STOP " + terms.replica());
+    protected final void stopApplier(AdminSession session) {
+        session.execute("STOP " + terms.replicaKeyword());
     }
 
     /** Selects serial or parallel apply for the next start of the applier. */
-    protected final void appliers(AdminSession session, boolean parallel) {
-        session.execute("SET GLOBAL " + terms.appliers() + "=" + (parallel ? APPLIERS : terms.oneApplier()));
+    protected final void configureAppliers(AdminSession session, boolean parallel) {
+        session.execute("SET GLOBAL " + terms.applierThreadsVariable() + "="
+                + (parallel ? PARALLEL_APPLIERS : terms.serialApplierThreads()));
     }
 
     @Override
     public final void applyInParallel(boolean parallel) {
-        try (AdminSession session = leadersSession()) {
-            restartAppliers(session, () -> appliers(session, parallel));
+        try (AdminSession session = openLeaderSession()) {
+            restartAppliers(session, () -> configureAppliers(session, parallel));
         }
     }
 
     @Override
-    public final long prepareForDefinition(long known) {
-        try (AdminSession session = leadersSession()) {
-            long newest = variables.adoptForDefinitions(session, known);
-            if (newest != known && replication(session).filter(this::follows).isPresent()) {
+    public final long prepareForDdl(long lastChange) {
+        try (AdminSession session = openLeaderSession()) {
+            long newest = variables.applyChangesForDdl(session, lastChange);
+            if (newest != lastChange
+                    && replicaStatus(session).filter(this::isApplierRunning).isPresent()) {
                 restartAppliers(session, () -> {});
             }
             return newest;
@@ -156,11 +158,11 @@ public abstract class SqlEngine implements Engine {
 
     /** Restarts the applier threads. The engine keeps receiving transactions meanwhile. */
     private void restartAppliers(AdminSession session, Runnable whileStopped) {
-        ApplierLock.take(session, Duration.ZERO);
+        ApplierLock.acquire(session, Duration.ZERO);
         try {
-            session.execute("STOP " + terms.replica() + " SQL_THREAD");
+            session.execute("STOP " + terms.replicaKeyword() + " SQL_THREAD");
             whileStopped.run();
-            session.execute("START " + terms.replica() + " SQL_THREAD");
+            session.execute("START " + terms.replicaKeyword() + " SQL_THREAD");
         } finally {
             ApplierLock.release(session);
         }
@@ -168,8 +170,8 @@ public abstract class SqlEngine implements Engine {
 
     @Override
     public final void stopFollowing() {
-        try (AdminSession session = leadersSession()) {
-            stop(session);
+        try (AdminSession session = openLeaderSession()) {
+            stopApplier(session);
         }
     }
 
@@ -178,8 +180,8 @@ public abstract class SqlEngine implements Engine {
         if (position.text().isEmpty()) {
             return true;
         }
-        try (AdminSession session = AdminSession.open(access.administration(), SILENCE_OF_LEADER.plus(timeout))) {
-            return session.value(sessions.awaitApplied(position, timeout)).equals("0");
+        try (AdminSession session = AdminSession.open(access.administration(), LEADER_READ_TIMEOUT.plus(timeout))) {
+            return session.value(sessions.awaitAppliedQuery(position, timeout)).equals("0");
         }
     }
 
@@ -188,23 +190,23 @@ public abstract class SqlEngine implements Engine {
      * log supplies again any transactions that a power loss drops. InnoDB's flush setting is 2 rather than 0: that
      * costs a write but no sync, and a process crash then loses nothing.
      */
-    protected final void durable(AdminSession session, boolean leading) {
+    protected final void configureDurability(AdminSession session, boolean leading) {
         syncCommits(
                 session,
                 leading
-                        || !session.value("SELECT @@GLOBAL." + terms.logUpdates())
+                        || !session.value("SELECT @@GLOBAL." + terms.logUpdatesVariable())
                                 .equals("0"));
     }
 
-    private static void syncCommits(AdminSession session, boolean each) {
-        session.execute("SET GLOBAL sync_binlog=" + (each ? 1 : 0));
-        session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=" + (each ? 1 : 2));
+    private static void syncCommits(AdminSession session, boolean everyCommit) {
+        session.execute("SET GLOBAL sync_binlog=" + (everyCommit ? 1 : 0));
+        session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=" + (everyCommit ? 1 : 2));
     }
 
     @Override
-    public final void syncCommits(boolean each) {
-        try (AdminSession session = leadersSession()) {
-            syncCommits(session, each);
+    public final void syncCommits(boolean everyCommit) {
+        try (AdminSession session = openLeaderSession()) {
+            syncCommits(session, everyCommit);
         }
     }
 
@@ -212,13 +214,13 @@ public abstract class SqlEngine implements Engine {
      * Disables InnoDB's strict mode. The leader's sessions may have disabled it, and their statements do not carry that
      * setting to appliers.
      */
-    protected static void beLenient(AdminSession session) {
+    protected static void disableStrictMode(AdminSession session) {
         session.execute("SET GLOBAL innodb_strict_mode=OFF");
     }
 
     @Override
     public final void openForWrites() {
-        try (AdminSession session = leadersSession()) {
+        try (AdminSession session = openLeaderSession()) {
             session.execute("SET GLOBAL innodb_strict_mode=ON");
             allowWrites(session);
             session.execute("SET SESSION sql_log_bin=0");
@@ -240,16 +242,16 @@ public abstract class SqlEngine implements Engine {
     }
 
     @Override
-    public final void shareVariables() {
-        if (variables.leads() && ++looksAtVariables % LOOKS_FOR_VARIABLES != 0) {
+    public final void replicateVariables() {
+        if (variables.isLeader() && ++variablePolls % POLLS_PER_VARIABLE_SCAN != 0) {
             return;
         }
-        try (AdminSession session = leadersSession()) {
-            if (variables.leads()) {
+        try (AdminSession session = openLeaderSession()) {
+            if (variables.isLeader()) {
                 variables.record(session);
                 events.record(session);
             } else {
-                variables.adopt(session);
+                variables.applyChanges(session);
             }
         } catch (EngineException e) {
             log.debug("global variables are not shared: {}", e.getMessage());
@@ -258,7 +260,7 @@ public abstract class SqlEngine implements Engine {
 
     @Override
     public final void recordVariables() {
-        try (AdminSession session = leadersSession()) {
+        try (AdminSession session = openLeaderSession()) {
             variables.record(session);
             events.record(session);
         }
@@ -266,8 +268,8 @@ public abstract class SqlEngine implements Engine {
 
     @Override
     public final void expectWriters(int writers) {
-        try (AdminSession session = leadersSession()) {
-            group(session, writers);
+        try (AdminSession session = openLeaderSession()) {
+            configureGroupCommit(session, writers);
         }
     }
 
@@ -275,11 +277,11 @@ public abstract class SqlEngine implements Engine {
      * Configures group commit, because fewer and larger groups need fewer syncs and messages. A group waits for all
      * current writers, for at most 0.7 to 2.6 ms depending on their number. A single writer must never wait.
      */
-    protected final void group(AdminSession session, int writers) {
-        int count = writers < WRITERS_TO_GROUP ? 0 : Math.min(writers, MAX_GROUP);
-        session.execute("SET GLOBAL " + terms.groupCount() + "=" + count);
+    protected final void configureGroupCommit(AdminSession session, int writers) {
+        int count = writers < MIN_WRITERS_FOR_GROUP_COMMIT ? 0 : Math.min(writers, MAX_GROUP_SIZE);
+        session.execute("SET GLOBAL " + terms.groupCountVariable() + "=" + count);
         int micros = count == 0 ? 0 : Math.max(MIN_GROUP_MICROS, count * GROUP_MICROS_PER_WRITER);
-        session.execute("SET GLOBAL " + terms.groupMicros() + "=" + micros);
+        session.execute("SET GLOBAL " + terms.groupMicrosVariable() + "=" + micros);
     }
 
     /** Opens a connection for long consistent reads that returns values as they are stored. The caller closes it. */

@@ -9,16 +9,16 @@ package io.shareddb.engine.mysql.admin;
 public record TableName(String database, String name, String type, String engine) {
     /** Returns the qualified name, quoted for use in SQL statements. */
     public String quoted() {
-        return Quoting.name(database) + "." + Quoting.name(name);
+        return Quoting.identifier(database) + "." + Quoting.identifier(name);
     }
 
     /** Returns whether the rows of the table take part in consistent reads. */
-    public boolean transactional() {
+    public boolean isTransactional() {
         return engine.equalsIgnoreCase("InnoDB");
     }
 
     /** Returns whether the table is system-versioned, which means that it keeps earlier versions of its rows. */
-    public boolean versioned() {
+    public boolean isVersioned() {
         return type.equals("SYSTEM VERSIONED");
     }
 

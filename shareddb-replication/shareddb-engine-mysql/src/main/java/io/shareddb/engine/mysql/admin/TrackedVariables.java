@@ -22,18 +22,18 @@ public record TrackedVariables(List<String> names) {
     }
 
     /**
-     * Merges {@code more} with these names and returns the list in the engine's syntax, where {@code *} means all
+     * Merges {@code clientNames} with these names and returns the list in the engine's syntax, where {@code *} means all
      * variables.
      *
      * <p>If a variable is listed under two names, such as {@code transaction_isolation} and {@code tx_isolation}, the
      * engine reports the first. The client's names therefore come first.
      */
-    public String with(Collection<String> more) {
-        if (more.contains(ALL)) {
+    public String mergeWith(Collection<String> clientNames) {
+        if (clientNames.contains(ALL)) {
             return ALL;
         }
-        Set<String> all = new LinkedHashSet<>(more);
-        all.addAll(names);
-        return String.join(",", all);
+        Set<String> merged = new LinkedHashSet<>(clientNames);
+        merged.addAll(names);
+        return String.join(",", merged);
     }
 }

@@ -13,7 +13,7 @@ final class UnsharedVariables {
      *
      * @param name the variable name in lower case; a leading or trailing {@code *} is a wildcard
      */
-    private record Exempt(String name, String reason) {
+    private record Exemption(String name, String reason) {
         boolean matches(String variable) {
             if (name.startsWith("*")) {
                 return variable.endsWith(name.substring(1));
@@ -26,29 +26,29 @@ final class UnsharedVariables {
 
     private static final String MEMORY = "machines differ in memory";
     private static final String PATHS = "machines differ in paths";
-    private static final String ORDERS = "a one-time command to a single engine";
+    private static final String ONE_TIME_COMMAND = "a one-time command to a single engine";
     private static final String OPERATOR = "the operator changes it itself";
 
-    private static final List<Exempt> EXEMPT = List.of(
-            new Exempt("innodb_buffer_pool_size*", MEMORY),
-            new Exempt("*_file", PATHS),
-            new Exempt("*_dir", PATHS),
-            new Exempt("*tmpdir", PATHS),
-            new Exempt("*_path", PATHS),
-            new Exempt("innodb_buffer_pool_filename", PATHS),
-            new Exempt("ssl_*", PATHS),
-            new Exempt("admin_ssl_*", PATHS),
-            new Exempt("*_now", ORDERS),
-            new Exempt("*_abort", ORDERS),
-            new Exempt("innodb_strict_mode", OPERATOR),
-            new Exempt("innodb_max_dirty_pages_pct*", OPERATOR),
-            new Exempt("proxy_protocol_networks", OPERATOR));
+    private static final List<Exemption> EXEMPTIONS = List.of(
+            new Exemption("innodb_buffer_pool_size*", MEMORY),
+            new Exemption("*_file", PATHS),
+            new Exemption("*_dir", PATHS),
+            new Exemption("*tmpdir", PATHS),
+            new Exemption("*_path", PATHS),
+            new Exemption("innodb_buffer_pool_filename", PATHS),
+            new Exemption("ssl_*", PATHS),
+            new Exemption("admin_ssl_*", PATHS),
+            new Exemption("*_now", ONE_TIME_COMMAND),
+            new Exemption("*_abort", ONE_TIME_COMMAND),
+            new Exemption("innodb_strict_mode", OPERATOR),
+            new Exemption("innodb_max_dirty_pages_pct*", OPERATOR),
+            new Exemption("proxy_protocol_networks", OPERATOR));
 
     private UnsharedVariables() {}
 
     /** Returns whether {@code variable} applies to a single engine only. */
     static boolean contains(String variable) {
         String name = variable.toLowerCase(Locale.ROOT);
-        return EXEMPT.stream().anyMatch(exempt -> exempt.matches(name));
+        return EXEMPTIONS.stream().anyMatch(exemption -> exemption.matches(name));
     }
 }

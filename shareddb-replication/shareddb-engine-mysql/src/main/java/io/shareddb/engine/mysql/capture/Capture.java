@@ -7,16 +7,16 @@ import io.shareddb.engine.mysql.flavor.CaptureDialect;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.EpochOpening;
 import io.shareddb.log.archive.EpochWriter;
 import io.shareddb.log.archive.Fragment;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.OpenEpochRequest;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.handshake.ClientLogin;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.handshake.ClientSession;
-import io.shareddb.protocol.transport.Connecting;
+import io.shareddb.protocol.transport.SocketConnector;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -48,21 +48,21 @@ public final class Capture implements AutoCloseable {
 
     private final CaptureConfig config;
     private final EventLoop loop;
-    private final Consumer<Throwable> onEnded;
+    private final Consumer<Throwable> onTerminated;
     private final EpochWriter<CapturedTransaction> writer;
     private final StageTimings timings = new StageTimings();
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
 
     // Event loop only.
-    private final ReconnectPolicy reconnect = new ReconnectPolicy();
-    private @Nullable EnginePosition captured;
+    private final ReconnectPolicy reconnectPolicy = new ReconnectPolicy();
+    private @Nullable EnginePosition capturedPosition;
     private long capturedCount;
     private long connectionCount;
-    private boolean ended;
+    private boolean terminated;
 
     // Written on the event loop.
-    private volatile @Nullable CaptureStream current;
-    private volatile @Nullable StartPlace start;
+    private volatile @Nullable CaptureStream currentStream;
+    private volatile @Nullable StreamStart pendingStart;
     private volatile String engineVersion = "";
     private volatile @Nullable ByteBuffer format;
 
@@ -75,27 +75,27 @@ public final class Capture implements AutoCloseable {
     /**
      * The start of a new stream, which can be acknowledged before the stream has delivered any transaction.
      *
-     * @param after the number of transactions that must be committed first
+     * @param requiredCommits the number of transactions that must be committed first
      */
-    private record StartPlace(CaptureStream stream, BinlogPlace place, long after) {}
+    private record StreamStart(CaptureStream stream, BinlogCoordinates coordinates, long requiredCommits) {}
 
     /**
      * Creates a capture that is not connected yet.
      *
      * @param group NIO event loops, of which one is used; preferably the log's own ({@code NettyLogTransport.loop})
-     * @param onEnded receives the cause if the capture terminates by itself; called on any thread and must not block
+     * @param onTerminated receives the cause if the capture terminates by itself; called on any thread and must not block
      */
     public Capture(
             CaptureConfig config,
             EventLoopGroup group,
             ReplicatedLog replicatedLog,
             LogArchive archive,
-            Consumer<Throwable> onEnded) {
+            Consumer<Throwable> onTerminated) {
         this.config = config;
         this.loop = group.next();
-        this.onEnded = onEnded;
+        this.onTerminated = onTerminated;
         this.writer = new EpochWriter<>(
-                replicatedLog, archive, new Committer(), config.maxInFlight(), config.maxQueuedBytes());
+                replicatedLog, archive, new CommitListener(), config.maxInFlight(), config.maxQueuedBytes());
     }
 
     /**
@@ -106,10 +106,10 @@ public final class Capture implements AutoCloseable {
      *     established
      */
     public CompletionStage<Void> connect(EnginePosition from) {
-        EnginePosition own = config.family().position(from.text());
+        EnginePosition position = config.family().parsePosition(from.text());
         loop.execute(() -> {
-            captured = own;
-            connectNow(own);
+            capturedPosition = position;
+            connectNow(position);
         });
         return connected;
     }
@@ -125,7 +125,7 @@ public final class Capture implements AutoCloseable {
         if (newFormat == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("the capture is not connected"));
         }
-        return writer.open(new EpochOpening(
+        return writer.open(new OpenEpochRequest(
                 term, config.clock().millis(), config.family().name(), leader, engineVersion, base, newFormat));
     }
 
@@ -140,18 +140,18 @@ public final class Capture implements AutoCloseable {
     }
 
     private void connectNow(EnginePosition from) {
-        if (ended) {
+        if (terminated) {
             return;
         }
-        Connecting.toFirst(loop, config.addresses(), CONNECT_TIMEOUT, new Connecting.Listener() {
+        SocketConnector.connectToFirst(loop, config.addresses(), CONNECT_TIMEOUT, new SocketConnector.Listener() {
             @Override
-            public void connected(Channel channel) {
+            public void onConnected(Channel channel) {
                 login(channel, from);
             }
 
             @Override
-            public void notConnected(Throwable failure) {
-                lost(null, failure);
+            public void onConnectFailed(Throwable failure) {
+                onConnectionLost(null, failure);
             }
         });
     }
@@ -163,13 +163,13 @@ public final class Capture implements AutoCloseable {
             if (failure == null) {
                 setUp(channel, session, from);
             } else {
-                lost(null, failure);
+                onConnectionLost(null, failure);
             }
         });
     }
 
     private void setUp(Channel channel, ClientSession session, EnginePosition from) {
-        if (ended) {
+        if (terminated) {
             channel.close();
             return;
         }
@@ -177,43 +177,43 @@ public final class Capture implements AutoCloseable {
         CaptureDialect dialect = config.family().capture();
         connectionCount++;
         CaptureStream stream = new CaptureStream(
-                connectionCount, new Incoming(), channel, dialect.framer(from), config.clock(), timings);
-        current = stream;
+                connectionCount, new StreamListener(), channel, dialect.framer(from), config.clock(), timings);
+        currentStream = stream;
         CaptureDialect.Request request = new CaptureDialect.Request(from, CaptureConfig.REPLICA_ID, config.heartbeat());
         channel.pipeline().addLast(new CaptureSetup(dialect, request, stream));
     }
 
-    private void lost(@Nullable CaptureStream stream, Throwable cause) {
-        if (ended || (stream != null && stream != current)) {
+    private void onConnectionLost(@Nullable CaptureStream stream, Throwable cause) {
+        if (terminated || (stream != null && stream != currentStream)) {
             return;
         }
-        current = null;
-        EnginePosition from = captured;
-        if (!connected.isDone() || from == null || reconnect.isFinal(cause)) {
-            end(cause);
+        currentStream = null;
+        EnginePosition from = capturedPosition;
+        if (!connected.isDone() || from == null || reconnectPolicy.shouldGiveUp(cause)) {
+            terminate(cause);
             return;
         }
         log.warn("lost the connection to the engine's binlog at {}: {}", from.text(), FailureText.of(cause));
-        loop.schedule(() -> connectNow(from), reconnect.nextDelay().toMillis(), TimeUnit.MILLISECONDS);
+        loop.schedule(() -> connectNow(from), reconnectPolicy.nextDelay().toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void end(Throwable cause) {
+    private void terminate(Throwable cause) {
         if (!loop.inEventLoop()) {
-            loop.execute(() -> end(cause));
+            loop.execute(() -> terminate(cause));
             return;
         }
-        if (ended) {
+        if (terminated) {
             return;
         }
-        ended = true;
+        terminated = true;
         writer.close();
-        CaptureStream stream = current;
+        CaptureStream stream = currentStream;
         if (stream != null) {
             stream.close();
         }
-        current = null;
+        currentStream = null;
         connected.completeExceptionally(cause);
-        onEnded.accept(cause);
+        onTerminated.accept(cause);
     }
 
     /**
@@ -223,9 +223,9 @@ public final class Capture implements AutoCloseable {
     public void close() {
         writer.close();
         loop.execute(() -> {
-            ended = true;
-            CaptureStream stream = current;
-            current = null;
+            terminated = true;
+            CaptureStream stream = currentStream;
+            currentStream = null;
             if (stream != null) {
                 stream.close();
             }
@@ -234,75 +234,75 @@ public final class Capture implements AutoCloseable {
     }
 
     /** Handles the callbacks of streams, on the event loop. */
-    private final class Incoming implements CaptureStream.Owner {
+    private final class StreamListener implements CaptureStream.Listener {
         @Override
         public void onFormat(CaptureStream stream, ByteBuffer newFormat) {
             if (format == null) {
                 format = newFormat.asReadOnlyBuffer();
             }
-            reconnect.connected();
+            reconnectPolicy.onConnected();
             if (connected.complete(null)) {
                 log.info("capturing {} at {}", engineVersion, config.addresses());
             }
         }
 
         @Override
-        public void onStart(CaptureStream stream, BinlogPlace place) {
-            start = new StartPlace(stream, place, capturedCount);
+        public void onStart(CaptureStream stream, BinlogCoordinates coordinates) {
+            pendingStart = new StreamStart(stream, coordinates, capturedCount);
             acknowledgeStart(System.nanoTime());
         }
 
         @Override
-        public boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction complete) {
-            if (stream != current) {
+        public boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction completed) {
+            if (stream != currentStream) {
                 return false;
             }
-            if (complete != null && captured != null) {
-                captured = captured.plus(complete.gtid());
+            if (completed != null && capturedPosition != null) {
+                capturedPosition = capturedPosition.plus(completed.gtid());
                 capturedCount++;
-                reconnect.progressed();
+                reconnectPolicy.onProgress();
             }
-            return writer.add(fragment, complete);
+            return writer.add(fragment, completed);
         }
 
         @Override
-        public boolean hasRoom(CaptureStream stream) {
-            return stream == current && writer.hasRoom();
+        public boolean hasCapacity(CaptureStream stream) {
+            return stream == currentStream && writer.isWritable();
         }
 
         @Override
-        public void onPause() {
+        public void onReadComplete() {
             writer.flush();
         }
 
         @Override
         public void onClosed(CaptureStream stream, Throwable cause) {
-            lost(stream, cause);
+            onConnectionLost(stream, cause);
         }
     }
 
     /** Handles the callbacks of the log, on the log's thread. */
-    private final class Committer implements EpochWriter.Listener<CapturedTransaction> {
+    private final class CommitListener implements EpochWriter.Listener<CapturedTransaction> {
         @Override
         public void onCommitted(List<CapturedTransaction> transactions, long appendedNanos) {
             long now = System.nanoTime();
             committedSoFar += transactions.size();
             committedCount = committedSoFar;
-            CaptureStream stream = current;
+            CaptureStream stream = currentStream;
             for (int i = transactions.size() - 1; i >= 0; i--) {
                 CapturedTransaction newest = transactions.get(i);
-                if (newest.wanted() && stream != null && newest.connection() == stream.connection()) {
+                if (newest.ackRequested() && stream != null && newest.connectionNumber() == stream.connectionNumber()) {
                     stream.acknowledge(newest.end(), now);
                     break;
                 }
             }
             acknowledgeStart(now);
-            transactions.forEach(transaction -> timings.committed(transaction, appendedNanos, now));
+            transactions.forEach(transaction -> timings.recordCommit(transaction, appendedNanos, now));
         }
 
         @Override
-        public void onRoom() {
-            CaptureStream stream = current;
+        public void onWritable() {
+            CaptureStream stream = currentStream;
             if (stream != null) {
                 stream.resume();
             }
@@ -310,7 +310,7 @@ public final class Capture implements AutoCloseable {
 
         @Override
         public void onEnded(Throwable cause) {
-            end(cause);
+            terminate(cause);
         }
     }
 
@@ -320,10 +320,10 @@ public final class Capture implements AutoCloseable {
      * captured. Only an acknowledgement of the start position releases the commits that are still waiting.
      */
     private void acknowledgeStart(long nanos) {
-        StartPlace waiting = start;
-        if (waiting != null && committedCount >= waiting.after()) {
-            start = null;
-            waiting.stream().acknowledge(waiting.place(), nanos);
+        StreamStart pending = pendingStart;
+        if (pending != null && committedCount >= pending.requiredCommits()) {
+            pendingStart = null;
+            pending.stream().acknowledge(pending.coordinates(), nanos);
         }
     }
 }

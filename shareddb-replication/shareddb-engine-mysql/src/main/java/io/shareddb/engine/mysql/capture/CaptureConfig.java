@@ -34,15 +34,15 @@ public record CaptureConfig(
      */
     static final long REPLICA_ID = 3;
 
-    static final int SILENT_HEARTBEATS = 5;
+    static final int MAX_MISSED_HEARTBEATS = 5;
 
     /**
      * Returns the default configuration: one heartbeat per second, two batches in flight, and the log's default queue
      * size.
      */
-    public static CaptureConfig of(MySqlFlavor family, EngineAccess engine) {
+    public static CaptureConfig of(MySqlFlavor flavor, EngineAccess engine) {
         return new CaptureConfig(
-                family,
+                flavor,
                 engine.addresses(),
                 engine.account(),
                 Duration.ofSeconds(1),

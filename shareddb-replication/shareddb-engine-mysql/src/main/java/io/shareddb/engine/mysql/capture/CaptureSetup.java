@@ -29,11 +29,11 @@ final class CaptureSetup extends ChannelInboundHandlerAdapter {
 
     private final Queue<Payload> commands = new ArrayDeque<>();
     private final CaptureStream stream;
-    private final long silenceMillis;
+    private final long readTimeoutMillis;
 
     CaptureSetup(CaptureDialect dialect, CaptureDialect.Request request, CaptureStream stream) {
         this.stream = stream;
-        this.silenceMillis = request.heartbeat().toMillis() * CaptureConfig.SILENT_HEARTBEATS;
+        this.readTimeoutMillis = request.heartbeat().toMillis() * CaptureConfig.MAX_MISSED_HEARTBEATS;
         for (String sql : dialect.setup(request)) {
             commands.add(query(sql));
         }
@@ -59,7 +59,7 @@ final class CaptureSetup extends ChannelInboundHandlerAdapter {
         });
         if (commands.isEmpty()) {
             pipeline.addLast(
-                    new IdleStateHandler(silenceMillis, 0, 0, TimeUnit.MILLISECONDS), stream.decoder(), stream);
+                    new IdleStateHandler(readTimeoutMillis, 0, 0, TimeUnit.MILLISECONDS), stream.decoder(), stream);
             pipeline.remove(PayloadEncoder.class);
             pipeline.remove(this);
             pipeline.remove(PayloadDecoder.class);

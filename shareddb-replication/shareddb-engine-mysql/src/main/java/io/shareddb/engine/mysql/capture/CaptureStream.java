@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class CaptureStream extends ChannelInboundHandlerAdapter implements EventSink {
-    private final long connection;
-    private final Owner owner;
+    private final long connectionNumber;
+    private final Listener listener;
     private final Channel channel;
     private final TransactionFramer framer;
     private final Clock clock;
     private final StageTimings timings;
     private final StreamDecoder decoder = new StreamDecoder(this);
-    private final BinlogOffset offset = new BinlogOffset();
+    private final BinlogOffsetTracker offsetTracker = new BinlogOffsetTracker();
     private final TransactionAssembler assembler;
-    private final FragmentBuffer wholeEvent = new FragmentBuffer();
+    private final FragmentBuffer formatEvent = new FragmentBuffer();
 
     private EventRole role = EventRole.SKIP;
     private boolean acknowledge;
@@ -40,58 +40,58 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     private @Nullable Throwable failure;
 
     /** Receives the output of a stream. All methods are called on the event loop. */
-    interface Owner {
+    interface Listener {
         /**
          * Called with the engine's format description event. The engine is ready and waits for acknowledgements from
          * now on.
          */
         void onFormat(CaptureStream stream, ByteBuffer format);
 
-        /** Called with the start of the stream. Everything up to {@code place} was captured earlier. */
-        void onStart(CaptureStream stream, BinlogPlace place);
+        /** Called with the start of the stream. Everything up to {@code coordinates} was captured earlier. */
+        void onStart(CaptureStream stream, BinlogCoordinates coordinates);
 
         /** Called with the next fragment of a transaction. Returns false to pause reading. */
-        boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction complete);
+        boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction completed);
 
         /** Returns whether there is capacity again after {@link #onFragment} returned false. */
-        boolean hasRoom(CaptureStream stream);
+        boolean hasCapacity(CaptureStream stream);
 
         /** Called when all received data has been delivered. The listener should flush instead of waiting for more. */
-        void onPause();
+        void onReadComplete();
 
         /** Called when the connection is closed. */
         void onClosed(CaptureStream stream, Throwable cause);
     }
 
     CaptureStream(
-            long connection,
-            Owner owner,
+            long connectionNumber,
+            Listener listener,
             Channel channel,
             TransactionFramer framer,
             Clock clock,
             StageTimings timings) {
-        this.connection = connection;
-        this.owner = owner;
+        this.connectionNumber = connectionNumber;
+        this.listener = listener;
         this.channel = channel;
         this.framer = framer;
         this.clock = clock;
         this.timings = timings;
-        this.assembler = new TransactionAssembler(this::hand);
+        this.assembler = new TransactionAssembler(this::deliver);
     }
 
     /** Returns the number of this connection, which is unique within one capture. Any thread. */
-    long connection() {
-        return connection;
+    long connectionNumber() {
+        return connectionNumber;
     }
 
     StreamDecoder decoder() {
         return decoder;
     }
 
-    private void hand(Fragment fragment, @Nullable CapturedTransaction complete) {
-        if (!owner.onFragment(this, fragment, complete)) {
+    private void deliver(Fragment fragment, @Nullable CapturedTransaction completed) {
+        if (!listener.onFragment(this, fragment, completed)) {
             channel.config().setAutoRead(false);
-            if (owner.hasRoom(this)) { // Another thread called resume() before reading was paused.
+            if (listener.hasCapacity(this)) { // Another thread called resume() before reading was paused.
                 resume();
             }
         }
@@ -103,12 +103,13 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     }
 
     /** Writes an acknowledgement. Any thread. */
-    void acknowledge(BinlogPlace place, long committedNanos) {
-        channel.writeAndFlush(place.acknowledgement(channel.alloc())).addListener(written -> {
-            if (written.isSuccess()) {
-                timings.acknowledged(System.nanoTime() - committedNanos);
-            }
-        });
+    void acknowledge(BinlogCoordinates coordinates, long committedNanos) {
+        channel.writeAndFlush(coordinates.encodeAcknowledgement(channel.alloc()))
+                .addListener(written -> {
+                    if (written.isSuccess()) {
+                        timings.recordAcknowledgement(System.nanoTime() - committedNanos);
+                    }
+                });
     }
 
     void close() {
@@ -118,27 +119,27 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     // ---- Binlog events
 
     @Override
-    public void begin(EventHeader newHeader, ByteBuf visible, boolean acknowledgeWanted) {
-        acknowledge = acknowledgeWanted;
-        role = framer.next(newHeader, visible);
+    public void onEventStart(EventHeader newHeader, ByteBuf head, boolean ackRequested) {
+        acknowledge = ackRequested;
+        role = framer.next(newHeader, head);
         switch (role) {
-            case ROTATE -> rotate(visible);
+            case ROTATE -> rotate(head);
             case START -> {
-                offset.correct(newHeader);
-                owner.onStart(this, offset.place());
+                offsetTracker.correct(newHeader);
+                listener.onStart(this, offsetTracker.coordinates());
             }
             case BEGIN -> {
                 beginNanos = System.nanoTime();
                 assembler.beginTransaction(framer.gtid(), clock.millis());
-                assembler.beginEvent(newHeader, decoder.checksums());
+                assembler.beginEvent(newHeader, decoder.hasChecksums());
             }
-            case PART, END -> assembler.beginEvent(newHeader, decoder.checksums());
-            case FORMAT, SKIP -> wholeEvent.clear();
+            case PART, END -> assembler.beginEvent(newHeader, decoder.hasChecksums());
+            case FORMAT, SKIP -> formatEvent.clear();
         }
         if (newHeader.type() == EventType.HEARTBEAT || newHeader.type() == EventType.HEARTBEAT_V2) {
-            offset.correct(newHeader);
+            offsetTracker.correct(newHeader);
         } else if (!newHeader.isArtificial()) {
-            offset.advance(newHeader);
+            offsetTracker.advance(newHeader);
         }
     }
 
@@ -152,27 +153,32 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     private void rotate(ByteBuf event) {
         int body = event.readerIndex() + EventHeader.BYTES;
         String file = event.toString(body + 8, event.writerIndex() - body - 8, StandardCharsets.UTF_8);
-        offset.rotate(file, event.getLongLE(body));
+        offsetTracker.rotate(file, event.getLongLE(body));
     }
 
     @Override
-    public void bytes(ByteBuf piece) {
+    public void onEventBytes(ByteBuf chunk) {
         switch (role) {
-            case BEGIN, PART, END -> assembler.bytes(piece);
-            case FORMAT -> wholeEvent.append(piece.slice(), TransactionFramer.VISIBLE_BYTES);
+            case BEGIN, PART, END -> assembler.appendEventBytes(chunk);
+            case FORMAT -> formatEvent.append(chunk.slice(), TransactionFramer.MAX_HEAD_BYTES);
             case ROTATE, START, SKIP -> {}
         }
     }
 
     @Override
-    public void end() {
+    public void onEventEnd() {
         switch (role) {
-            case FORMAT -> owner.onFormat(this, wholeEvent.take());
+            case FORMAT -> listener.onFormat(this, formatEvent.take());
             case BEGIN, PART -> assembler.endEvent();
             case END -> {
                 assembler.endEvent();
                 assembler.endTransaction(new CapturedTransaction(
-                        connection, framer.gtid(), offset.place(), acknowledge, beginNanos, System.nanoTime()));
+                        connectionNumber,
+                        framer.gtid(),
+                        offsetTracker.coordinates(),
+                        acknowledge,
+                        beginNanos,
+                        System.nanoTime()));
             }
             case ROTATE, START, SKIP -> {}
         }
@@ -182,7 +188,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        owner.onPause();
+        listener.onReadComplete();
     }
 
     @Override
@@ -206,6 +212,6 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        owner.onClosed(this, failure == null ? new IOException("the engine closed the connection") : failure);
+        listener.onClosed(this, failure == null ? new IOException("the engine closed the connection") : failure);
     }
 }

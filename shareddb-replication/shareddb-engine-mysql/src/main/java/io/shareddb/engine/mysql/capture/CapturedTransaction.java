@@ -1,16 +1,21 @@
 package io.shareddb.engine.mysql.capture;
 
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 
 /**
  * A captured transaction that is not committed yet.
  *
- * @param connection the number of the connection that delivered the transaction
+ * @param connectionNumber the number of the connection that delivered the transaction
  * @param gtid the GTID of the transaction
  * @param end the end of the transaction in the engine's binlog
- * @param wanted whether the engine waits for an acknowledgement
+ * @param ackRequested whether the engine waits for an acknowledgement
  * @param beginNanos the arrival time of the first event, from {@link System#nanoTime}
  * @param completeNanos the arrival time of the last event
  */
 record CapturedTransaction(
-        long connection, Gtid gtid, BinlogPlace end, boolean wanted, long beginNanos, long completeNanos) {}
+        long connectionNumber,
+        TransactionId gtid,
+        BinlogCoordinates end,
+        boolean ackRequested,
+        long beginNanos,
+        long completeNanos) {}

@@ -8,18 +8,18 @@ interface EventSink {
     /**
      * Called at the start of an event.
      *
-     * @param visible the first bytes of the event, or all of a short event, with the header and without the checksum;
+     * @param head the first bytes of the event, or all of a short event, with the header and without the checksum;
      *     stays the caller's
-     * @param acknowledge whether the engine requests an acknowledgement for the event
+     * @param ackRequested whether the engine requests an acknowledgement for the event
      */
-    void begin(EventHeader header, ByteBuf visible, boolean acknowledge);
+    void onEventStart(EventHeader header, ByteBuf head, boolean ackRequested);
 
     /**
      * Called with each chunk of the event in order, including the header and the checksum. The buffer stays the
      * caller's.
      */
-    void bytes(ByteBuf piece);
+    void onEventBytes(ByteBuf chunk);
 
     /** Called when the event is complete and its checksum is valid. */
-    void end();
+    void onEventEnd();
 }

@@ -27,8 +27,8 @@ final class FragmentBuffer {
     void append(ByteBuf source, int maxBytes) {
         int length = Math.min(source.readableBytes(), maxBytes - size);
         if (size + length > content.length) {
-            int larger = Math.min(Math.max(2 * content.length, expectedBytes), maxBytes);
-            content = Arrays.copyOf(content, Math.max(size + length, larger));
+            int newCapacity = Math.min(Math.max(2 * content.length, expectedBytes), maxBytes);
+            content = Arrays.copyOf(content, Math.max(size + length, newCapacity));
         }
         source.readBytes(content, size, length);
         size += length;

@@ -12,45 +12,45 @@ final class ReconnectPolicy {
     private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
     /** The errors which mean that the engine is shutting down or has too many connections. */
-    private static final Set<Integer> PASSING_ERRORS = Set.of(1040, 1053, 1077, 1079, 1129, 1927);
+    private static final Set<Integer> TRANSIENT_ERRORS = Set.of(1040, 1053, 1077, 1079, 1129, 1927);
 
     /** The number of consecutive failures to read the same transaction after which the failure counts as permanent. */
-    static final int MAX_FAULTS = 3;
+    static final int MAX_READ_FAILURES = 3;
 
     private Duration delay = MIN_DELAY;
-    private int faults;
+    private int readFailures;
 
     /**
      * Records why a stream terminated. Returns true if a new stream would fail in the same way, in which case this node
      * must step down.
      */
-    boolean isFinal(Throwable cause) {
-        if (cause instanceof SqlException refused) {
-            return !PASSING_ERRORS.contains(refused.error().number());
+    boolean shouldGiveUp(Throwable cause) {
+        if (cause instanceof SqlException sqlException) {
+            return !TRANSIENT_ERRORS.contains(sqlException.error().number());
         }
         if (cause instanceof EngineException) {
             return true;
         }
         if (!(cause instanceof IOException)) { // The engine sent data that this program cannot read.
-            faults++;
+            readFailures++;
         }
-        return faults >= MAX_FAULTS;
+        return readFailures >= MAX_READ_FAILURES;
     }
 
     /** Returns the delay before the next attempt. */
     Duration nextDelay() {
-        Duration now = delay;
+        Duration current = delay;
         delay = delay.multipliedBy(2).compareTo(MAX_DELAY) < 0 ? delay.multipliedBy(2) : MAX_DELAY;
-        return now;
+        return current;
     }
 
     /** Resets the delay after the engine has resumed streaming. */
-    void connected() {
+    void onConnected() {
         delay = MIN_DELAY;
     }
 
     /** Resets the failure count after a complete transaction was read. */
-    void progressed() {
-        faults = 0;
+    void onProgress() {
+        readFailures = 0;
     }
 }

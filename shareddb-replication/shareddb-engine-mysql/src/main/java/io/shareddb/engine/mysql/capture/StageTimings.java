@@ -12,13 +12,13 @@ final class StageTimings implements CommitTimings {
     private final StageHistogram acknowledge = new StageHistogram();
 
     /** Records the latencies of one transaction. The times come from {@link System#nanoTime}. */
-    void committed(CapturedTransaction transaction, long appendedNanos, long committedNanos) {
+    void recordCommit(CapturedTransaction transaction, long appendedNanos, long committedNanos) {
         receive.record(transaction.completeNanos() - transaction.beginNanos());
         queue.record(appendedNanos - transaction.completeNanos());
         log.record(committedNanos - appendedNanos);
     }
 
-    void acknowledged(long nanos) {
+    void recordAcknowledgement(long nanos) {
         acknowledge.record(nanos);
     }
 

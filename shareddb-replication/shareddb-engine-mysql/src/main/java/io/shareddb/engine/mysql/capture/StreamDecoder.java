@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 final class StreamDecoder extends ByteToMessageDecoder {
     private static final int CHECKSUM_BYTES = 4;
     private static final int PREFIX_BYTES = 3;
-    private static final int SEMI_SYNC = 0xef;
+    private static final int SEMI_SYNC_MARKER = 0xef;
 
     private final EventSink sink;
     private final CRC32 checksum = new CRC32();
-    private boolean checksums = true;
+    private boolean hasChecksums = true;
     private boolean failed;
     private boolean payloadContinues;
     private int packetRemaining;
@@ -79,62 +79,62 @@ final class StreamDecoder extends ByteToMessageDecoder {
         if (in.readableBytes() < Packets.HEADER_BYTES + 1) {
             return;
         }
-        int body = Packets.bodyLength(in);
+        int bodyLength = Packets.bodyLength(in);
         int start = in.readerIndex() + Packets.HEADER_BYTES;
-        int first = body == 0 ? -1 : in.getUnsignedByte(start);
-        if (first != 0) {
-            if (in.readableBytes() >= Packets.HEADER_BYTES + body) {
-                refuse(in, body, first);
+        int firstByte = bodyLength == 0 ? -1 : in.getUnsignedByte(start);
+        if (firstByte != 0) {
+            if (in.readableBytes() >= Packets.HEADER_BYTES + bodyLength) {
+                throwUnexpectedPacket(in, bodyLength, firstByte);
             }
             return;
         }
-        if (body < PREFIX_BYTES + EventHeader.BYTES) {
-            throw new MalformedPacketException("binlog event packet of " + body + " bytes");
+        if (bodyLength < PREFIX_BYTES + EventHeader.BYTES) {
+            throw new MalformedPacketException("binlog event packet of " + bodyLength + " bytes");
         }
         if (in.readableBytes() < Packets.HEADER_BYTES + PREFIX_BYTES + EventHeader.BYTES) {
             return;
         }
-        if (in.getUnsignedByte(start + 1) != SEMI_SYNC) {
+        if (in.getUnsignedByte(start + 1) != SEMI_SYNC_MARKER) {
             throw new MalformedPacketException(
                     "the engine does not wait for acknowledgements: semi-synchronous replication is off");
         }
         ByteBuf rest = in.slice(start + PREFIX_BYTES, in.writerIndex() - start - PREFIX_BYTES);
         EventHeader header = EventHeader.peek(rest);
-        int trailer = checksums || header.type() == EventType.FORMAT_DESCRIPTION ? CHECKSUM_BYTES : 0;
-        if (header.length() < EventHeader.BYTES + trailer
-                || (body < Packets.MAX_BODY_BYTES && header.length() != body - PREFIX_BYTES)) {
+        int trailerBytes = hasChecksums || header.type() == EventType.FORMAT_DESCRIPTION ? CHECKSUM_BYTES : 0;
+        if (header.length() < EventHeader.BYTES + trailerBytes
+                || (bodyLength < Packets.MAX_BODY_BYTES && header.length() != bodyLength - PREFIX_BYTES)) {
             throw new MalformedPacketException(
-                    "binlog event of " + header.length() + " bytes in a packet of " + body + " bytes");
+                    "binlog event of " + header.length() + " bytes in a packet of " + bodyLength + " bytes");
         }
-        long visible = Math.min(header.length(), TransactionFramer.VISIBLE_BYTES);
-        if (rest.readableBytes() < visible) {
+        long head = Math.min(header.length(), TransactionFramer.MAX_HEAD_BYTES);
+        if (rest.readableBytes() < head) {
             return;
         }
-        boolean acknowledge = in.getByte(start + 2) != 0;
+        boolean ackRequested = in.getByte(start + 2) != 0;
         in.skipBytes(Packets.HEADER_BYTES + PREFIX_BYTES);
-        packetRemaining = body - PREFIX_BYTES;
-        payloadContinues = body == Packets.MAX_BODY_BYTES;
-        if (header.type() == EventType.FORMAT_DESCRIPTION && visible == header.length()) {
-            checksums = rest.getByte((int) visible - CHECKSUM_BYTES - 1) != 0;
+        packetRemaining = bodyLength - PREFIX_BYTES;
+        payloadContinues = bodyLength == Packets.MAX_BODY_BYTES;
+        if (header.type() == EventType.FORMAT_DESCRIPTION && head == header.length()) {
+            hasChecksums = rest.getByte((int) head - CHECKSUM_BYTES - 1) != 0;
         }
-        begin(header, rest.slice(0, (int) Math.min(visible, header.length() - trailer)), acknowledge);
+        beginEvent(header, rest.slice(0, (int) Math.min(head, header.length() - trailerBytes)), ackRequested);
         readBody(in);
     }
 
-    private static void refuse(ByteBuf in, int body, int first) {
-        ByteBuf payload = in.skipBytes(Packets.HEADER_BYTES).readSlice(body);
-        if (first == ErrPacket.HEADER) {
+    private static void throwUnexpectedPacket(ByteBuf in, int bodyLength, int firstByte) {
+        ByteBuf payload = in.skipBytes(Packets.HEADER_BYTES).readSlice(bodyLength);
+        if (firstByte == ErrPacket.HEADER) {
             throw new SqlException(ErrPacket.read(payload));
         }
-        throw new MalformedPacketException("the engine ended the binlog stream: packet starts with " + first);
+        throw new MalformedPacketException("the engine ended the binlog stream: packet starts with " + firstByte);
     }
 
-    private void begin(EventHeader header, ByteBuf visible, boolean acknowledge) {
+    private void beginEvent(EventHeader header, ByteBuf head, boolean ackRequested) {
         event = header;
         eventRemaining = header.length();
         checksum.reset();
         expectedChecksum = 0;
-        sink.begin(header, visible, acknowledge);
+        sink.onEventStart(header, head, ackRequested);
     }
 
     private void readBody(ByteBuf in) {
@@ -143,14 +143,14 @@ final class StreamDecoder extends ByteToMessageDecoder {
                 return;
             }
             int length = (int) Math.min(Math.min(in.readableBytes(), packetRemaining), eventRemaining);
-            ByteBuf piece = in.readSlice(length);
-            check(piece);
+            ByteBuf chunk = in.readSlice(length);
+            updateChecksum(chunk);
             packetRemaining -= length;
             eventRemaining -= length;
-            sink.bytes(piece);
+            sink.onEventBytes(chunk);
         }
         if (eventRemaining == 0 && finishPayload(in)) {
-            end();
+            endEvent();
         }
     }
 
@@ -176,31 +176,31 @@ final class StreamDecoder extends ByteToMessageDecoder {
     }
 
     /** Adds a chunk to the checksum. The last four bytes of the event contain the expected checksum. */
-    private void check(ByteBuf piece) {
-        int length = piece.readableBytes();
-        long behind = eventRemaining - length;
-        int summed = (int) Math.max(0, Math.min(length, eventRemaining - CHECKSUM_BYTES));
-        for (ByteBuffer buffer : piece.nioBuffers(piece.readerIndex(), summed)) {
+    private void updateChecksum(ByteBuf chunk) {
+        int length = chunk.readableBytes();
+        long remainingAfter = eventRemaining - length;
+        int checksummedBytes = (int) Math.max(0, Math.min(length, eventRemaining - CHECKSUM_BYTES));
+        for (ByteBuffer buffer : chunk.nioBuffers(chunk.readerIndex(), checksummedBytes)) {
             checksum.update(buffer);
         }
-        for (int i = summed; i < length; i++) {
-            int place = CHECKSUM_BYTES - (int) (behind + length - i);
-            expectedChecksum |= piece.getUnsignedByte(piece.readerIndex() + i) << (8 * place);
+        for (int i = checksummedBytes; i < length; i++) {
+            int byteIndex = CHECKSUM_BYTES - (int) (remainingAfter + length - i);
+            expectedChecksum |= chunk.getUnsignedByte(chunk.readerIndex() + i) << (8 * byteIndex);
         }
     }
 
-    private void end() {
-        EventHeader complete = event;
+    private void endEvent() {
+        EventHeader completed = event;
         event = null;
-        if (complete != null && checksums && (int) checksum.getValue() != expectedChecksum) {
-            throw new MalformedPacketException("binlog event of type " + complete.type() + " and " + complete.length()
+        if (completed != null && hasChecksums && (int) checksum.getValue() != expectedChecksum) {
+            throw new MalformedPacketException("binlog event of type " + completed.type() + " and " + completed.length()
                     + " bytes has a wrong checksum");
         }
-        sink.end();
+        sink.onEventEnd();
     }
 
     /** Returns whether events have checksums, according to the last format description. */
-    boolean checksums() {
-        return checksums;
+    boolean hasChecksums() {
+        return hasChecksums;
     }
 }

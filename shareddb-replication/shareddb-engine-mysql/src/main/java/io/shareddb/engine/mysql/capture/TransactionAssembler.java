@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.capture;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.EventHeader;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
@@ -17,14 +17,14 @@ final class TransactionAssembler {
     private static final int CHECKSUM_BYTES = 4;
     /** Receives the fragments. */
     interface Output {
-        void add(Fragment fragment, @Nullable CapturedTransaction complete);
+        void add(Fragment fragment, @Nullable CapturedTransaction completed);
     }
 
     private final Output output;
     private final FragmentBuffer buffer = new FragmentBuffer();
     private final CRC32 checksum = new CRC32();
-    private final ByteBuf small = Unpooled.buffer(EventHeader.BYTES, EventHeader.BYTES);
-    private boolean first = true;
+    private final ByteBuf scratch = Unpooled.buffer(EventHeader.BYTES, EventHeader.BYTES);
+    private boolean firstFragment = true;
     private boolean addChecksum;
     private int headerBytesToSkip;
     private String gtid = "";
@@ -34,10 +34,10 @@ final class TransactionAssembler {
         this.output = output;
     }
 
-    void beginTransaction(Gtid identity, long newTimestampMillis) {
+    void beginTransaction(TransactionId newGtid, long newTimestampMillis) {
         buffer.clear();
-        first = true;
-        gtid = identity.text();
+        firstFragment = true;
+        gtid = newGtid.text();
         timestampMillis = newTimestampMillis;
     }
 
@@ -53,60 +53,61 @@ final class TransactionAssembler {
                             header.length() + CHECKSUM_BYTES,
                             header.nextPosition(),
                             header.flags())
-                    .write(small.clear());
-            sum(small);
-            append(small);
+                    .write(scratch.clear());
+            updateChecksum(scratch);
+            append(scratch);
         }
     }
 
-    /** Appends a chunk of the current event. {@code piece} stays the caller's. */
-    void bytes(ByteBuf piece) {
-        ByteBuf rest = piece.slice();
+    /** Appends a chunk of the current event. {@code chunk} stays the caller's. */
+    void appendEventBytes(ByteBuf chunk) {
+        ByteBuf rest = chunk.slice();
         if (addChecksum) {
             int skipped = Math.min(headerBytesToSkip, rest.readableBytes());
             headerBytesToSkip -= skipped;
-            sum(rest.skipBytes(skipped));
+            updateChecksum(rest.skipBytes(skipped));
         }
         append(rest);
     }
 
-    private void sum(ByteBuf piece) {
-        for (ByteBuffer bytes : piece.nioBuffers()) {
+    private void updateChecksum(ByteBuf chunk) {
+        for (ByteBuffer bytes : chunk.nioBuffers()) {
             checksum.update(bytes);
         }
     }
 
     void endEvent() {
         if (addChecksum) {
-            append(small.clear().writeIntLE((int) checksum.getValue()));
+            append(scratch.clear().writeIntLE((int) checksum.getValue()));
         }
     }
 
-    void endTransaction(CapturedTransaction complete) {
-        cut(complete);
+    void endTransaction(CapturedTransaction completed) {
+        emitFragment(completed);
     }
 
     private void append(ByteBuf source) {
         while (source.isReadable()) {
             if (buffer.size() == Fragment.MAX_BYTES) {
-                cut(null);
+                emitFragment(null);
             }
             buffer.append(source, Fragment.MAX_BYTES);
         }
     }
 
-    private void cut(@Nullable CapturedTransaction complete) {
-        Fragment compressed = fragment(complete != null, buffer.view()).compressed();
+    private void emitFragment(@Nullable CapturedTransaction completed) {
+        Fragment compressed = fragment(completed != null, buffer.view()).compressed();
         if (compressed.isCompressed()) {
             buffer.reset(); // The compressed fragment is a copy, so the buffer can be reused.
-            output.add(compressed, complete);
+            output.add(compressed, completed);
         } else {
-            output.add(fragment(complete != null, buffer.take()), complete);
+            output.add(fragment(completed != null, buffer.take()), completed);
         }
-        first = false;
+        firstFragment = false;
     }
 
     private Fragment fragment(boolean last, ByteBuffer events) {
-        return new Fragment(first, last, first ? gtid : "", first ? timestampMillis : 0, events);
+        return new Fragment(
+                firstFragment, last, firstFragment ? gtid : "", firstFragment ? timestampMillis : 0, events);
     }
 }

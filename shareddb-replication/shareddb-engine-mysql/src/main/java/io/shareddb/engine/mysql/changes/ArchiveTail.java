@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tails the transaction history for one reader. Confined to one thread, which must never be interrupted. */
 public final class ArchiveTail implements AutoCloseable {
-    private static final Duration WAIT = Duration.ofMillis(200);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     private final TransactionCursor cursor;
 
@@ -26,8 +26,8 @@ public final class ArchiveTail implements AutoCloseable {
      *
      * @return false on timeout
      */
-    public static boolean await(TransactionArchive archive, long seq, Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
+    public static boolean await(TransactionArchive archive, long seq, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (archive.committed().seq() < seq) {
             if (System.nanoTime() - deadline >= 0) {
                 return false;
@@ -49,9 +49,9 @@ public final class ArchiveTail implements AutoCloseable {
             return next;
         }
         output.flush();
-        long begin = System.nanoTime();
-        next = cursor.next(WAIT);
-        if (next == null && System.nanoTime() - begin < WAIT.toNanos() / 2) {
+        long startNanos = System.nanoTime();
+        next = cursor.next(POLL_TIMEOUT);
+        if (next == null && System.nanoTime() - startNanos < POLL_TIMEOUT.toNanos() / 2) {
             throw new IOException("the Raft log was closed");
         }
         return next;

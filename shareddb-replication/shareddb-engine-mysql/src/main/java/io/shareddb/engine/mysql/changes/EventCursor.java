@@ -27,21 +27,21 @@ public final class EventCursor {
     private static final int MAX_DECODED_BYTES = 4 << 20;
 
     /** The offset of the flags in table map and rows events, which follow the table id. */
-    private static final int FLAGS = EventHeader.BYTES + 6;
+    private static final int FLAGS_OFFSET = EventHeader.BYTES + 6;
 
-    private static final int STATEMENT_END = 1;
-    private static final int LENGTH = 9;
+    private static final int STATEMENT_END_FLAG = 1;
+    private static final int LENGTH_OFFSET = 9;
 
     private final TransactionRecord transaction;
     private final long transactionBytes;
-    private final Iterator<ByteBuffer> pieces;
+    private final Iterator<ByteBuffer> chunks;
     private final @Nullable ByteBuf reusedHead;
-    private ByteBuffer piece = ByteBuffer.allocate(0);
-    private int pieceStart;
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private int chunkStart;
     private ByteBuf head = Unpooled.EMPTY_BUFFER;
     private long start;
     private long end;
-    private long read;
+    private long bytesRead;
 
     /** Creates a cursor before the first event. */
     public EventCursor(TransactionRecord transaction) {
@@ -57,7 +57,7 @@ public final class EventCursor {
     public EventCursor(TransactionRecord transaction, @Nullable ByteBuf reusedHead) {
         this.transaction = transaction;
         this.transactionBytes = transaction.eventBytes();
-        this.pieces = transaction.events();
+        this.chunks = transaction.events();
         this.reusedHead = reusedHead;
     }
 
@@ -120,56 +120,56 @@ public final class EventCursor {
     }
 
     /** Reads the entire event into memory. Callers should check {@link #length} first. */
-    public ByteBuf whole() {
+    public ByteBuf readFully() {
         return fill(Math.toIntExact(length()));
     }
 
     /**
-     * Returns the entire event, which the caller must not modify. Unlike {@link #whole}, this method copies the event
+     * Returns the entire event, which the caller must not modify. Unlike {@link #readFully}, this method copies the event
      * only if it spans several chunks.
      */
     public ByteBuf view() {
-        long offset = piece.position() - (read - start);
-        if (offset >= pieceStart && offset + length() <= piece.limit()) {
-            return Unpooled.wrappedBuffer(piece.slice((int) offset, (int) length()));
+        long offset = chunk.position() - (bytesRead - start);
+        if (offset >= chunkStart && offset + length() <= chunk.limit()) {
+            return Unpooled.wrappedBuffer(chunk.slice((int) offset, (int) length()));
         }
-        return whole().slice();
+        return readFully().slice();
     }
 
     /** Returns the table id of a table map or rows event. */
     public long tableId() {
-        return fill(FLAGS + 2).getLongLE(EventHeader.BYTES) & 0xffff_ffff_ffffL;
+        return fill(FLAGS_OFFSET + 2).getLongLE(EventHeader.BYTES) & 0xffff_ffff_ffffL;
     }
 
     /** Returns the database name of a table map event. */
     public String database() {
-        int bytes = fill(FLAGS + 3).getUnsignedByte(FLAGS + 2);
-        return fill(FLAGS + 3 + bytes).toString(FLAGS + 3, bytes, StandardCharsets.UTF_8);
+        int bytes = fill(FLAGS_OFFSET + 3).getUnsignedByte(FLAGS_OFFSET + 2);
+        return fill(FLAGS_OFFSET + 3 + bytes).toString(FLAGS_OFFSET + 3, bytes, StandardCharsets.UTF_8);
     }
 
     /** Returns whether this rows event is the last of its statement. */
     public boolean endsStatement() {
-        return (fill(FLAGS + 2).getByte(FLAGS) & STATEMENT_END) != 0;
+        return (fill(FLAGS_OFFSET + 2).getByte(FLAGS_OFFSET) & STATEMENT_END_FLAG) != 0;
     }
 
     /** Marks this rows event as the last of its statement, by setting the flag in {@link #head}. */
-    public void endStatement() {
-        fill(FLAGS + 2).setByte(FLAGS, head.getByte(FLAGS) | STATEMENT_END);
+    public void markStatementEnd() {
+        fill(FLAGS_OFFSET + 2).setByte(FLAGS_OFFSET, head.getByte(FLAGS_OFFSET) | STATEMENT_END_FLAG);
     }
 
     /**
      * Returns whether this event completes the first phase of a two-phase commit. MySQL logs {@code XA COMMIT … ONE
      * PHASE} as the same event type, with a flag.
      */
-    boolean onlyPrepares() {
-        return type() == EventType.XA_PREPARE && !whole().getBoolean(EventHeader.BYTES);
+    boolean isPrepareOnly() {
+        return type() == EventType.XA_PREPARE && !readFully().getBoolean(EventHeader.BYTES);
     }
 
     /** Returns the statement of a query event, truncated to the first megabyte of the event. */
     public LoggedSql statement() {
         int bytes = (int) Math.min(length(), MAX_STATEMENT_BYTES);
-        QueryEvent query = QueryEvent.read(fill(bytes).setIntLE(LENGTH, bytes), Checksum.CRC32);
-        head.setIntLE(LENGTH, (int) length());
+        QueryEvent query = QueryEvent.read(fill(bytes).setIntLE(LENGTH_OFFSET, bytes), Checksum.CRC32);
+        head.setIntLE(LENGTH_OFFSET, (int) length());
         return new LoggedSql(query.database(), query.text().toString(StandardCharsets.UTF_8));
     }
 
@@ -178,7 +178,7 @@ public final class EventCursor {
             head.capacity(bytes);
         }
         while (head.readableBytes() < bytes) {
-            head.writeBytes(take(bytes - head.readableBytes()));
+            head.writeBytes(readChunk(bytes - head.readableBytes()));
         }
         return head;
     }
@@ -187,25 +187,25 @@ public final class EventCursor {
      * Consumes and returns between 1 and {@code maxBytes} of the bytes that follow {@link #head}. Afterwards, the other
      * methods cannot read further into this event.
      */
-    public ByteBuffer take(long maxBytes) {
-        while (!piece.hasRemaining()) {
-            if (!pieces.hasNext()) {
+    public ByteBuffer readChunk(long maxBytes) {
+        while (!chunk.hasRemaining()) {
+            if (!chunks.hasNext()) {
                 throw new LogCorruptException("transaction " + transaction.seq() + " ends within an event");
             }
-            piece = pieces.next();
-            pieceStart = piece.position();
+            chunk = chunks.next();
+            chunkStart = chunk.position();
         }
-        int bytes = (int) Math.min(maxBytes, piece.remaining());
-        ByteBuffer taken = piece.slice(piece.position(), bytes);
-        piece.position(piece.position() + bytes);
-        read += bytes;
+        int bytes = (int) Math.min(maxBytes, chunk.remaining());
+        ByteBuffer taken = chunk.slice(chunk.position(), bytes);
+        chunk.position(chunk.position() + bytes);
+        bytesRead += bytes;
         return taken;
     }
 
     /** Skips the unread bytes of the current event. */
     public void skipRest() {
-        while (read < end) {
-            take(end - read);
+        while (bytesRead < end) {
+            readChunk(end - bytesRead);
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.Set;
  * visible rows event, which must be marked as the end of the statement.
  */
 public final class EventFilter {
-    private static final Set<Integer> HARMLESS = Set.of(
+    private static final Set<Integer> CONTROL_EVENTS = Set.of(
             EventType.GTID,
             EventType.GTID_TAGGED,
             EventType.MARIADB_GTID,
@@ -27,24 +27,24 @@ public final class EventFilter {
     private static final Set<Integer> ANNOTATIONS = Set.of(EventType.ANNOTATE_ROWS, EventType.ROWS_QUERY);
     private static final long NONE = -1;
 
-    private final EventCursor ahead;
-    private final boolean accounts;
+    private final EventCursor lookahead;
+    private final boolean includeAccounts;
     private final Set<Long> visibleTables = new HashSet<>();
-    private long lastVisibleRows = NONE;
+    private long lastVisibleRowsOffset = NONE;
 
     /**
      * Creates a filter for one transaction.
      *
-     * @param accounts whether the reader may see account management statements
+     * @param includeAccounts whether the reader may see account management statements
      */
-    public EventFilter(TransactionRecord transaction, boolean accounts) {
-        this.ahead = new EventCursor(transaction);
-        this.accounts = accounts;
+    public EventFilter(TransactionRecord transaction, boolean includeAccounts) {
+        this.lookahead = new EventCursor(transaction);
+        this.includeAccounts = includeAccounts;
     }
 
     /** Returns whether events of {@code type} are known to contain no data change. */
-    static boolean isKnown(int type) {
-        return HARMLESS.contains(type) || ANNOTATIONS.contains(type);
+    static boolean isMetadata(int type) {
+        return CONTROL_EVENTS.contains(type) || ANNOTATIONS.contains(type);
     }
 
     /**
@@ -52,37 +52,37 @@ public final class EventFilter {
      *
      * @throws MalformedPacketException if the event type is unknown
      */
-    public boolean admit(EventCursor event) {
+    public boolean accept(EventCursor event) {
         if (event.type() == EventType.QUERY) {
             LoggedSql.Subject subject = event.statement().subject();
-            return subject != LoggedSql.Subject.SYSTEM && (accounts || subject != LoggedSql.Subject.ACCOUNTS);
+            return subject != LoggedSql.Subject.SYSTEM && (includeAccounts || subject != LoggedSql.Subject.ACCOUNTS);
         }
         if (event.type() == EventType.TABLE_MAP || event.hasRows()) {
-            if (ahead.end() <= event.start()) {
+            if (lookahead.end() <= event.start()) {
                 readStatement();
             }
-            if (event.start() == lastVisibleRows) {
-                event.endStatement();
+            if (event.start() == lastVisibleRowsOffset) {
+                event.markStatementEnd();
             }
-            return event.start() <= lastVisibleRows && visibleTables.contains(event.tableId());
+            return event.start() <= lastVisibleRowsOffset && visibleTables.contains(event.tableId());
         }
-        if (!isKnown(event.type())) {
+        if (!isMetadata(event.type())) {
             throw new MalformedPacketException("an event of unknown type " + event.type());
         }
-        return HARMLESS.contains(event.type());
+        return CONTROL_EVENTS.contains(event.type());
     }
 
     private void readStatement() {
         visibleTables.clear();
-        lastVisibleRows = NONE;
-        while (ahead.next()) {
-            if (ahead.type() == EventType.TABLE_MAP && !LoggedSql.isSystem(ahead.database())) {
-                visibleTables.add(ahead.tableId());
-            } else if (ahead.hasRows()) {
-                if (visibleTables.contains(ahead.tableId())) {
-                    lastVisibleRows = ahead.start();
+        lastVisibleRowsOffset = NONE;
+        while (lookahead.next()) {
+            if (lookahead.type() == EventType.TABLE_MAP && !LoggedSql.isSystemDatabase(lookahead.database())) {
+                visibleTables.add(lookahead.tableId());
+            } else if (lookahead.hasRows()) {
+                if (visibleTables.contains(lookahead.tableId())) {
+                    lastVisibleRowsOffset = lookahead.start();
                 }
-                if (ahead.endsStatement()) {
+                if (lookahead.endsStatement()) {
                     return;
                 }
             }

@@ -51,10 +51,10 @@ final class RolledBackEvents {
         if (rollbacks > MAX_ROLLBACKS) {
             return Optional.empty();
         }
-        return rollbacks == 0 ? Optional.of(new RolledBackEvents(Map.of())) : toSavepoints(transaction, targets);
+        return rollbacks == 0 ? Optional.of(new RolledBackEvents(Map.of())) : resolveSavepoints(transaction, targets);
     }
 
-    private static Optional<RolledBackEvents> toSavepoints(TransactionRecord transaction, Set<String> targets) {
+    private static Optional<RolledBackEvents> resolveSavepoints(TransactionRecord transaction, Set<String> targets) {
         Map<String, Long> savepoints = new HashMap<>();
         NavigableMap<Long, Long> ranges = new TreeMap<>();
         for (EventCursor event = new EventCursor(transaction); event.next(); ) {

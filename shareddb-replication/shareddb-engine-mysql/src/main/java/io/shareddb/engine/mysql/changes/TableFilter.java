@@ -28,11 +28,11 @@ public final class TableFilter {
                 text.isEmpty()
                         ? List.of()
                         : Arrays.stream(text.split(",", -1))
-                                .map(TableFilter::name)
+                                .map(TableFilter::parseName)
                                 .toList());
     }
 
-    private static Name name(String text) {
+    private static Name parseName(String text) {
         String[] parts = text.strip().split("\\.", 2);
         if (parts.length < 2
                 || parts[0].isEmpty()
@@ -41,15 +41,15 @@ public final class TableFilter {
                 || (parts[1].contains(ANY) && !parts[1].equals(ANY))) {
             throw new IllegalArgumentException("tables: " + text + " (expected: database.table or database.*)");
         }
-        if (LoggedSql.isSystem(parts[0])) {
+        if (LoggedSql.isSystemDatabase(parts[0])) {
             throw new IllegalArgumentException("tables: " + text + " (expected: no system database)");
         }
         return new Name(parts[0], parts[1]);
     }
 
     boolean matches(TableMapEvent table) {
-        return !LoggedSql.isSystem(table.database())
-                && any(name -> name.database().equals(table.database())
+        return !LoggedSql.isSystemDatabase(table.database())
+                && anyMatch(name -> name.database().equals(table.database())
                         && (name.table().equals(ANY) || name.table().equals(table.table())));
     }
 
@@ -58,13 +58,13 @@ public final class TableFilter {
      * statement.
      */
     boolean matches(LoggedSql statement) {
-        return any(name -> (name.database().equals(statement.database()) || statement.mentions(name.database()))
+        return anyMatch(name -> (name.database().equals(statement.database()) || statement.mentions(name.database()))
                 && (name.table().equals(ANY)
                         || statement.subject() == LoggedSql.Subject.DATABASE
                         || statement.mentions(name.table())));
     }
 
-    private boolean any(Predicate<Name> matches) {
-        return names.isEmpty() || names.stream().anyMatch(matches);
+    private boolean anyMatch(Predicate<Name> predicate) {
+        return names.isEmpty() || names.stream().anyMatch(predicate);
     }
 }

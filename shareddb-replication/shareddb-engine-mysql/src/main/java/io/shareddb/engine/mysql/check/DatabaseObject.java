@@ -16,6 +16,6 @@ public record DatabaseObject(String kind, String database, String name) {
     }
 
     String quoted() {
-        return Quoting.name(database) + "." + Quoting.name(name);
+        return Quoting.identifier(database) + "." + Quoting.identifier(name);
     }
 }

@@ -18,12 +18,12 @@ import java.util.regex.Pattern;
  */
 public final class LaterChanges {
     private static final long OVERVIEW_BYTES = 1 << 20;
-    private static final int POSSIBLY_SHORTENED = 5000;
+    private static final int TRUNCATION_THRESHOLD_CHARS = 5000;
 
     /** Statements that can change a table without naming it. */
-    private static final Pattern INDIRECT = Pattern.compile("\\b(database|schema|trigger|rename)\\b");
+    private static final Pattern INDIRECT_DDL = Pattern.compile("\\b(database|schema|trigger|rename)\\b");
 
-    private static final Pattern HARMLESS = Pattern.compile("(savepoint|rollback|xa)\\b");
+    private static final Pattern TRANSACTION_CONTROL = Pattern.compile("(savepoint|rollback|xa)\\b");
 
     private LaterChanges() {}
 
@@ -32,13 +32,13 @@ public final class LaterChanges {
      *
      * @param nonTransactional the objects for which row changes count as well
      */
-    public static List<DatabaseObject> among(
+    public static List<DatabaseObject> findAffected(
             List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, TransactionArchive archive, long seq)
             throws InterruptedException {
         Set<DatabaseObject> changed = new HashSet<>();
-        long end = archive.committed().seq();
+        long endSeq = archive.committed().seq();
         try (TransactionCursor cursor = archive.read(seq + 1)) {
-            for (long read = seq; read < end && changed.size() < objects.size(); read++) {
+            for (long lastReadSeq = seq; lastReadSeq < endSeq && changed.size() < objects.size(); lastReadSeq++) {
                 TransactionRecord next = cursor.next(Duration.ofSeconds(5));
                 if (next == null) {
                     return objects;
@@ -49,7 +49,7 @@ public final class LaterChanges {
                         .forEach(changed::add);
                 for (TransactionOverview.LoggedStatement statement : overview.statements()) {
                     String text = statement.text().toLowerCase(Locale.ROOT);
-                    objects.stream().filter(object -> mayDefine(text, object)).forEach(changed::add);
+                    objects.stream().filter(object -> mayAlter(text, object)).forEach(changed::add);
                 }
             }
         }
@@ -61,14 +61,14 @@ public final class LaterChanges {
                 || overview.tables().stream().anyMatch(counts -> counts.name().equals(table.qualifiedName()));
     }
 
-    private static boolean mayDefine(String statement, DatabaseObject object) {
-        if (HARMLESS.matcher(statement).lookingAt()) {
+    private static boolean mayAlter(String statement, DatabaseObject object) {
+        if (TRANSACTION_CONTROL.matcher(statement).lookingAt()) {
             return false;
         }
         return !object.kind().equals("table")
                 || !object.name().matches("\\w+") // The statement may spell the name differently.
-                || statement.length() > POSSIBLY_SHORTENED
+                || statement.length() > TRUNCATION_THRESHOLD_CHARS
                 || statement.contains(object.name().toLowerCase(Locale.ROOT))
-                || INDIRECT.matcher(statement).find();
+                || INDIRECT_DDL.matcher(statement).find();
     }
 }

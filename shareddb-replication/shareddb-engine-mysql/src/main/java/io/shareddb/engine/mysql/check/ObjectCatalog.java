@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 /** Lists the objects of an engine and reads their current definitions. Not thread-safe. */
 final class ObjectCatalog {
     private static final int MAX_OBJECTS = 50_000;
-    private static final String TABLE = " WHERE table_schema=%1$s AND table_name=%2$s";
-    private static final String ACCOUNTS = "SELECT 'account', '', CONCAT(user, '@', host) FROM mysql.user"
+    private static final String WHERE_TABLE = " WHERE table_schema=%1$s AND table_name=%2$s";
+    private static final String ACCOUNTS_QUERY = "SELECT 'account', '', CONCAT(user, '@', host) FROM mysql.user"
             + " WHERE host<>'' AND user NOT IN ('mariadb.sys','mysql.sys','mysql.session','mysql.infoschema','"
-            + EngineAccess.OPERATOR + "') AND NOT " + Content.HEALTH_CHECK;
-    private static final List<String> LISTS = List.of(
+            + EngineAccess.OPERATOR + "') AND NOT " + Content.HEALTH_CHECK_ACCOUNTS;
+    private static final List<String> LIST_QUERIES = List.of(
             "SELECT 'database', '', schema_name FROM information_schema.schemata WHERE schema_name",
             "SELECT IF(table_type='VIEW', 'view', 'table'), table_schema, table_name"
                     + " FROM information_schema.tables WHERE table_type<>'TEMPORARY' AND table_schema",
@@ -31,18 +31,18 @@ final class ObjectCatalog {
      * The queries that read a definition, by kind of object. {@code SHOW CREATE} is unsuitable, because its text
      * contains counters and changes when a table is copied.
      */
-    private static final Map<String, List<String>> DEFINITIONS = Map.of(
+    private static final Map<String, List<String>> DEFINITION_QUERIES = Map.of(
             "database",
             List.of("SELECT default_collation_name FROM information_schema.schemata WHERE schema_name=%2$s"),
             "table",
             List.of(
-                    "SELECT table_type, engine FROM information_schema.tables" + TABLE,
+                    "SELECT table_type, engine FROM information_schema.tables" + WHERE_TABLE,
                     "SELECT ordinal_position, column_name, column_type, is_nullable, column_default, collation_name,"
-                            + " INSTR(extra, 'auto_increment')>0 FROM information_schema.columns" + TABLE,
+                            + " INSTR(extra, 'auto_increment')>0 FROM information_schema.columns" + WHERE_TABLE,
                     "SELECT index_name, seq_in_index, column_name, non_unique, sub_part"
-                            + " FROM information_schema.statistics" + TABLE,
+                            + " FROM information_schema.statistics" + WHERE_TABLE,
                     "SELECT column_name, referenced_table_name, referenced_column_name"
-                            + " FROM information_schema.key_column_usage" + TABLE,
+                            + " FROM information_schema.key_column_usage" + WHERE_TABLE,
                     // Each engine runs cascades itself. RESTRICT and NO ACTION are equivalent, and a snapshot may swap
                     // them.
                     "SELECT referenced_table_name, REPLACE(CONCAT(update_rule, delete_rule), 'NO ACTION', 'RESTRICT')"
@@ -52,7 +52,7 @@ final class ObjectCatalog {
                             + " FROM information_schema.triggers"
                             + " WHERE event_object_schema=%1$s AND event_object_table=%2$s"),
             "view",
-            List.of("SELECT view_definition, definer, security_type FROM information_schema.views" + TABLE),
+            List.of("SELECT view_definition, definer, security_type FROM information_schema.views" + WHERE_TABLE),
             "routine",
             List.of("SELECT routine_type, routine_definition, definer, security_type"
                     + " FROM information_schema.routines WHERE routine_schema=%1$s AND routine_name=%2$s"),
@@ -70,7 +70,7 @@ final class ObjectCatalog {
      * @param columns the column names, key columns first
      * @param keyColumns the number of key columns
      */
-    record Scan(String sql, List<String> columns, int keyColumns) {}
+    record ScanQuery(String sql, List<String> columns, int keyColumns) {}
 
     ObjectCatalog(BulkConnection connection) {
         this.connection = connection;
@@ -78,17 +78,17 @@ final class ObjectCatalog {
 
     List<DatabaseObject> list(boolean withAccounts) throws IOException {
         List<DatabaseObject> objects = new ArrayList<>();
-        for (String sql : LISTS) {
-            collect(sql + " NOT IN " + Content.SYSTEM, objects);
+        for (String sql : LIST_QUERIES) {
+            collect(sql + " NOT IN " + Content.SYSTEM_DATABASES, objects);
         }
         if (withAccounts) {
-            collect(ACCOUNTS, objects);
+            collect(ACCOUNTS_QUERY, objects);
         }
         return objects;
     }
 
     private void collect(String sql, List<DatabaseObject> objects) throws IOException {
-        for (List<String> row : rows(sql + " LIMIT " + (MAX_OBJECTS + 1))) {
+        for (List<String> row : query(sql + " LIMIT " + (MAX_OBJECTS + 1))) {
             objects.add(new DatabaseObject(row.get(0), row.get(1), row.get(2)));
         }
         if (objects.size() > MAX_OBJECTS) {
@@ -97,16 +97,16 @@ final class ObjectCatalog {
     }
 
     /** Returns a hash of the object's definition, or an empty string if the object does not exist. */
-    String definition(DatabaseObject object) throws IOException {
+    String definitionHash(DatabaseObject object) throws IOException {
         List<List<String>> rows = new ArrayList<>();
-        for (String template : DEFINITIONS.getOrDefault(object.kind(), List.of())) {
-            rows.addAll(rows(template, object));
+        for (String template : DEFINITION_QUERIES.getOrDefault(object.kind(), List.of())) {
+            rows.addAll(query(template, object));
         }
         if (rows.isEmpty()) {
             return "";
         }
         if (object.kind().equals("account")) {
-            rows.addAll(rows("SHOW GRANTS FOR " + Quoting.account(object.name())));
+            rows.addAll(query("SHOW GRANTS FOR " + Quoting.account(object.name())));
         }
         String text = rows.stream().map(Object::toString).sorted().collect(Collectors.joining("\n"));
         return Digests.sha256Hex(text).substring(0, 2 * Long.BYTES);
@@ -117,43 +117,44 @@ final class ObjectCatalog {
      * table.
      */
     String storageEngine(DatabaseObject object) throws IOException {
-        List<List<String>> found = object.kind().equals("table")
-                ? rows(
-                        "SELECT LOWER(engine) FROM information_schema.tables" + TABLE + " AND table_type<>'SEQUENCE'",
+        List<List<String>> rows = object.kind().equals("table")
+                ? query(
+                        "SELECT LOWER(engine) FROM information_schema.tables" + WHERE_TABLE
+                                + " AND table_type<>'SEQUENCE'",
                         object)
                 : List.of();
-        return found.isEmpty() ? "" : found.get(0).get(0);
+        return rows.isEmpty() ? "" : rows.get(0).get(0);
     }
 
     /**
      * Builds the query for a table. Virtual columns are omitted unless they belong to the key, because their values may
      * depend on the time of the read.
      */
-    Scan scan(DatabaseObject table) throws IOException {
+    ScanQuery scanQuery(DatabaseObject table) throws IOException {
         Columns.Builder columns = new Columns.Builder();
         List<String> names = new ArrayList<>();
         int keyColumns = 0;
-        for (List<String> row : rows(
-                "SELECT column_name, data_type, column_key FROM information_schema.columns" + TABLE
+        for (List<String> row : query(
+                "SELECT column_name, data_type, column_key FROM information_schema.columns" + WHERE_TABLE
                         + " AND (IFNULL(generation_expression, '')='' OR column_key='PRI'"
                         + " OR (extra LIKE '%%STORED%%' AND generation_expression NOT IN ('ROW START', 'ROW END')))"
                         + " ORDER BY column_key<>'PRI', ordinal_position",
                 table)) {
             names.add(row.get(0));
-            columns.add(Quoting.name(row.get(0)), row.get(1));
+            columns.add(Quoting.identifier(row.get(0)), row.get(1));
             keyColumns += row.get(2).equals("PRI") ? 1 : 0;
         }
-        return new Scan(
-                "SELECT " + String.join(", ", columns.build().expressions()) + " FROM " + table.quoted(),
+        return new ScanQuery(
+                "SELECT " + String.join(", ", columns.build().selectExpressions()) + " FROM " + table.quoted(),
                 names,
                 keyColumns == 0 ? names.size() : keyColumns);
     }
 
-    private List<List<String>> rows(String template, DatabaseObject object) throws IOException {
-        return rows(template.formatted(Quoting.string(object.database()), Quoting.string(object.name())));
+    private List<List<String>> query(String template, DatabaseObject object) throws IOException {
+        return query(template.formatted(Quoting.string(object.database()), Quoting.string(object.name())));
     }
 
-    private List<List<String>> rows(String sql) throws IOException {
+    private List<List<String>> query(String sql) throws IOException {
         return connection.rows(sql).stream()
                 .map(row -> row.stream().map(String::valueOf).toList())
                 .toList();

@@ -31,35 +31,35 @@ public final class ReadView implements AutoCloseable {
     /** The maximum time for which a follower's engine stays paused if the leader does not respond. */
     public static final Duration LEASE = Duration.ofSeconds(3);
 
-    private static final Duration CATCH_UP = Duration.ofSeconds(60);
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration YIELD_AFTER = Duration.ofSeconds(1);
     private static final int QUERY_INTERRUPTED = 1317;
 
     /** The storage engines whose rows are compared. All others store their rows elsewhere or lose them at a restart. */
-    private static final Set<String> STORED = Set.of("innodb", "myisam", "aria", "csv", "archive");
+    private static final Set<String> PERSISTENT_ENGINES = Set.of("innodb", "myisam", "aria", "csv", "archive");
 
     private final SqlEngine engine;
     private final EngineAccess access;
-    private final BulkConnection reader; // Reads only InnoDB tables, which savepoints require.
-    private final BulkConnection side;
+    private final BulkConnection innodbConnection; // Reads only InnoDB tables, which savepoints require.
+    private final BulkConnection auxiliaryConnection;
     private final ObjectCatalog catalog;
-    private @Nullable Reading reading; // Guarded by this, so that a KILL never hits the next statement.
+    private @Nullable ActiveScan activeScan; // Guarded by this, so that a KILL never hits the next statement.
 
-    private record Reading(String connectionId, long sinceNanos) {}
+    private record ActiveScan(String connectionId, long sinceNanos) {}
 
     /** Connects to the engine without starting the read. */
-    public ReadView(MySqlFlavor family, EngineAccess access) throws IOException {
+    public ReadView(MySqlFlavor flavor, EngineAccess access) throws IOException {
         this.access = access;
-        engine = (SqlEngine) family.administer(access);
-        reader = engine.connectReader();
+        engine = (SqlEngine) flavor.administer(access);
+        innodbConnection = engine.connectReader();
         try {
-            side = engine.connectReader();
+            auxiliaryConnection = engine.connectReader();
         } catch (IOException | RuntimeException e) {
-            reader.close();
+            innodbConnection.close();
             throw e;
         }
-        catalog = new ObjectCatalog(side);
+        catalog = new ObjectCatalog(auxiliaryConnection);
     }
 
     /**
@@ -67,27 +67,27 @@ public final class ReadView implements AutoCloseable {
      * {@code 11.4}.
      */
     public String prepare() throws IOException {
-        for (BulkConnection connection : List.of(reader, side)) {
+        for (BulkConnection connection : List.of(innodbConnection, auxiliaryConnection)) {
             connection.execute("SET SESSION autocommit=1, lock_wait_timeout=5, wait_timeout=86400, sql_big_selects=1,"
                     + " sql_select_limit=18446744073709551615");
         }
-        return value(side, "SELECT SUBSTRING_INDEX(VERSION(), '.', 2)");
+        return queryValue(auxiliaryConnection, "SELECT SUBSTRING_INDEX(VERSION(), '.', 2)");
     }
 
     /** Starts the read on the leader, at {@code minSeq} or later. Returns the sequence number that the read sees. */
     public long beginOnLeader(TransactionArchive archive, long minSeq) throws IOException, InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         do {
             Optional<Long> seq = engine.beginRead(
-                            reader, () -> archive.committed().position())
+                            innodbConnection, () -> archive.committed().position())
                     .map(archive::resolve)
-                    .filter(place -> !place.diverged() && place.nextSeq() > minSeq)
+                    .filter(resolved -> !resolved.diverged() && resolved.nextSeq() > minSeq)
                     .map(place -> place.nextSeq() - 1);
             if (seq.isPresent()) {
                 return seq.get();
             }
             TimeUnit.MILLISECONDS.sleep(1);
-        } while (System.nanoTime() - began < LEASE.toNanos());
+        } while (System.nanoTime() - startNanos < LEASE.toNanos());
         throw new EngineException("cannot start a read at a known sequence number within " + LEASE.toSeconds() + " s");
     }
 
@@ -97,17 +97,17 @@ public final class ReadView implements AutoCloseable {
      */
     public void beginOnFollower(TransactionArchive archive, RelayGate gate, long seq)
             throws IOException, InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             do {
                 advance(gate, seq);
-                if (System.nanoTime() - began > CATCH_UP.toNanos()) {
+                if (System.nanoTime() - startNanos > CATCH_UP_TIMEOUT.toNanos()) {
                     throw new EngineException(
-                            "the engine did not reach seq " + seq + " in " + CATCH_UP.toSeconds() + " s");
+                            "the engine did not reach seq " + seq + " in " + CATCH_UP_TIMEOUT.toSeconds() + " s");
                 }
                 TimeUnit.MILLISECONDS.sleep(1);
-            } while (archive.committed().seq() < seq || !engine.awaitApplied(archive.positionAt(seq), POLL));
-            reader.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+            } while (archive.committed().seq() < seq || !engine.awaitApplied(archive.positionAt(seq), POLL_INTERVAL));
+            innodbConnection.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
             advance(gate, seq); // Proves that no later transaction has passed the gate.
         } finally {
             gate.open();
@@ -130,12 +130,12 @@ public final class ReadView implements AutoCloseable {
      */
     public Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException {
         try {
-            String definition = catalog.definition(object);
+            String definition = catalog.definitionHash(object);
             if (!withRows) {
                 return new Fingerprint(definition, Checksum.EMPTY, true, "");
             }
             String storage = catalog.storageEngine(object);
-            Checksum content = STORED.contains(storage)
+            Checksum content = PERSISTENT_ENGINES.contains(storage)
                     ? checksums(object, Buckets.ALL, 0).getOrDefault(0L, Checksum.EMPTY)
                     : Checksum.EMPTY;
             return new Fingerprint(definition, content, storage.equals("innodb"), "");
@@ -151,51 +151,52 @@ public final class ReadView implements AutoCloseable {
     }
 
     /**
-     * Returns the checksums of {@code part}, grouped into buckets by hash prefixes of length {@code bits}. Scans the
+     * Returns the checksums of {@code buckets}, grouped into buckets by hash prefixes of length {@code bits}. Scans the
      * entire table.
      */
-    public Map<Long, Checksum> checksums(DatabaseObject table, Buckets part, int bits) throws IOException {
-        ObjectCatalog.Scan scan = catalog.scan(table);
+    public Map<Long, Checksum> checksums(DatabaseObject table, Buckets buckets, int bits) throws IOException {
+        ObjectCatalog.ScanQuery scan = catalog.scanQuery(table);
         Map<Long, Checksum> sums = new HashMap<>();
-        read(table, scan, new RowHasher(scan.keyColumns(), (keyHash, rowHash) -> {
-            if (part.contains(keyHash)) {
+        scanTable(table, scan, new RowHasher(scan.keyColumns(), (keyHash, rowHash) -> {
+            if (buckets.contains(keyHash)) {
                 sums.merge(Buckets.prefix(keyHash, bits), new Checksum(1, rowHash), Checksum::plus);
             }
         }));
         return sums;
     }
 
-    /** Returns the rows of {@code part} by key hash. The subset must be small. Scans the entire table. */
-    public Map<Long, RowSample> samples(DatabaseObject table, Buckets part) throws IOException {
-        ObjectCatalog.Scan scan = catalog.scan(table);
-        RowSampler sampler = new RowSampler(scan, part);
-        read(table, scan, sampler);
+    /** Returns the rows of {@code buckets} by key hash. The subset must be small. Scans the entire table. */
+    public Map<Long, RowSample> samples(DatabaseObject table, Buckets buckets) throws IOException {
+        ObjectCatalog.ScanQuery scan = catalog.scanQuery(table);
+        RowSampler sampler = new RowSampler(scan, buckets);
+        scanTable(table, scan, sampler);
         return sampler.samples();
     }
 
-    private void read(DatabaseObject table, ObjectCatalog.Scan scan, RowSink sink) throws IOException {
-        BulkConnection connection = catalog.storageEngine(table).equals("innodb") ? reader : side;
-        reader.execute("SAVEPOINT before_table");
-        setReading(new Reading(value(connection, "SELECT CONNECTION_ID()"), System.nanoTime()));
+    private void scanTable(DatabaseObject table, ObjectCatalog.ScanQuery scan, RowSink sink) throws IOException {
+        BulkConnection connection =
+                catalog.storageEngine(table).equals("innodb") ? innodbConnection : auxiliaryConnection;
+        innodbConnection.execute("SAVEPOINT before_table");
+        setActiveScan(new ActiveScan(queryValue(connection, "SELECT CONNECTION_ID()"), System.nanoTime()));
         try {
             connection.read(scan.sql(), sink);
         } finally {
-            setReading(null);
+            setActiveScan(null);
             releaseTable();
         }
     }
 
     private void releaseTable() throws IOException {
         try {
-            reader.execute("ROLLBACK TO SAVEPOINT before_table");
+            innodbConnection.execute("ROLLBACK TO SAVEPOINT before_table");
         } catch (EngineException e) {
             close();
             throw new IOException("the engine ended the consistent read", e);
         }
     }
 
-    private synchronized void setReading(@Nullable Reading now) {
-        reading = now;
+    private synchronized void setActiveScan(@Nullable ActiveScan current) {
+        activeScan = current;
     }
 
     /**
@@ -203,26 +204,26 @@ public final class ReadView implements AutoCloseable {
      * clients of the table would queue behind the DDL.
      */
     public synchronized void yieldToWaiters() {
-        Reading now = reading;
-        if (now == null || System.nanoTime() - now.sinceNanos() < YIELD_AFTER.toNanos()) {
+        ActiveScan current = activeScan;
+        if (current == null || System.nanoTime() - current.sinceNanos() < YIELD_AFTER.toNanos()) {
             return;
         }
         try (AdminSession session = AdminSession.open(access.administration(), LEASE)) {
             if (session.row("SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for table%'")
                     .isPresent()) {
-                session.execute("KILL QUERY " + now.connectionId());
-                reading = null;
+                session.execute("KILL QUERY " + current.connectionId());
+                activeScan = null;
             }
         }
     }
 
-    private static String value(BulkConnection connection, String sql) throws IOException {
+    private static String queryValue(BulkConnection connection, String sql) throws IOException {
         return String.valueOf(connection.rows(sql).get(0).get(0));
     }
 
     @Override
     public void close() {
-        reader.close();
-        side.close();
+        innodbConnection.close();
+        auxiliaryConnection.close();
     }
 }

@@ -12,13 +12,13 @@ final class RowHasher implements RowSink {
     private final int keyColumns;
     private final Listener listener;
     private final MessageDigest digest = Digests.newSha256();
-    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    private final ByteBuffer longBuffer = ByteBuffer.allocate(Long.BYTES);
     private int column;
     private long keyHash;
 
     /** Receives the hashes of each row once the row is complete. */
     interface Listener {
-        void row(long keyHash, long rowHash);
+        void onRow(long keyHash, long rowHash);
     }
 
     /**
@@ -33,11 +33,11 @@ final class RowHasher implements RowSink {
 
     @Override
     public void nullValue() {
-        value(NULL_LENGTH);
+        beginValue(NULL_LENGTH);
     }
 
     @Override
-    public void value(long length) {
+    public void beginValue(long length) {
         if (column++ == keyColumns) {
             keyHash = finish();
             update(keyHash);
@@ -53,12 +53,12 @@ final class RowHasher implements RowSink {
     @Override
     public void endRow() {
         long rowHash = finish();
-        listener.row(column > keyColumns ? keyHash : rowHash, rowHash);
+        listener.onRow(column > keyColumns ? keyHash : rowHash, rowHash);
         column = 0;
     }
 
     private void update(long value) {
-        digest.update(number.clear().putLong(value).flip());
+        digest.update(longBuffer.clear().putLong(value).flip());
     }
 
     private long finish() {

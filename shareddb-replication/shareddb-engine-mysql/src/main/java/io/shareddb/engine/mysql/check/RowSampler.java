@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects truncated samples of selected rows from a stream of rows. Not thread-safe. */
 final class RowSampler implements RowSink {
-    private static final int SHOWN_BYTES = 64;
+    private static final int MAX_SAMPLE_BYTES = 64;
     private static final Pattern NOT_TEXT = Pattern.compile("[\\x00-\\x08\\x0e-\\x1f\\x{fffd}]");
 
-    private final ObjectCatalog.Scan scan;
+    private final ObjectCatalog.ScanQuery scan;
     private final RowHasher hasher;
     private final List<Cell> cells;
     private final Map<Long, RowSample> samples = new HashMap<>();
     private int column = -1;
 
-    RowSampler(ObjectCatalog.Scan scan, Buckets wanted) {
+    RowSampler(ObjectCatalog.ScanQuery scan, Buckets buckets) {
         this.scan = scan;
         this.cells = Stream.generate(Cell::new).limit(scan.columns().size()).toList();
         this.hasher = new RowHasher(scan.keyColumns(), (keyHash, rowHash) -> {
-            if (wanted.contains(keyHash)) {
+            if (buckets.contains(keyHash)) {
                 samples.computeIfAbsent(
                         keyHash,
                         unused -> new RowSample(values(0, scan.keyColumns()), values(scan.keyColumns(), cells.size())));
@@ -55,8 +55,8 @@ final class RowSampler implements RowSink {
     }
 
     @Override
-    public void value(long length) {
-        hasher.value(length);
+    public void beginValue(long length) {
+        hasher.beginValue(length);
         cells.get(++column).begin(length);
     }
 
@@ -74,21 +74,21 @@ final class RowSampler implements RowSink {
 
     /** The first bytes of a value, with a checksum that reveals differences in the remainder. */
     private static final class Cell {
-        private final byte[] head = new byte[SHOWN_BYTES];
+        private final byte[] head = new byte[MAX_SAMPLE_BYTES];
         private final CRC32 checksum = new CRC32();
-        private int kept;
+        private int headLength;
         private long length; // Negative for NULL.
 
         void begin(long bytes) {
             length = bytes;
-            kept = 0;
+            headLength = 0;
             checksum.reset();
         }
 
         void append(byte[] buffer, int offset, int bytes) {
-            int taken = Math.min(bytes, head.length - kept);
-            System.arraycopy(buffer, offset, head, kept, taken);
-            kept += taken;
+            int copied = Math.min(bytes, head.length - headLength);
+            System.arraycopy(buffer, offset, head, headLength, copied);
+            headLength += copied;
             checksum.update(buffer, offset, bytes);
         }
 
@@ -97,14 +97,14 @@ final class RowSampler implements RowSink {
             if (length < 0) {
                 return null;
             }
-            String text = new String(head, 0, kept, StandardCharsets.UTF_8);
-            if (length > kept) { // The last character may be incomplete.
+            String text = new String(head, 0, headLength, StandardCharsets.UTF_8);
+            if (length > headLength) { // The last character may be incomplete.
                 text = text.substring(0, text.offsetByCodePoints(text.length(), -1));
             }
             if (NOT_TEXT.matcher(text).find()) {
-                text = "0x" + HexFormat.of().formatHex(head, 0, kept);
+                text = "0x" + HexFormat.of().formatHex(head, 0, headLength);
             }
-            return length == kept
+            return length == headLength
                     ? text
                     : text + "… (" + length + " bytes, CRC " + Long.toHexString(checksum.getValue()) + ")";
         }

@@ -38,18 +38,18 @@ import org.jspecify.annotations.Nullable;
  * memory than a short row. Not thread-safe, except for {@link #abort}.
  */
 public final class BulkConnection implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
 
     /**
      * Some statements run for hours before the engine responds, but a hung engine must not block the thread forever.
      */
-    private static final int SILENCE_MILLIS = 12 * 3_600_000;
+    private static final int READ_TIMEOUT_MILLIS = 12 * 3_600_000;
 
-    private static final int QUERY = 3;
+    private static final int COM_QUERY = 3;
     private static final int HEADER_BYTES = 4;
-    private static final int MAX_PACKET = 0xffffff;
-    private static final int PIECE = 128 << 10;
-    private static final Capabilities WANTED = ClientLoginConfig.DEFAULT_CAPABILITIES
+    private static final int MAX_PACKET_BYTES = 0xffffff;
+    private static final int CHUNK_BYTES = 128 << 10;
+    private static final Capabilities REQUESTED_CAPABILITIES = ClientLoginConfig.DEFAULT_CAPABILITIES
             .with(Capability.LOCAL_FILES)
             .without(
                     Capability.DEPRECATE_EOF,
@@ -86,15 +86,15 @@ public final class BulkConnection implements AutoCloseable {
         try {
             socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
-            socket.connect(server, TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(server, CONNECT_TIMEOUT_MILLIS);
+            socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
             BulkConnection connection = new BulkConnection(socket);
             connection.login(ClientLoginConfig.of(account.user(), account.password())
                     .withAttributes(attributes)
-                    .withCapabilities(WANTED)
+                    .withCapabilities(REQUESTED_CAPABILITIES)
                     .withRequestPublicKey(true)); // The driver's connections request the key as well.
             connection.execute(InternalSessions.SETUP);
-            socket.setSoTimeout(SILENCE_MILLIS);
+            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             return connection;
         } catch (IOException | RuntimeException e) {
             socket.close();
@@ -110,9 +110,9 @@ public final class BulkConnection implements AutoCloseable {
                     ClientLogin.addTo(channel.pipeline(), config).session().toCompletableFuture();
             byte[] buffer = new byte[4096];
             while (!session.isDone()) {
-                for (ByteBuf some = channel.readOutbound(); some != null; some = channel.readOutbound()) {
-                    some.readBytes(out, some.readableBytes());
-                    some.release();
+                for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
+                    part.readBytes(out, part.readableBytes());
+                    part.release();
                 }
                 int length = in.read(buffer);
                 if (length < 0) {
@@ -138,7 +138,7 @@ public final class BulkConnection implements AutoCloseable {
     public void execute(String sql) throws IOException {
         send(sql);
         payloads.next();
-        ok(sql);
+        readOk(sql);
     }
 
     /**
@@ -151,10 +151,10 @@ public final class BulkConnection implements AutoCloseable {
     public Optional<OkPacket> execute(InputStream sql, long length, String name) throws IOException {
         send(sql, length);
         payloads.next();
-        if (payloads.first() == OkPacket.HEADER || payloads.first() == ErrPacket.HEADER) {
-            return Optional.of(ok(name));
+        if (payloads.peekFirstByte() == OkPacket.HEADER || payloads.peekFirstByte() == ErrPacket.HEADER) {
+            return Optional.of(readOk(name));
         }
-        new Cursor(name).drainTo(RowSink.NOWHERE);
+        new Cursor(name).drainTo(RowSink.DISCARD);
         return Optional.empty();
     }
 
@@ -162,7 +162,7 @@ public final class BulkConnection implements AutoCloseable {
     public List<List<@Nullable String>> rows(String sql) throws IOException {
         TextRows rows = new TextRows();
         read(sql, rows);
-        return rows.all;
+        return rows.rows;
     }
 
     /** Executes a query and streams its rows to {@code sink}. */
@@ -174,8 +174,8 @@ public final class BulkConnection implements AutoCloseable {
     public Cursor query(String sql) throws IOException {
         send(sql);
         payloads.next();
-        if (payloads.first() == ErrPacket.HEADER) {
-            throw refused(sql);
+        if (payloads.peekFirstByte() == ErrPacket.HEADER) {
+            throw readError(sql);
         }
         return new Cursor(sql);
     }
@@ -187,23 +187,23 @@ public final class BulkConnection implements AutoCloseable {
 
         private Cursor(String sql) throws IOException {
             this.sql = sql;
-            columns = (int) payloads.length(payloads.read());
+            columns = (int) payloads.readLength(payloads.read());
             // The last iteration reads the EOF packet after the column definitions.
             for (int i = 0; i <= columns; i++) {
                 payloads.next();
-                payloads.rest();
+                payloads.readRemaining();
             }
         }
 
         /** Passes the next row to {@code sink}, or returns false if no row is left. */
         public boolean next(RowSink sink) throws IOException {
             payloads.next();
-            int first = payloads.first();
+            int first = payloads.peekFirstByte();
             if (first == ErrPacket.HEADER) {
-                throw refused(sql);
+                throw readError(sql);
             }
             if (first == 0xfe && payloads.packetLength() < 9) {
-                payloads.rest();
+                payloads.readRemaining();
                 return false;
             }
             for (int i = 0; i < columns; i++) {
@@ -211,12 +211,12 @@ public final class BulkConnection implements AutoCloseable {
                 if (length == LocalFileRequest.HEADER) { // In a row, this byte means NULL.
                     sink.nullValue();
                 } else {
-                    long bytes = payloads.length(length);
-                    sink.value(bytes);
+                    long bytes = payloads.readLength(length);
+                    sink.beginValue(bytes);
                     payloads.copy(bytes, sink);
                 }
             }
-            payloads.end();
+            payloads.limit();
             sink.endRow();
             return true;
         }
@@ -237,31 +237,31 @@ public final class BulkConnection implements AutoCloseable {
     public OkPacket load(String sql, RowSource source) throws IOException {
         send(sql);
         payloads.next();
-        if (payloads.first() != LocalFileRequest.HEADER) {
-            ok(sql);
+        if (payloads.peekFirstByte() != LocalFileRequest.HEADER) {
+            readOk(sql);
             throw new EngineException("the engine did not ask for a file: " + sql);
         }
-        payloads.rest();
+        payloads.readRemaining();
         int sequence = payloads.sequence();
-        byte[] piece = new byte[PIECE];
+        byte[] chunk = new byte[CHUNK_BYTES];
         byte[] header = new byte[4];
-        for (int length = source.read(piece); ; length = source.read(piece)) {
-            header(header, Math.max(0, length), ++sequence);
+        for (int length = source.read(chunk); ; length = source.read(chunk)) {
+            writeHeader(header, Math.max(0, length), ++sequence);
             out.write(header);
             if (length < 0) {
                 break; // An empty packet marks the end of the file.
             }
-            out.write(piece, 0, length);
+            out.write(chunk, 0, length);
         }
         payloads.next();
-        return ok(sql);
+        return readOk(sql);
     }
 
-    private static void header(byte[] into, int length, int sequence) {
-        into[0] = (byte) length;
-        into[1] = (byte) (length >> 8);
-        into[2] = (byte) (length >> 16);
-        into[3] = (byte) sequence;
+    private static void writeHeader(byte[] target, int length, int sequence) {
+        target[0] = (byte) length;
+        target[1] = (byte) (length >> 8);
+        target[2] = (byte) (length >> 16);
+        target[3] = (byte) sequence;
     }
 
     private void send(String sql) throws IOException {
@@ -271,32 +271,32 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Sends a statement. A full packet is always followed by another packet, which may be empty. */
     private void send(InputStream sql, long length) throws IOException {
-        InputStream payload = new SequenceInputStream(new ByteArrayInputStream(new byte[] {QUERY}), sql);
-        byte[] piece = new byte[(int) Math.min(PIECE, length + 1) + HEADER_BYTES];
+        InputStream payload = new SequenceInputStream(new ByteArrayInputStream(new byte[] {COM_QUERY}), sql);
+        byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, length + 1) + HEADER_BYTES];
         int sequence = 0;
-        for (long rest = length + 1; rest >= 0; rest -= MAX_PACKET) {
-            int left = (int) Math.min(rest, MAX_PACKET);
-            header(piece, left, sequence++);
-            for (int at = HEADER_BYTES; at > 0 || left > 0; at = 0) {
-                int some = Math.min(left, piece.length - at);
-                if (payload.readNBytes(piece, at, some) < some) {
+        for (long payloadRemaining = length + 1; payloadRemaining >= 0; payloadRemaining -= MAX_PACKET_BYTES) {
+            int packetRemaining = (int) Math.min(payloadRemaining, MAX_PACKET_BYTES);
+            writeHeader(chunk, packetRemaining, sequence++);
+            for (int offset = HEADER_BYTES; offset > 0 || packetRemaining > 0; offset = 0) {
+                int part = Math.min(packetRemaining, chunk.length - offset);
+                if (payload.readNBytes(chunk, offset, part) < part) {
                     throw new EOFException("the statement has fewer than " + length + " bytes");
                 }
-                out.write(piece, 0, at + some);
-                left -= some;
+                out.write(chunk, 0, offset + part);
+                packetRemaining -= part;
             }
         }
     }
 
-    private OkPacket ok(String sql) throws IOException {
-        if (payloads.first() == ErrPacket.HEADER) {
-            throw refused(sql);
+    private OkPacket readOk(String sql) throws IOException {
+        if (payloads.peekFirstByte() == ErrPacket.HEADER) {
+            throw readError(sql);
         }
-        return OkPacket.read(Unpooled.wrappedBuffer(payloads.rest()), capabilities);
+        return OkPacket.read(Unpooled.wrappedBuffer(payloads.readRemaining()), capabilities);
     }
 
-    private EngineException refused(String sql) throws IOException {
-        ErrPacket error = ErrPacket.read(Unpooled.wrappedBuffer(payloads.rest()));
+    private EngineException readError(String sql) throws IOException {
+        ErrPacket error = ErrPacket.read(Unpooled.wrappedBuffer(payloads.readRemaining()));
         return new EngineException(
                 "engine refused: " + sql + ": error " + error.number() + " (" + error.sqlState() + ") "
                         + error.message(),
@@ -323,10 +323,10 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Collects rows as text. */
     private static final class TextRows implements RowSink {
-        private final List<List<@Nullable String>> all = new ArrayList<>();
+        private final List<List<@Nullable String>> rows = new ArrayList<>();
         private List<@Nullable String> row = new ArrayList<>();
         private StringBuilder value = new StringBuilder();
-        private boolean open;
+        private boolean inValue;
 
         @Override
         public void nullValue() {
@@ -335,9 +335,9 @@ public final class BulkConnection implements AutoCloseable {
         }
 
         @Override
-        public void value(long length) {
+        public void beginValue(long length) {
             endValue();
-            open = true;
+            inValue = true;
         }
 
         @Override
@@ -348,15 +348,15 @@ public final class BulkConnection implements AutoCloseable {
         @Override
         public void endRow() {
             endValue();
-            all.add(row);
+            rows.add(row);
             row = new ArrayList<>();
         }
 
         private void endValue() {
-            if (open) {
+            if (inValue) {
                 row.add(new String(value.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
                 value = new StringBuilder();
-                open = false;
+                inValue = false;
             }
         }
     }

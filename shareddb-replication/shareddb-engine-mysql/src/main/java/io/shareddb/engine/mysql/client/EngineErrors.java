@@ -9,6 +9,6 @@ public final class EngineErrors {
 
     /** Returns the server's error number, or 0 if the failure is not an SQL error. */
     public static int code(EngineException failure) {
-        return failure.getCause() instanceof SQLException refusal ? refusal.getErrorCode() : 0;
+        return failure.getCause() instanceof SQLException sqlException ? sqlException.getErrorCode() : 0;
     }
 }

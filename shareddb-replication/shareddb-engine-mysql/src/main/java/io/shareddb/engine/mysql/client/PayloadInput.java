@@ -9,15 +9,15 @@ import java.io.InputStream;
  * Streams payloads of any length without buffering them, by joining packets of at most 2^24 - 1 bytes. Not thread-safe.
  */
 final class PayloadInput {
-    private static final int MAX_PACKET = 0xffffff;
-    private static final int MAX_SMALL = 1 << 20;
+    private static final int MAX_PACKET_BYTES = 0xffffff;
+    private static final int MAX_BUFFERED_BYTES = 1 << 20;
 
     private final InputStream in;
     private final byte[] buffer = new byte[64 << 10];
-    private int at;
-    private int end;
+    private int position;
+    private int limit;
     private int packetLength;
-    private int left;
+    private int packetRemaining;
     private int sequence;
 
     PayloadInput(InputStream in) {
@@ -29,15 +29,15 @@ final class PayloadInput {
      * read completely.
      */
     void next() throws IOException {
-        packet();
+        readPacketHeader();
     }
 
-    private void packet() throws IOException {
-        int low = octet();
-        int middle = octet();
-        packetLength = low | middle << 8 | octet() << 16;
-        left = packetLength;
-        sequence = octet();
+    private void readPacketHeader() throws IOException {
+        int low = readRawByte();
+        int middle = readRawByte();
+        packetLength = low | middle << 8 | readRawByte() << 16;
+        packetRemaining = packetLength;
+        sequence = readRawByte();
     }
 
     int packetLength() {
@@ -50,32 +50,32 @@ final class PayloadInput {
     }
 
     /** Returns the first byte of the payload without consuming it. */
-    int first() throws IOException {
-        if (left == 0) {
+    int peekFirstByte() throws IOException {
+        if (packetRemaining == 0) {
             throw new IOException("the engine sent an empty packet");
         }
         fill();
-        return buffer[at] & 0xff;
+        return buffer[position] & 0xff;
     }
 
     /** Reads one byte of the payload. */
     int read() throws IOException {
-        join();
-        left--;
-        return octet();
+        ensurePacket();
+        packetRemaining--;
+        return readRawByte();
     }
 
     /** Reads a length-encoded integer whose first byte was already read. */
-    long length(int first) throws IOException {
+    long readLength(int first) throws IOException {
         return switch (first) {
-            case 0xfc -> littleEndian(2);
-            case 0xfd -> littleEndian(3);
-            case 0xfe -> littleEndian(8);
+            case 0xfc -> readLittleEndian(2);
+            case 0xfd -> readLittleEndian(3);
+            case 0xfe -> readLittleEndian(8);
             default -> first;
         };
     }
 
-    private long littleEndian(int bytes) throws IOException {
+    private long readLittleEndian(int bytes) throws IOException {
         long value = 0;
         for (int i = 0; i < bytes; i++) {
             value |= (long) read() << (8 * i);
@@ -85,41 +85,42 @@ final class PayloadInput {
 
     /** Passes the next {@code length} bytes of the payload to {@code sink}. */
     void copy(long length, RowSink sink) throws IOException {
-        long rest = length;
-        while (rest > 0) {
-            join();
+        long remaining = length;
+        while (remaining > 0) {
+            ensurePacket();
             fill();
-            int some = (int) Math.min(rest, Math.min(left, end - at));
-            sink.bytes(buffer, at, some);
-            at += some;
-            left -= some;
-            rest -= some;
+            int count = (int) Math.min(remaining, Math.min(packetRemaining, limit - position));
+            sink.bytes(buffer, position, count);
+            position += count;
+            packetRemaining -= count;
+            remaining -= count;
         }
     }
 
     /** Reads the remainder of a short payload. */
-    byte[] rest() throws IOException {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        while (left > 0) {
+    byte[] readRemaining() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        while (packetRemaining > 0) {
             fill();
-            int some = Math.min(left, end - at);
-            if (all.size() + some > MAX_SMALL) {
-                throw new IOException("the engine sent an unexpected packet of more than " + MAX_SMALL + " bytes");
+            int count = Math.min(packetRemaining, limit - position);
+            if (out.size() + count > MAX_BUFFERED_BYTES) {
+                throw new IOException(
+                        "the engine sent an unexpected packet of more than " + MAX_BUFFERED_BYTES + " bytes");
             }
-            all.write(buffer, at, some);
-            at += some;
-            left -= some;
+            out.write(buffer, position, count);
+            position += count;
+            packetRemaining -= count;
         }
-        return all.toByteArray();
+        return out.toByteArray();
     }
 
     /** Moves to the next packet if the current one is consumed. Only a full packet has a continuation. */
-    private void join() throws IOException {
-        while (left == 0) {
-            if (packetLength != MAX_PACKET) {
+    private void ensurePacket() throws IOException {
+        while (packetRemaining == 0) {
+            if (packetLength != MAX_PACKET_BYTES) {
                 throw new IOException("a packet from the engine is truncated");
             }
-            packet();
+            readPacketHeader();
         }
     }
 
@@ -127,28 +128,28 @@ final class PayloadInput {
      * Finishes a row after all of its values were read. A payload that fills its last packet exactly ends with an empty
      * packet.
      */
-    void end() throws IOException {
-        if (left > 0) {
-            throw new IOException("a row of the engine has " + left + " bytes more than its values");
+    void limit() throws IOException {
+        if (packetRemaining > 0) {
+            throw new IOException("a row of the engine has " + packetRemaining + " bytes more than its values");
         }
-        if (packetLength == MAX_PACKET) {
-            packet();
-            if (left > 0) {
-                throw new IOException("a row of the engine has " + left + " bytes more than its values");
+        if (packetLength == MAX_PACKET_BYTES) {
+            readPacketHeader();
+            if (packetRemaining > 0) {
+                throw new IOException("a row of the engine has " + packetRemaining + " bytes more than its values");
             }
         }
     }
 
-    private int octet() throws IOException {
+    private int readRawByte() throws IOException {
         fill();
-        return buffer[at++] & 0xff;
+        return buffer[position++] & 0xff;
     }
 
     private void fill() throws IOException {
-        if (at == end) {
-            at = 0;
-            end = Math.max(0, in.read(buffer));
-            if (end == 0) {
+        if (position == limit) {
+            position = 0;
+            limit = Math.max(0, in.read(buffer));
+            if (limit == 0) {
                 throw new EOFException("the engine closed the connection");
             }
         }

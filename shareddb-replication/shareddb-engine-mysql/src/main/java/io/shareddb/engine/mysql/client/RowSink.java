@@ -5,12 +5,12 @@ import java.io.IOException;
 /** Receives the values of rows in the order in which the engine sends them. Called on one thread. */
 public interface RowSink {
     /** A sink that discards all rows. */
-    RowSink NOWHERE = new RowSink() {
+    RowSink DISCARD = new RowSink() {
         @Override
         public void nullValue() {}
 
         @Override
-        public void value(long length) {}
+        public void beginValue(long length) {}
 
         @Override
         public void bytes(byte[] buffer, int offset, int length) {}
@@ -23,7 +23,7 @@ public interface RowSink {
     void nullValue() throws IOException;
 
     /** Starts a value of {@code length} bytes, which are then passed to {@link #bytes}. */
-    void value(long length) throws IOException;
+    void beginValue(long length) throws IOException;
 
     /** Receives the next bytes of the value. {@code buffer} is valid only during the call. */
     void bytes(byte[] buffer, int offset, int length) throws IOException;

@@ -16,11 +16,11 @@ public interface LoadDialect {
     EnginePosition position(String text);
 
     /**
-     * Returns whether a snapshot from an engine of {@code copyVersion} can be loaded into an engine of
-     * {@code ownVersion}.
+     * Returns whether a snapshot from an engine of {@code snapshotVersion} can be loaded into an engine of
+     * {@code localVersion}.
      */
-    default boolean fits(String copyVersion, String ownVersion) {
-        return series(copyVersion).equals(series(ownVersion));
+    default boolean isCompatible(String snapshotVersion, String localVersion) {
+        return series(snapshotVersion).equals(series(localVersion));
     }
 
     private static String series(String version) {
@@ -44,7 +44,7 @@ public interface LoadDialect {
      * Returns the statements that configure a connection that loads rows. Among other things, they disable binary
      * logging and autocommit.
      */
-    List<String> rowSession();
+    List<String> rowSessionSetup();
 
     /** Returns the statements that a connection executes before it loads the rows of {@code table}. */
     List<String> beforeRows(SnapshotFrame.Table table);

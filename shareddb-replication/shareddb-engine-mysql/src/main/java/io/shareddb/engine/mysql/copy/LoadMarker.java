@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.copy;
 
-import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 
 /**
@@ -35,9 +35,10 @@ public final class LoadMarker {
     }
 
     /** Throws an exception if the engine must be reseeded before it may serve. */
-    public static void check(AdminSession session) {
+    public static void requireAbsent(AdminSession session) {
         if (exists(session)) {
-            throw new IncompleteCopyException("a copy into this engine was interrupted: the engine must be reseeded");
+            throw new IncompleteSnapshotException(
+                    "a copy into this engine was interrupted: the engine must be reseeded");
         }
     }
 }

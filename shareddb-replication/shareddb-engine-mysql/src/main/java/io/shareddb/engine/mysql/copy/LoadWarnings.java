@@ -14,17 +14,17 @@ final class LoadWarnings {
     private static final String DATA_TRUNCATED = "1265";
 
     /** The codes for too few or too many values in a row, and for a duplicate key with or without its name. */
-    private static final Set<String> ROW_LOST = Set.of("1261", "1262", "1062", "1586");
+    private static final Set<String> ROW_LOSS_CODES = Set.of("1261", "1262", "1062", "1586");
 
     private LoadWarnings() {}
 
     /** Returns the warnings that indicate lost or altered data, as readable text. */
-    static List<String> harmful(SnapshotFrame.Table table, List<List<@Nullable String>> warnings) {
+    static List<String> findHarmful(SnapshotFrame.Table table, List<List<@Nullable String>> warnings) {
         List<String> harmful = new ArrayList<>();
         for (List<@Nullable String> warning : warnings) {
             String code = String.valueOf(warning.get(1));
             String message = String.valueOf(warning.get(2));
-            if (ROW_LOST.contains(code) || changesValue(table, code, message)) {
+            if (ROW_LOSS_CODES.contains(code) || changesValue(table, code, message)) {
                 harmful.add(code + " " + message);
             }
         }
@@ -37,10 +37,10 @@ final class LoadWarnings {
             String name = quoted.startsWith("`")
                     ? quoted.substring(1, quoted.length() - 1).replace("``", "`")
                     : quoted;
-            boolean named = message.contains("'" + name + "'") || message.contains("`" + name + "`");
-            boolean noLabel =
+            boolean mentionsColumn = message.contains("'" + name + "'") || message.contains("`" + name + "`");
+            boolean isUnlabeledEnum =
                     code.equals(DATA_TRUNCATED) && !table.loads().get(i).isEmpty();
-            if (named && !noLabel) {
+            if (mentionsColumn && !isUnlabeledEnum) {
                 return true;
             }
         }

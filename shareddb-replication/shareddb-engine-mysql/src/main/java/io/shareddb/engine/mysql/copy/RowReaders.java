@@ -75,8 +75,8 @@ public final class RowReaders implements AutoCloseable {
 
     /** A query that is run on each connection. */
     @FunctionalInterface
-    public interface Question<T> {
-        T of(BulkConnection connection) throws IOException;
+    public interface Query<T> {
+        T run(BulkConnection connection) throws IOException;
     }
 
     /**
@@ -84,21 +84,21 @@ public final class RowReaders implements AutoCloseable {
      *
      * @return the result of the first connection
      */
-    public <T> T agree(Question<T> question) throws IOException {
-        T answer = question.of(connections.get(0));
+    public <T> T retainConsistent(Query<T> query) throws IOException {
+        T result = query.run(connections.get(0));
         for (BulkConnection connection : List.copyOf(connections.subList(1, connections.size()))) {
-            if (!question.of(connection).equals(answer)) {
+            if (!query.run(connection).equals(result)) {
                 connections.remove(connection);
                 connection.close();
             }
         }
-        return answer;
+        return result;
     }
 
     /** Reads one table. */
     @FunctionalInterface
-    public interface Reader {
-        void read(BulkConnection by, TableCopy table) throws IOException;
+    public interface TableReader {
+        void read(BulkConnection connection, TableCopy table) throws IOException;
     }
 
     /**
@@ -106,22 +106,22 @@ public final class RowReaders implements AutoCloseable {
      *
      * @param reader called concurrently on several threads
      */
-    public void read(List<TableCopy> tables, Reader reader) throws IOException {
-        Queue<TableCopy> left = new ArrayDeque<>(tables.stream()
+    public void read(List<TableCopy> tables, TableReader reader) throws IOException {
+        Queue<TableCopy> pending = new ArrayDeque<>(tables.stream()
                 .sorted(Comparator.comparingLong(
                                 (TableCopy table) -> table.size().bytes())
                         .reversed())
                 .toList());
-        ExecutorService threads = Executors.newFixedThreadPool(connections.size(), task -> {
+        ExecutorService executor = Executors.newFixedThreadPool(connections.size(), task -> {
             Thread thread = new Thread(task, "copy-reader");
             thread.setDaemon(true);
             return thread;
         });
         try {
-            CompletionService<Boolean> done = new ExecutorCompletionService<>(threads);
+            CompletionService<Boolean> completions = new ExecutorCompletionService<>(executor);
             for (BulkConnection connection : connections) {
-                done.submit(() -> {
-                    for (TableCopy table = next(left); table != null; table = next(left)) {
+                completions.submit(() -> {
+                    for (TableCopy table = next(pending); table != null; table = next(pending)) {
                         reader.read(connection, table);
                     }
                     return true;
@@ -130,7 +130,7 @@ public final class RowReaders implements AutoCloseable {
             Throwable failure = null;
             for (int i = 0; i < connections.size(); i++) {
                 try {
-                    done.take().get();
+                    completions.take().get();
                 } catch (ExecutionException e) {
                     if (failure == null) {
                         failure = e.getCause();
@@ -139,23 +139,23 @@ public final class RowReaders implements AutoCloseable {
                 }
             }
             if (failure != null) {
-                throw rethrown(failure);
+                throw propagate(failure);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
     }
 
-    private static @Nullable TableCopy next(Queue<TableCopy> left) {
-        synchronized (left) {
-            return left.poll();
+    private static @Nullable TableCopy next(Queue<TableCopy> pending) {
+        synchronized (pending) {
+            return pending.poll();
         }
     }
 
-    private static IOException rethrown(Throwable failure) throws IOException {
+    private static IOException propagate(Throwable failure) throws IOException {
         if (failure instanceof IOException io) {
             return io;
         }

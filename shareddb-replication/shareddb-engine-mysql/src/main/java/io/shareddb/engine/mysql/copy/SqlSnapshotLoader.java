@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SqlSnapshotLoader implements SnapshotLoader {
     private static final Logger log = LoggerFactory.getLogger(SqlSnapshotLoader.class);
-    private static final long REPORT_BYTES = 4L << 20;
+    private static final long REPORT_INTERVAL_BYTES = 4L << 20;
 
     private final EngineAccess access;
     private final LoadDialect dialect;
@@ -40,25 +40,26 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
     @Override
     public EnginePosition load(InputStream in, Consumer<SnapshotProgress> progress) throws IOException {
         SnapshotReader reader = new SnapshotReader(in);
-        SnapshotFrame.Header header = begin(reader);
-        check(header);
+        SnapshotFrame.Header header = readHeader(reader);
+        checkCompatible(header);
         ProgressMeter meter = new ProgressMeter();
         try (AdminSession session = AdminSession.open(access.administration());
-                TableLoads tables = new TableLoads(access, dialect, meter)) {
+                ParallelTableLoader tables = new ParallelTableLoader(access, dialect, meter)) {
             session.discardOnClose();
             dialect.setup().forEach(session::execute);
             LoadMarker.set(session);
-            boolean closed = session.value("SELECT @@GLOBAL.local_infile").equals("0");
-            if (closed) {
+            boolean localInfileDisabled =
+                    session.value("SELECT @@GLOBAL.local_infile").equals("0");
+            if (localInfileDisabled) {
                 session.execute("SET GLOBAL local_infile=1"); // Rows are sent as local files.
             }
-            Loading loading = new Loading(session, tables, meter, reader, progress);
-            loading.header(header);
-            while (!loading.done) {
-                reader.read().accept(loading);
+            FrameApplier applier = new FrameApplier(session, tables, meter, reader, progress);
+            applier.header(header);
+            while (!applier.done) {
+                reader.read().accept(applier);
             }
-            EnginePosition position = loading.finish();
-            if (closed) {
+            EnginePosition position = applier.finish();
+            if (localInfileDisabled) {
                 session.execute("SET GLOBAL local_infile=0");
             }
             return position;
@@ -67,7 +68,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         }
     }
 
-    private static SnapshotFrame.Header begin(SnapshotReader reader) throws IOException {
+    private static SnapshotFrame.Header readHeader(SnapshotReader reader) throws IOException {
         SnapshotFrame first = reader.read();
         while (first instanceof SnapshotFrame.Restart restart) {
             log.info("the donor restarted the copy before sending data: reason={}", restart.reason());
@@ -79,37 +80,37 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         throw new SnapshotFormatException("snapshot has no header");
     }
 
-    private void check(SnapshotFrame.Header header) {
+    private void checkCompatible(SnapshotFrame.Header header) {
         if (!header.family().equals(dialect.family())) {
             throw new EngineException(
                     "snapshot comes from " + header.family() + " (expected: " + dialect.family() + ")");
         }
         try (AdminSession session = AdminSession.open(access.administration())) {
-            String own = session.value("SELECT VERSION()");
-            if (!dialect.fits(header.engineVersion(), own)) {
+            String localVersion = session.value("SELECT VERSION()");
+            if (!dialect.isCompatible(header.engineVersion(), localVersion)) {
                 throw new EngineException("snapshot comes from " + dialect.product() + " " + header.engineVersion()
-                        + ", but this engine is " + own + " (expected: the same series)");
+                        + ", but this engine is " + localVersion + " (expected: the same series)");
             }
         }
     }
 
     /** Applies the frames of one load. */
-    private final class Loading implements SnapshotFrame.Visitor<Boolean> {
+    private final class FrameApplier implements SnapshotFrame.Visitor<Boolean> {
         private final AdminSession session;
-        private final TableLoads tables;
+        private final ParallelTableLoader tables;
         private final ProgressMeter meter;
         private final SnapshotReader reader;
         private final Consumer<SnapshotProgress> progress;
-        private final Definitions definitions;
+        private final DdlExecutor ddlExecutor;
         private EnginePosition position = dialect.position("");
         private long rows; // The number of rows received in the snapshot.
         private long reportedBytes;
         private String phase = "";
         private boolean done;
 
-        Loading(
+        FrameApplier(
                 AdminSession session,
-                TableLoads tables,
+                ParallelTableLoader tables,
                 ProgressMeter meter,
                 SnapshotReader reader,
                 Consumer<SnapshotProgress> progress)
@@ -119,7 +120,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             this.meter = meter;
             this.reader = reader;
             this.progress = progress;
-            this.definitions = new Definitions(session, dialect, this::report);
+            this.ddlExecutor = new DdlExecutor(session, dialect, this::report);
             session.connection().setAutoCommit(false);
         }
 
@@ -128,11 +129,11 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             position = dialect.position(header.position());
             meter.begin(header.bytesEstimated());
             rows = 0;
-            definitions.forget();
+            ddlExecutor.reset();
             report("removing the old data");
             session.execute("COMMIT");
             for (String database : Content.databases(session)) {
-                session.execute("DROP DATABASE " + Quoting.name(database));
+                session.execute("DROP DATABASE " + Quoting.identifier(database));
             }
             dialect.clear(session);
             session.execute("COMMIT"); // Other connections load the rows.
@@ -142,14 +143,14 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         @Override
         public Boolean restart(SnapshotFrame.Restart restart) throws IOException {
             log.info("the donor restarted the copy: reason={}", restart.reason());
-            tables.abandon();
+            tables.cancelAll();
             return true;
         }
 
         @Override
         public Boolean statement(SnapshotFrame.Statement statement) throws IOException {
             tables.await();
-            definitions.make(statement);
+            ddlExecutor.submit(statement);
             return true;
         }
 
@@ -165,7 +166,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         public Boolean rows(SnapshotFrame.Rows batch) throws IOException {
             tables.rows(batch);
             rows += batch.count();
-            if (reader.plainBytes() - reportedBytes >= REPORT_BYTES) {
+            if (reader.uncompressedBytes() - reportedBytes >= REPORT_INTERVAL_BYTES) {
                 report(phase);
             }
             return true;
@@ -188,7 +189,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
 
         EnginePosition finish() throws IOException, SQLException {
             tables.await();
-            definitions.makeWaiting();
+            ddlExecutor.executeDeferred();
             report("finishing");
             dialect.afterRows(session);
             session.connection().commit();
@@ -202,7 +203,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
 
         private void report(String newPhase) {
             phase = newPhase;
-            reportedBytes = reader.plainBytes();
+            reportedBytes = reader.uncompressedBytes();
             progress.accept(new SnapshotProgress(phase, meter.percent(), meter.rows(), reportedBytes));
         }
     }

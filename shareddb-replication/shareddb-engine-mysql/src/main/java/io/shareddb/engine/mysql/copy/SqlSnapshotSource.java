@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 /** Reads the entire content of a running engine over SQL, at one position. */
 public interface SqlSnapshotSource extends SnapshotSource {
     /** Sends a snapshot to {@code target} and returns its exact position. Blocks until the snapshot is complete. */
-    EnginePosition copyTo(CopyTarget target) throws IOException;
+    EnginePosition copyTo(SnapshotSink target) throws IOException;
 
     @Override
     default EnginePosition writeTo(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException {
-        return copyTo(new CopyWriter(new SnapshotWriter(out), progress));
+        return copyTo(new SqlSnapshotWriter(new SnapshotWriter(out), progress));
     }
 }

@@ -8,12 +8,12 @@ import io.shareddb.engine.snapshot.TableSize;
  * Describes which rows of a table are copied.
  *
  * @param size the engine's estimate of the table size
- * @param rest the clause that follows the table name in the query, with a leading space; may be empty
+ * @param querySuffix the clause that follows the table name in the query, with a leading space; may be empty
  */
-public record TableCopy(TableName table, TableSize size, Columns columns, String rest) {
+public record TableCopy(TableName table, TableSize size, Columns columns, String querySuffix) {
     /** Returns the query that selects the values. */
     public String query() {
-        return "SELECT " + String.join(", ", columns.expressions()) + " FROM " + table.quoted() + rest;
+        return "SELECT " + String.join(", ", columns.selectExpressions()) + " FROM " + table.quoted() + querySuffix;
     }
 
     /** Returns whether the table has any values to copy. */

@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads the rows of one table. One thread supplies chunks, and another thread sends them to the engine. */
 final class TableLoad implements RowSource {
-    private static final int QUEUED_PIECES = 4;
+    private static final int MAX_QUEUED_CHUNKS = 4;
     private static final int MAX_WARNINGS = 1000;
 
     /** An element of the queue: a chunk of rows or the end marker. */
-    private record Piece(int count, ByteBuffer values, boolean last, long rows) {}
+    private record Chunk(int count, ByteBuffer values, boolean last, long rows) {}
 
     private final SnapshotFrame.Table table;
     private final long statementBytes;
     private final ProgressMeter meter;
-    private final BlockingQueue<Piece> pieces = new ArrayBlockingQueue<>(QUEUED_PIECES);
-    private final RowText text;
+    private final BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(MAX_QUEUED_CHUNKS);
+    private final LoadDataEncoder encoder;
 
-    private volatile boolean abandoned;
+    private volatile boolean cancelled;
 
     // Loading thread only.
-    private @Nullable Piece current;
-    private long bytes; // The bytes sent for the current statement.
-    private boolean ended;
+    private @Nullable Chunk current;
+    private long sentBytes; // The bytes sent for the current statement.
+    private boolean endReached;
 
     /**
      * Creates the load of one table.
@@ -49,7 +49,7 @@ final class TableLoad implements RowSource {
         this.table = table;
         this.statementBytes = statementBytes;
         this.meter = meter;
-        this.text = new RowText(table.columns().size());
+        this.encoder = new LoadDataEncoder(table.columns().size());
     }
 
     String name() {
@@ -59,32 +59,32 @@ final class TableLoad implements RowSource {
     /**
      * Enqueues a chunk of rows.
      *
-     * @return false if the queue stayed full for {@code millis}
+     * @return false if the queue stayed full for {@code timeoutMillis}
      */
-    boolean offer(SnapshotFrame.Rows rows, long millis) throws InterruptedException {
-        return pieces.offer(new Piece(rows.count(), rows.values(), false, 0), millis, TimeUnit.MILLISECONDS);
+    boolean offer(SnapshotFrame.Rows rows, long timeoutMillis) throws InterruptedException {
+        return chunks.offer(new Chunk(rows.count(), rows.values(), false, 0), timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
     /**
      * Enqueues the end marker.
      *
-     * @return false if the queue stayed full for {@code millis}
+     * @return false if the queue stayed full for {@code timeoutMillis}
      */
-    boolean offerEnd(long rows, long millis) throws InterruptedException {
-        return pieces.offer(new Piece(0, ByteBuffer.allocate(0), true, rows), millis, TimeUnit.MILLISECONDS);
+    boolean offerEnd(long rows, long timeoutMillis) throws InterruptedException {
+        return chunks.offer(new Chunk(0, ByteBuffer.allocate(0), true, rows), timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Cancels the load and discards the queued chunks. */
-    void abandon() {
-        abandoned = true;
-        pieces.clear();
-        if (!pieces.offer(new Piece(0, ByteBuffer.allocate(0), true, 0))) {
+    void cancel() {
+        cancelled = true;
+        chunks.clear();
+        if (!chunks.offer(new Chunk(0, ByteBuffer.allocate(0), true, 0))) {
             throw new IllegalStateException("another thread already supplies the rows of " + name());
         }
     }
 
-    boolean abandoned() {
-        return abandoned;
+    boolean cancelled() {
+        return cancelled;
     }
 
     /**
@@ -97,87 +97,87 @@ final class TableLoad implements RowSource {
     }
 
     /** Sends all rows to the engine and commits them. */
-    void run(BulkConnection engine) throws IOException {
-        String sql = statement();
+    void run(BulkConnection connection) throws IOException {
+        String sql = loadStatement();
         while (peek() != null) {
-            long before = text.rows();
-            bytes = 0;
-            OkPacket ok = engine.load(sql, this);
-            long rows = text.rows() - before;
+            long rowsBefore = encoder.rows();
+            sentBytes = 0;
+            OkPacket ok = connection.load(sql, this);
+            long rows = encoder.rows() - rowsBefore;
             List<String> harmful = ok.warnings() == 0
                     ? List.of()
-                    : LoadWarnings.harmful(table, engine.rows("SHOW WARNINGS LIMIT " + MAX_WARNINGS));
+                    : LoadWarnings.findHarmful(table, connection.rows("SHOW WARNINGS LIMIT " + MAX_WARNINGS));
             if (ok.affectedRows() != rows || !harmful.isEmpty()) {
                 throw new EngineException("rows of " + name() + " were not loaded unchanged: the engine accepted "
                         + ok.affectedRows() + " of " + rows + ": " + harmful);
             }
-            engine.execute("COMMIT");
+            connection.execute("COMMIT");
         }
     }
 
-    private String statement() {
-        List<String> places = new ArrayList<>();
-        List<String> sets = new ArrayList<>();
+    private String loadStatement() {
+        List<String> targets = new ArrayList<>();
+        List<String> assignments = new ArrayList<>();
         for (int i = 0; i < table.columns().size(); i++) {
             String column = table.columns().get(i);
             String load = table.loads().get(i);
             if (load.isEmpty()) {
-                places.add(column);
+                targets.add(column);
             } else {
                 String variable = "@c" + i;
-                places.add(variable);
-                sets.add(column + "=" + load.replace("?", variable));
+                targets.add(variable);
+                assignments.add(column + "=" + load.replace("?", variable));
             }
         }
-        return "LOAD DATA LOCAL INFILE 'rows' INTO TABLE " + Quoting.name(table.database()) + "."
-                + Quoting.name(table.name()) + " CHARACTER SET binary (" + String.join(",", places) + ")"
-                + (sets.isEmpty() ? "" : " SET " + String.join(",", sets));
+        return "LOAD DATA LOCAL INFILE 'rows' INTO TABLE " + Quoting.identifier(table.database()) + "."
+                + Quoting.identifier(table.name()) + " CHARACTER SET binary (" + String.join(",", targets) + ")"
+                + (assignments.isEmpty() ? "" : " SET " + String.join(",", assignments));
     }
 
     /** Reads the text of the available rows, up to the end of the table or of the statement. */
     @Override
     public int read(byte[] buffer) throws IOException {
-        if (bytes >= statementBytes && text.complete()) {
+        if (sentBytes >= statementBytes && encoder.isAtRowBoundary()) {
             return -1;
         }
         int length = 0;
         while (length == 0) {
-            Piece piece = peek();
-            if (piece == null) {
+            Chunk chunk = peek();
+            if (chunk == null) {
                 return -1;
             }
-            long stop = Math.max(0, Math.min(Integer.MAX_VALUE, statementBytes - bytes));
-            length = text.convert(piece.values(), buffer, (int) stop);
+            long stopBytes = Math.max(0, Math.min(Integer.MAX_VALUE, statementBytes - sentBytes));
+            length = encoder.convert(chunk.values(), buffer, (int) stopBytes);
         }
-        bytes += length;
+        sentBytes += length;
         return length;
     }
 
     /** Returns the chunk that has unread bytes, or null if no chunk is left. */
-    private @Nullable Piece peek() throws IOException {
-        while (!ended && (current == null || !current.values().hasRemaining())) {
-            Piece next;
+    private @Nullable Chunk peek() throws IOException {
+        while (!endReached && (current == null || !current.values().hasRemaining())) {
+            Chunk next;
             try {
-                next = pieces.take();
+                next = chunks.take();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                InterruptedIOException given = new InterruptedIOException("the load was aborted");
-                given.initCause(e);
-                throw given;
+                InterruptedIOException interrupted = new InterruptedIOException("the load was aborted");
+                interrupted.initCause(e);
+                throw interrupted;
             }
-            Optional.ofNullable(current).ifPresent(done -> meter.rows(table.id(), done.count()));
+            Optional.ofNullable(current).ifPresent(consumed -> meter.rows(table.id(), consumed.count()));
             current = next;
             if (next.last()) {
-                ended = true;
-                if (abandoned) {
+                endReached = true;
+                if (cancelled) {
                     throw new IOException("the copy was restarted");
                 }
-                if (!text.complete() || text.rows() != next.rows()) {
-                    throw new SnapshotFormatException(
-                            "snapshot has " + text.rows() + " rows of " + name() + " (expected: " + next.rows() + ")");
+                if (!encoder.isAtRowBoundary() || encoder.rows() != next.rows()) {
+                    throw new SnapshotFormatException("snapshot has " + encoder.rows() + " rows of " + name()
+                            + " (expected: " + next.rows() + ")");
                 }
             }
         }
-        return ended ? null : current;
+        return endReached ? null : current;
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Writes and loads logical snapshots, which contain the DDL and the rows of an engine. Start at
- * {@link io.shareddb.engine.mysql.copy.CopyWriter} and {@link io.shareddb.engine.mysql.copy.SqlSnapshotLoader}.
+ * {@link io.shareddb.engine.mysql.copy.SqlSnapshotWriter} and {@link io.shareddb.engine.mysql.copy.SqlSnapshotLoader}.
  */
 @NullMarked
 package io.shareddb.engine.mysql.copy;

@@ -17,13 +17,13 @@ import javax.sql.DataSource;
  * @param host the host part; empty for a MariaDB role
  */
 public record Account(String user, String host) {
-    private static final String NAME = "(?:`((?:[^`]|``){0,300})`|\"([^\"]*)\"|'([^']*)'|([\\w.$]+))";
+    private static final String NAME_REGEX = "(?:`((?:[^`]|``){0,300})`|\"([^\"]*)\"|'([^']*)'|([\\w.$]+))";
     private static final Pattern DEFINER =
-            Pattern.compile("(?i)\\bDEFINER\\s*=\\s*(?!CURRENT_)" + NAME + "(?:@" + NAME + ")?");
-    private static final int FORMS = 4;
+            Pattern.compile("(?i)\\bDEFINER\\s*=\\s*(?!CURRENT_)" + NAME_REGEX + "(?:@" + NAME_REGEX + ")?");
+    private static final int QUOTING_STYLES = 4;
 
     /** Lists all accounts and roles of an engine, roles first. */
-    public static List<Account> all(DataSource engine) {
+    public static List<Account> listAll(DataSource engine) {
         try (AdminSession session = AdminSession.open(engine)) {
             return session.rows("SELECT user AS u, host AS h FROM mysql.user ORDER BY h, u").stream()
                     .map(row -> new Account(AdminSession.text(row, "u"), AdminSession.text(row, "h")))
@@ -34,11 +34,13 @@ public record Account(String user, String host) {
     /** Returns the account in the {@code DEFINER} clause of a statement, if there is one. */
     public static Optional<Account> definerOf(String sql) {
         Matcher clause = DEFINER.matcher(sql);
-        return clause.find() ? Optional.of(new Account(name(clause, 1), name(clause, 1 + FORMS))) : Optional.empty();
+        return clause.find()
+                ? Optional.of(new Account(name(clause, 1), name(clause, 1 + QUOTING_STYLES)))
+                : Optional.empty();
     }
 
     private static String name(Matcher clause, int firstGroup) {
-        return IntStream.range(firstGroup, firstGroup + FORMS)
+        return IntStream.range(firstGroup, firstGroup + QUOTING_STYLES)
                 .mapToObj(clause::group)
                 .filter(Objects::nonNull)
                 .findFirst()
@@ -55,6 +57,6 @@ public record Account(String user, String host) {
     }
 
     public String quoted() {
-        return Quoting.name(user) + (host.isEmpty() ? "" : "@" + Quoting.name(host));
+        return Quoting.identifier(user) + (host.isEmpty() ? "" : "@" + Quoting.identifier(host));
     }
 }

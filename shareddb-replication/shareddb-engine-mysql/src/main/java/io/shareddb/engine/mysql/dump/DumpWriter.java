@@ -6,7 +6,7 @@ import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
-import io.shareddb.engine.mysql.copy.CopyTarget;
+import io.shareddb.engine.mysql.copy.SnapshotSink;
 import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
@@ -31,16 +31,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The reader threads of the source write one at a time.
  */
-public final class DumpWriter implements CopyTarget {
+public final class DumpWriter implements SnapshotSink {
     private static final Logger log = LoggerFactory.getLogger(DumpWriter.class);
-    private static final Set<Kind> BEFORE_ROWS = Set.of(Kind.DATABASE, Kind.SEQUENCE, Kind.TABLE);
+    private static final Set<Kind> KINDS_BEFORE_ROWS = Set.of(Kind.DATABASE, Kind.SEQUENCE, Kind.TABLE);
 
     private final EngineAccess engine;
     private final Destination destination;
-    private final Workspace workspace;
-    private final DoubleConsumer percent;
+    private final TaskContext workspace;
+    private final DoubleConsumer progress;
     private final List<TableChecksum> tables = new ArrayList<>();
-    private final List<SchemaObject> afterRows = new ArrayList<>();
+    private final List<SchemaObject> objectsAfterRows = new ArrayList<>();
     private OutputStream out = OutputStream.nullOutputStream();
     private long estimatedBytes;
     private long writtenBytes;
@@ -55,46 +55,48 @@ public final class DumpWriter implements CopyTarget {
     /** The position and the table checksums of a completed dump. */
     public record Result(EnginePosition position, List<TableChecksum> tables) {}
 
-    private DumpWriter(EngineAccess engine, Destination destination, Workspace workspace, DoubleConsumer percent) {
+    private DumpWriter(EngineAccess engine, Destination destination, TaskContext workspace, DoubleConsumer progress) {
         this.engine = engine;
         this.destination = destination;
         this.workspace = workspace;
-        this.percent = percent;
+        this.progress = progress;
     }
 
-    /** Writes a dump and blocks until it is complete. {@code percent} receives progress estimates from 0 to 100. */
-    public static Result dump(MySqlProcess engine, Destination destination, Workspace workspace, DoubleConsumer percent)
+    /** Writes a dump and blocks until it is complete. {@code progress} receives progress estimates from 0 to 100. */
+    public static Result dump(
+            MySqlProcess engine, Destination destination, TaskContext workspace, DoubleConsumer progress)
             throws IOException {
         if (!(engine.administer().snapshotSource() instanceof SqlSnapshotSource source)) {
             throw new EngineException(engine.family().product() + " cannot be read as SQL");
         }
-        DumpWriter writer = new DumpWriter(engine.access(), destination, workspace, percent);
+        DumpWriter writer = new DumpWriter(engine.access(), destination, workspace, progress);
         EnginePosition position = source.copyTo(writer);
         return new Result(position, List.copyOf(writer.tables));
     }
 
     @Override
-    public synchronized void header(SnapshotFrame.Header header) throws IOException {
+    public synchronized void begin(SnapshotFrame.Header header) throws IOException {
         out = destination.begin();
         estimatedBytes = header.bytesEstimated();
-        comment("Shared DB dump of engine " + header.engineVersion() + " at position " + header.position());
-        statement("SET foreign_key_checks=0");
+        writeComment("Shared DB dump of engine " + header.engineVersion() + " at position " + header.position());
+        writeStatement("SET foreign_key_checks=0");
         Schema schema = Schema.read(engine.administration(), database -> true);
         Set<String> enabled;
         try (AdminSession session = AdminSession.open(engine.administration())) {
             enabled = EventStates.enabledOnLeader(session);
         }
         for (SchemaObject object : schema.objects()) {
-            if (BEFORE_ROWS.contains(object.kind())) {
-                define(object);
+            if (KINDS_BEFORE_ROWS.contains(object.kind())) {
+                writeDdl(object);
             } else {
-                afterRows.add(object.hasUnknownState() ? object.withState(enabled.contains(object.quoted())) : object);
+                objectsAfterRows.add(
+                        object.hasUnknownState() ? object.withState(enabled.contains(object.quoted())) : object);
             }
         }
         for (SchemaObject sequence : schema.objects(Kind.SEQUENCE)) {
-            statement(schema.value(sequence).sql());
+            writeStatement(schema.sequenceValue(sequence).sql());
         }
-        statement(Row.SETTINGS);
+        writeStatement(Row.SETTINGS);
     }
 
     /**
@@ -104,67 +106,68 @@ public final class DumpWriter implements CopyTarget {
     public void write(List<SnapshotFrame> frames) {}
 
     @Override
-    public synchronized void rows(BulkConnection by, TableCopy copy) throws IOException {
+    public synchronized void copyRows(BulkConnection connection, TableCopy copy) throws IOException {
         TableName table = copy.table();
         if (table.database().equals("mysql")) {
             return;
         }
-        statement("USE " + Quoting.name(table.database()));
-        TableChecksum written = StatementBatch.copy(by, copy, Quoting.name(table.name()), workspace, statement -> {
-            StatementBatch.Target.script(out).accept(statement);
-            writtenBytes += statement.size();
-            percent.accept(Math.min(99, 100.0 * writtenBytes / Math.max(1, estimatedBytes)));
-        });
-        tables.add(written.with(RowScan.engineDigest(by, copy)));
+        writeStatement("USE " + Quoting.identifier(table.database()));
+        TableChecksum written =
+                StatementBatch.copy(connection, copy, Quoting.identifier(table.name()), workspace, statement -> {
+                    StatementBatch.Target.script(out).accept(statement);
+                    writtenBytes += statement.size();
+                    progress.accept(Math.min(99, 100.0 * writtenBytes / Math.max(1, estimatedBytes)));
+                });
+        tables.add(written.withEngineDigest(RowScan.engineDigest(connection, copy)));
     }
 
     @Override
     public synchronized void end() throws IOException {
         for (TableChecksum table :
                 tables) { // Checked only now, because the source restarts if a table changes during the dump.
-            long counted = Objects.requireNonNull(table.engine()).rows();
-            if (counted != table.rows()) {
+            long engineRows = Objects.requireNonNull(table.engine()).rows();
+            if (engineRows != table.rows()) {
                 throw new EngineException("the dump has " + table.rows() + " rows of " + table.database() + "."
-                        + table.name() + " (expected: " + counted + ", the engine's count)");
+                        + table.name() + " (expected: " + engineRows + ", the engine's count)");
             }
         }
-        for (SchemaObject object : afterRows) {
-            define(object);
+        for (SchemaObject object : objectsAfterRows) {
+            writeDdl(object);
         }
-        for (String sql : accounts()) {
-            comment("account: " + sql + ";");
+        for (String sql : accountStatements()) {
+            writeComment("account: " + sql + ";");
         }
-        comment("Dump completed");
+        writeComment("Dump completed");
     }
 
     @Override
     public synchronized void restart(String reason) {
         tables.clear();
-        afterRows.clear();
+        objectsAfterRows.clear();
         writtenBytes = 0;
     }
 
-    private void define(SchemaObject object) throws IOException {
-        statement("\n" + Schema.SETTINGS);
+    private void writeDdl(SchemaObject object) throws IOException {
+        writeStatement("\n" + Schema.SETTINGS);
         if (object.kind() == Kind.DATABASE) {
-            statement(object.sql().replaceFirst("DATABASE", "DATABASE IF NOT EXISTS"));
+            writeStatement(object.sql().replaceFirst("DATABASE", "DATABASE IF NOT EXISTS"));
             return;
         }
-        statement("USE " + Quoting.name(object.database()));
+        writeStatement("USE " + Quoting.identifier(object.database()));
         if (!object.settings().equals(Schema.SETTINGS)) {
-            statement(object.settings());
+            writeStatement(object.settings());
         }
-        String drop = "DROP " + object.kind().keyword() + " IF EXISTS " + Quoting.name(object.name());
-        String create = BEFORE_ROWS.contains(object.kind())
+        String drop = "DROP " + object.kind().keyword() + " IF EXISTS " + Quoting.identifier(object.name());
+        String create = KINDS_BEFORE_ROWS.contains(object.kind())
                 ? object.sql()
                 : "DELIMITER ;;\n" + object.sql() + "\n;;\nDELIMITER ";
         out.write(ProgramCharsets.encode(object.settings(), drop + ";\n" + create + ";\n"));
     }
 
-    private List<String> accounts() {
+    private List<String> accountStatements() {
         List<String> creations = new ArrayList<>();
         List<String> grants = new ArrayList<>();
-        List<Account> accounts = Account.all(engine.administration()).stream()
+        List<Account> accounts = Account.listAll(engine.administration()).stream()
                 .filter(account -> !account.isInternal())
                 .toList();
         try (AdminSession session = AdminSession.open(engine.administration())) {
@@ -188,11 +191,11 @@ public final class DumpWriter implements CopyTarget {
         return creations;
     }
 
-    private void statement(String sql) throws IOException {
+    private void writeStatement(String sql) throws IOException {
         out.write((sql + ";\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    private void comment(String text) throws IOException {
+    private void writeComment(String text) throws IOException {
         out.write(("-- " + text.replaceAll("\\p{Cntrl}", " ") + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

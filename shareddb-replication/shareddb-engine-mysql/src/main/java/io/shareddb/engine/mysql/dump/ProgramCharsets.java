@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * other character set is created as UTF-8 unless it is plain ASCII.
  */
 public final class ProgramCharsets {
-    private static final Pattern CLIENT = Pattern.compile("character_set_client='(\\w+)'");
+    private static final Pattern CLIENT_CHARSET = Pattern.compile("character_set_client='(\\w+)'");
     private static final Map<String, String> JAVA_NAMES = Map.ofEntries(
             Map.entry("latin1", "windows-1252"),
             Map.entry("latin2", "ISO-8859-2"),
@@ -47,7 +47,7 @@ public final class ProgramCharsets {
      * @throws EngineException if the session's character set lacks a character of {@code sql}
      */
     public static byte[] encode(String settings, String sql) {
-        Matcher client = CLIENT.matcher(settings);
+        Matcher client = CLIENT_CHARSET.matcher(settings);
         Charset charset =
                 client.find() ? javaCharset(client.group(1)).orElse(StandardCharsets.UTF_8) : StandardCharsets.UTF_8;
         if (!charset.equals(StandardCharsets.UTF_8) && !charset.newEncoder().canEncode(sql)) {

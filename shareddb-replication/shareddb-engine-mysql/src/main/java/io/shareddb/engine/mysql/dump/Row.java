@@ -27,13 +27,13 @@ public final class Row implements RowSink, AutoCloseable {
     }
 
     private final Spool text;
-    private final Form[] forms;
-    private final long[] starts; // The offset of each literal, followed by the end of the row.
-    private int next;
+    private final LiteralFormat[] formats;
+    private final long[] offsets; // The offset of each literal, followed by the end of the row.
+    private int nextColumn;
     private String suffix = "";
 
     /** The prefix and suffix that enclose the bytes of a value. */
-    private enum Form {
+    private enum LiteralFormat {
         NUMBER("", ""),
         KEYWORD("", ""),
         STRING("'", "'"),
@@ -42,12 +42,12 @@ public final class Row implements RowSink, AutoCloseable {
         private final String prefix;
         private final String suffix;
 
-        Form(String prefix, String suffix) {
+        LiteralFormat(String prefix, String suffix) {
             this.prefix = prefix;
             this.suffix = suffix;
         }
 
-        static Form of(String type) {
+        static LiteralFormat of(String type) {
             return switch (type) {
                 case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "bit", "enum", "set" -> NUMBER;
                 case Columns.GENERATED -> KEYWORD;
@@ -60,38 +60,38 @@ public final class Row implements RowSink, AutoCloseable {
     /** Creates an empty row, which takes ownership of {@code text}. */
     public Row(Columns columns, Spool text) {
         this.text = text;
-        this.forms = columns.types().stream().map(Form::of).toArray(Form[]::new);
-        this.starts = new long[forms.length + 1];
+        this.formats = columns.types().stream().map(LiteralFormat::of).toArray(LiteralFormat[]::new);
+        this.offsets = new long[formats.length + 1];
     }
 
     /** Returns whether values of this data type are written as exact numbers. */
     public static boolean isNumber(String type) {
-        return Form.of(type) == Form.NUMBER;
+        return LiteralFormat.of(type) == LiteralFormat.NUMBER;
     }
 
     @Override
     public void nullValue() throws IOException {
-        begin("NULL", "");
+        beginLiteral("NULL", "");
     }
 
     @Override
-    public void value(long length) throws IOException {
-        begin(forms[next].prefix, forms[next].suffix);
+    public void beginValue(long length) throws IOException {
+        beginLiteral(formats[nextColumn].prefix, formats[nextColumn].suffix);
     }
 
-    private void begin(String prefix, String nextSuffix) throws IOException {
-        if (next == 0) {
+    private void beginLiteral(String prefix, String nextSuffix) throws IOException {
+        if (nextColumn == 0) {
             text.clear();
         } else {
-            ascii(suffix);
+            writeAscii(suffix);
         }
-        text.write(next == 0 ? '(' : ',');
-        starts[next++] = text.size();
-        ascii(prefix);
+        text.write(nextColumn == 0 ? '(' : ',');
+        offsets[nextColumn++] = text.size();
+        writeAscii(prefix);
         suffix = nextSuffix;
     }
 
-    private void ascii(String word) throws IOException {
+    private void writeAscii(String word) throws IOException {
         for (int i = 0; i < word.length(); i++) {
             text.write(word.charAt(i));
         }
@@ -114,10 +114,10 @@ public final class Row implements RowSink, AutoCloseable {
 
     @Override
     public void endRow() throws IOException {
-        ascii(suffix);
+        writeAscii(suffix);
         text.write(')');
-        starts[next] = text.size();
-        next = 0;
+        offsets[nextColumn] = text.size();
+        nextColumn = 0;
     }
 
     /** Returns the text of the entire row, including its parentheses. */
@@ -125,28 +125,28 @@ public final class Row implements RowSink, AutoCloseable {
         return text;
     }
 
-    public boolean sameAs(Row other) throws IOException {
-        return text.sameAs(other.text);
+    public boolean contentEquals(Row other) throws IOException {
+        return text.contentEquals(other.text);
     }
 
     /** Returns the SQL literal of a column. Suitable for short values only. */
     public byte[] literal(int column) throws IOException {
-        return text.read(starts[column]).readNBytes((int) literalBytes(column));
+        return text.read(offsets[column]).readNBytes((int) literalBytes(column));
     }
 
     private long literalBytes(int column) {
-        return starts[column + 1] - starts[column] - 1;
+        return offsets[column + 1] - offsets[column] - 1;
     }
 
     /** Returns up to {@code maxBytes} of a column's value, or empty for NULL. */
     public Optional<byte[]> column(int column, int maxBytes) throws IOException {
-        if (text.read(starts[column]).read() == 'N') {
+        if (text.read(offsets[column]).read() == 'N') {
             return Optional.empty();
         }
-        Form form = forms[column];
-        long length = literalBytes(column) - form.prefix.length() - form.suffix.length();
+        LiteralFormat format = formats[column];
+        long length = literalBytes(column) - format.prefix.length() - format.suffix.length();
         byte[] bytes =
-                text.read(starts[column] + form.prefix.length()).readNBytes((int) Math.min(length, 2L * maxBytes));
+                text.read(offsets[column] + format.prefix.length()).readNBytes((int) Math.min(length, 2L * maxBytes));
         int count = 0;
         for (int i = 0; i < bytes.length && count < maxBytes; i++) {
             bytes[count++] = bytes[i] == '\\' ? (byte) SPECIAL.charAt(ESCAPED.indexOf(bytes[++i])) : bytes[i];

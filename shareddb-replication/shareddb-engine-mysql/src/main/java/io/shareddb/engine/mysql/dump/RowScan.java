@@ -15,38 +15,38 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the rows of a table one by one and computes their checksum. Not thread-safe. */
 public final class RowScan implements AutoCloseable {
-    private static final int REPORT_BYTES = 1 << 20;
-    private static final String LARGE_RESULTS = "SET net_write_timeout=86400, sort_buffer_size=67108864";
+    private static final int REPORT_INTERVAL_BYTES = 1 << 20;
+    private static final String LARGE_RESULT_SETTINGS = "SET net_write_timeout=86400, sort_buffer_size=67108864";
 
     private final TableName table;
-    private final Workspace workspace;
+    private final TaskContext workspace;
     private final BulkConnection.@Nullable Cursor cursor; // Null if the table has no values to read.
     private final Row row;
-    private final CRC32 low = new CRC32();
-    private final CRC32C high = new CRC32C();
-    private final OutputStream hashed =
-            new CheckedOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), low), high);
+    private final CRC32 lowCrc = new CRC32();
+    private final CRC32C highCrc = new CRC32C();
+    private final OutputStream hashingStream =
+            new CheckedOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), lowCrc), highCrc);
     private long rows;
     private long sum;
     private long bytes;
-    private long nextReport;
+    private long nextReportBytes;
 
     /**
      * Sends the query. The connection must be {@linkplain #prepare prepared}, and it is busy until the last row is
      * read.
      */
-    public RowScan(BulkConnection connection, TableCopy copy, Workspace workspace) throws IOException {
+    public RowScan(BulkConnection connection, TableCopy copy, TaskContext workspace) throws IOException {
         this.table = copy.table();
         this.workspace = workspace;
         this.cursor = copy.hasValues() ? connection.query(copy.query()) : null;
-        this.row = new Row(copy.columns(), workspace.spool());
+        this.row = new Row(copy.columns(), workspace.newSpool());
     }
 
     /** Configures {@code connection} for reading and writing rows. Closes the connection if that fails. */
     public static BulkConnection prepare(BulkConnection connection) throws IOException {
         try {
             connection.execute(Row.SETTINGS);
-            connection.execute(LARGE_RESULTS);
+            connection.execute(LARGE_RESULT_SETTINGS);
             return connection;
         } catch (IOException | RuntimeException e) {
             connection.close();
@@ -55,7 +55,7 @@ public final class RowScan implements AutoCloseable {
     }
 
     /** Reads an entire table and returns its checksum. */
-    public static TableChecksum checksum(BulkConnection connection, TableCopy copy, Workspace workspace)
+    public static TableChecksum checksum(BulkConnection connection, TableCopy copy, TaskContext workspace)
             throws IOException {
         try (RowScan scan = new RowScan(connection, copy, workspace)) {
             boolean more = true;
@@ -72,12 +72,12 @@ public final class RowScan implements AutoCloseable {
         if (!copy.hasValues()) {
             return new TableChecksum.EngineDigest(0, "0");
         }
-        String values = copy.columns().expressions().stream()
+        String values = copy.columns().selectExpressions().stream()
                 .map(value -> "IFNULL(CRC32(" + value + "), -1)")
                 .collect(Collectors.joining(", "));
         List<@Nullable String> row = connection
                 .rows("SELECT COUNT(*), IFNULL(SUM(CRC32(CONCAT_WS(',', " + values + "))), 0) FROM "
-                        + copy.table().quoted() + copy.rest() + " LIMIT 1")
+                        + copy.table().quoted() + copy.querySuffix() + " LIMIT 1")
                 .get(0);
         return new TableChecksum.EngineDigest(Long.parseLong(String.valueOf(row.get(0))), String.valueOf(row.get(1)));
     }
@@ -90,17 +90,17 @@ public final class RowScan implements AutoCloseable {
 
     /** Moves to the next row, or returns false if no row is left. */
     public boolean next() throws IOException {
-        if (bytes >= nextReport) {
-            nextReport = bytes + REPORT_BYTES;
+        if (bytes >= nextReportBytes) {
+            nextReportBytes = bytes + REPORT_INTERVAL_BYTES;
             workspace.report("reading " + table.database() + "." + table.name());
         }
         if (cursor == null || !cursor.next(row)) {
             return false;
         }
-        low.reset();
-        high.reset();
-        row.text().writeTo(hashed);
-        sum += mix(high.getValue() << Integer.SIZE | low.getValue());
+        lowCrc.reset();
+        highCrc.reset();
+        row.text().writeTo(hashingStream);
+        sum += mix(highCrc.getValue() << Integer.SIZE | lowCrc.getValue());
         bytes += row.text().size();
         rows++;
         return true;

@@ -5,7 +5,7 @@ import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.ShownDefinition;
+import io.shareddb.engine.mysql.admin.ShowCreateReader;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.copy.TableCopy;
@@ -36,23 +36,23 @@ public final class Schema {
      * Marks a view in a scratch engine that is only a placeholder for a table of the cluster. A schema omits such
      * views.
      */
-    public static final String STAND_IN = "shareddb_stand_in";
+    public static final String PLACEHOLDER_MARKER = "shareddb_stand_in";
 
     /** The errors which mean that a view refers to a missing column, table, database or function. */
-    private static final Set<Integer> INVALID_VIEW = Set.of(1049, 1054, 1146, 1305, 1356);
+    private static final Set<Integer> INVALID_VIEW_ERRORS = Set.of(1049, 1054, 1146, 1305, 1356);
 
     /**
      * Matches the directory options, which are removed because a copy of a table must not use the files of the
      * original.
      */
-    private static final Pattern DIRECTORY = Pattern.compile(" (DATA|INDEX) DIRECTORY ?= ?'/[^']*'");
+    private static final Pattern DIRECTORY_OPTION = Pattern.compile(" (DATA|INDEX) DIRECTORY ?= ?'/[^']*'");
 
     /** The memory limit of one schema. A restore holds three schemas at once. */
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-    private static final int OBJECT_BYTES = 500;
+    private static final int OBJECT_OVERHEAD_BYTES = 500;
 
-    private long bytes;
+    private long reservedBytes;
     private final Map<String, SchemaObject> objects = new LinkedHashMap<>();
     private final Map<String, TableCopy> tables = new LinkedHashMap<>();
     private final Map<String, SequenceValue> sequences = new HashMap<>();
@@ -67,28 +67,28 @@ public final class Schema {
 
     private Schema() {}
 
-    /** Reads the databases that {@code wanted} accepts. Blocks. */
-    public static Schema read(DataSource engine, Predicate<String> wanted) {
+    /** Reads the databases that {@code databaseFilter} accepts. Blocks. */
+    public static Schema read(DataSource engine, Predicate<String> databaseFilter) {
         try (AdminSession session = AdminSession.open(engine)) {
             prepare(session);
             Schema schema = new Schema();
             Content.databases(session).stream()
-                    .filter(wanted)
-                    .forEach(database -> schema.add(show(session, Kind.DATABASE, database, "", "")));
-            schema.addTables(session, wanted);
+                    .filter(databaseFilter)
+                    .forEach(database -> schema.add(readObject(session, Kind.DATABASE, database, "", "")));
+            schema.addTables(session, databaseFilter);
             schema.addPrograms(
                     session,
-                    wanted,
+                    databaseFilter,
                     "SELECT routine_type k, routine_schema d, routine_name n, routine_name t"
                             + " FROM information_schema.routines");
             schema.addPrograms(
                     session,
-                    wanted,
+                    databaseFilter,
                     "SELECT 'TRIGGER' k, trigger_schema d, trigger_name n, event_object_table t"
                             + " FROM information_schema.triggers ORDER BY action_order, trigger_name");
             schema.addPrograms(
                     session,
-                    wanted,
+                    databaseFilter,
                     "SELECT 'EVENT' k, event_schema d, event_name n, event_name t FROM information_schema.events");
             return schema;
         }
@@ -104,12 +104,12 @@ public final class Schema {
      * Returns whether the given tables of this schema still have the same DDL and triggers on the engine. Does not wait
      * for table locks.
      */
-    public boolean isCurrent(DataSource engine, List<SchemaObject> someTables) {
+    public boolean isCurrent(DataSource engine, List<SchemaObject> checkedTables) {
         try (AdminSession session = AdminSession.open(engine)) {
             prepare(session);
-            return someTables.stream()
-                    .allMatch(table -> table.sameAs(
-                                    show(session, Kind.TABLE, rows(table).table()))
+            return checkedTables.stream()
+                    .allMatch(table -> table.hasSameDdl(readObject(
+                                    session, Kind.TABLE, tableCopy(table).table()))
                             && triggers(table).size()
                                     == session.rows(
                                                     "SELECT 1 FROM information_schema.triggers WHERE event_object_schema="
@@ -144,46 +144,46 @@ public final class Schema {
     }
 
     /** Describes how to read the rows of a table of this schema. */
-    public TableCopy rows(SchemaObject table) {
+    public TableCopy tableCopy(SchemaObject table) {
         return Objects.requireNonNull(tables.get(table.id()));
     }
 
     /** Returns the current value of a sequence of this schema. */
-    public SequenceValue value(SchemaObject sequence) {
+    public SequenceValue sequenceValue(SchemaObject sequence) {
         return Objects.requireNonNull(sequences.get(sequence.id()));
     }
 
     private void add(SchemaObject object) {
-        reserve(object.sql().length() + OBJECT_BYTES);
+        reserve(object.sql().length() + OBJECT_OVERHEAD_BYTES);
         objects.put(object.id(), object);
     }
 
-    private void reserve(long more) {
-        bytes += more;
-        if (bytes > MAX_BYTES) {
+    private void reserve(long additionalBytes) {
+        reservedBytes += additionalBytes;
+        if (reservedBytes > MAX_BYTES) {
             throw new EngineException("the definitions take more than " + (MAX_BYTES >> 20)
                     + " MB (expected: at most an eighth of the operator's heap)");
         }
     }
 
-    private void addTables(AdminSession session, Predicate<String> wanted) {
+    private void addTables(AdminSession session, Predicate<String> databaseFilter) {
         Map<String, TableSize> sizes = Content.sizes(session);
         List<SchemaObject> views = new ArrayList<>();
         for (TableName table : Content.tables(session)) {
-            if (!wanted.test(table.database())) {
+            if (!databaseFilter.test(table.database())) {
                 continue;
             }
             switch (table.type()) {
                 case "VIEW" -> {
-                    SchemaObject view = view(session, table);
+                    SchemaObject view = readView(session, table);
                     reserve(view.sql().length());
-                    if (!view.sql().contains(STAND_IN)) {
+                    if (!view.sql().contains(PLACEHOLDER_MARKER)) {
                         views.add(view);
                     }
                 }
-                case "SEQUENCE" -> addSequence(session, show(session, Kind.SEQUENCE, table));
+                case "SEQUENCE" -> addSequence(session, readObject(session, Kind.SEQUENCE, table));
                 default -> {
-                    SchemaObject object = show(session, Kind.TABLE, table);
+                    SchemaObject object = readObject(session, Kind.TABLE, table);
                     add(object);
                     tables.put(
                             object.id(),
@@ -191,7 +191,7 @@ public final class Schema {
                                     table,
                                     sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN),
                                     Columns.of(session, table),
-                                    table.versioned() ? " FOR SYSTEM_TIME ALL" : ""));
+                                    table.isVersioned() ? " FOR SYSTEM_TIME ALL" : ""));
                 }
             }
         }
@@ -201,27 +201,27 @@ public final class Schema {
     }
 
     /** Adds a view after the views that it depends on. The engine shows all names in qualified form. */
-    private void addView(SchemaObject view, List<SchemaObject> left) {
-        if (left.remove(view)) {
-            left.stream()
-                    .filter(used -> view.sql().contains(used.quoted()))
+    private void addView(SchemaObject view, List<SchemaObject> remaining) {
+        if (remaining.remove(view)) {
+            remaining.stream()
+                    .filter(dependency -> view.sql().contains(dependency.quoted()))
                     .toList()
-                    .forEach(used -> addView(used, left));
+                    .forEach(used -> addView(used, remaining));
             objects.put(view.id(), view);
         }
     }
 
-    private static SchemaObject view(AdminSession session, TableName view) {
+    private static SchemaObject readView(AdminSession session, TableName view) {
         try {
             session.rows("SHOW COLUMNS FROM " + view.quoted());
         } catch (EngineException e) {
-            if (INVALID_VIEW.contains(EngineErrors.code(e))) {
-                String standIn = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
+            if (INVALID_VIEW_ERRORS.contains(EngineErrors.code(e))) {
+                String placeholder = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
                         + SchemaObject.INVALID_VIEW;
-                return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, standIn);
+                return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, placeholder);
             }
         }
-        return show(session, Kind.VIEW, view);
+        return readObject(session, Kind.VIEW, view);
     }
 
     private void addSequence(AdminSession session, SchemaObject sequence) {
@@ -237,51 +237,56 @@ public final class Schema {
                         AdminSession.text(state, "increment").startsWith("-") ? next.negate() : next));
     }
 
-    private void addPrograms(AdminSession session, Predicate<String> wanted, String query) {
+    private void addPrograms(AdminSession session, Predicate<String> databaseFilter, String query) {
         List<String> databases = Content.databases(session);
         for (Map<String, @Nullable String> row : session.rows(query)) {
             String database = AdminSession.text(row, "d");
-            if (databases.contains(database) && wanted.test(database)) {
+            if (databases.contains(database) && databaseFilter.test(database)) {
                 Kind kind = Kind.valueOf(AdminSession.text(row, "k").replace(' ', '_'));
-                add(show(session, kind, database, AdminSession.text(row, "n"), AdminSession.text(row, "t")));
+                add(readObject(session, kind, database, AdminSession.text(row, "n"), AdminSession.text(row, "t")));
             }
         }
     }
 
-    private static SchemaObject show(AdminSession session, Kind kind, TableName table) {
-        return show(session, kind, table.database(), table.name(), table.name());
+    private static SchemaObject readObject(AdminSession session, Kind kind, TableName table) {
+        return readObject(session, kind, table.database(), table.name(), table.name());
     }
 
-    private static SchemaObject show(AdminSession session, Kind kind, String database, String name, String table) {
+    private static SchemaObject readObject(
+            AdminSession session, Kind kind, String database, String name, String table) {
         String id = new SchemaObject(kind, database, name, table, "", "").id();
-        Map<String, @Nullable String> shown =
-                kind == Kind.TABLE ? Map.of() : ShownDefinition.row(session, id).orElseThrow();
+        Map<String, @Nullable String> showCreateRow = kind == Kind.TABLE
+                ? Map.of()
+                : ShowCreateReader.row(session, id).orElseThrow();
         String sql =
                 switch (kind) {
                     case TABLE ->
-                        DIRECTORY.matcher(ShownDefinition.of(session, id)).replaceAll("");
-                    case VIEW, SEQUENCE -> ShownDefinition.of(session, id);
-                    case TRIGGER -> AdminSession.text(shown, "sql original statement");
+                        DIRECTORY_OPTION
+                                .matcher(ShowCreateReader.definitionOf(session, id))
+                                .replaceAll("");
+                    case VIEW, SEQUENCE -> ShowCreateReader.definitionOf(session, id);
+                    case TRIGGER -> AdminSession.text(showCreateRow, "sql original statement");
                     default ->
-                        AdminSession.text(shown, "create " + kind.keyword().toLowerCase(Locale.ROOT));
+                        AdminSession.text(
+                                showCreateRow, "create " + kind.keyword().toLowerCase(Locale.ROOT));
                 };
-        return new SchemaObject(kind, database, name, table, settings(shown, id + sql), sql);
+        return new SchemaObject(kind, database, name, table, settings(showCreateRow, id + sql), sql);
     }
 
     /**
      * Returns the session settings of an object. Keeps the author's character set if {@link ProgramCharsets} can encode
      * {@code text} in it.
      */
-    private static String settings(Map<String, @Nullable String> shown, String text) {
-        String charset = AdminSession.text(shown, "character_set_client");
+    private static String settings(Map<String, @Nullable String> showCreateRow, String text) {
+        String charset = AdminSession.text(showCreateRow, "character_set_client");
         if (charset.isEmpty()) {
             return SETTINGS;
         }
-        boolean same = ProgramCharsets.canEncode(charset, text);
-        String zone = AdminSession.text(shown, "time_zone");
-        return "SET character_set_client=" + Quoting.string(same ? charset : "utf8mb4")
-                + ", collation_connection=" + Quoting.string(AdminSession.text(shown, "collation_connection"))
+        boolean encodable = ProgramCharsets.canEncode(charset, text);
+        String zone = AdminSession.text(showCreateRow, "time_zone");
+        return "SET character_set_client=" + Quoting.string(encodable ? charset : "utf8mb4")
+                + ", collation_connection=" + Quoting.string(AdminSession.text(showCreateRow, "collation_connection"))
                 + ", time_zone=" + Quoting.string(zone.isEmpty() ? "+00:00" : zone)
-                + ", sql_mode=" + Quoting.string(AdminSession.text(shown, "sql_mode"));
+                + ", sql_mode=" + Quoting.string(AdminSession.text(showCreateRow, "sql_mode"));
     }
 }

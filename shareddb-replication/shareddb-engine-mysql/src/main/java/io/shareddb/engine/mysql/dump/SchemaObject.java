@@ -19,7 +19,8 @@ public record SchemaObject(Kind kind, String database, String name, String table
     /** Replaces the query of a view that cannot be created because it refers to a missing object. */
     static final String INVALID_VIEW = "shareddb_invalid_view";
 
-    private static final Pattern COUNTER = Pattern.compile("(?m)^(\\) ENGINE=\\w+) AUTO_INCREMENT=(\\d+)");
+    private static final Pattern AUTO_INCREMENT_OPTION =
+            Pattern.compile("(?m)^(\\) ENGINE=\\w+) AUTO_INCREMENT=(\\d+)");
     private static final Pattern IMPLIED_CHARSET = Pattern.compile(" CHARACTER SET \\w+(?= COLLATE )");
     private static final Pattern EVENT_STATE = Pattern.compile("(?<= PRESERVE )(ENABLE|DISABLE( ON \\w+)?)");
 
@@ -44,7 +45,7 @@ public record SchemaObject(Kind kind, String database, String name, String table
 
     /** Returns the qualified name, quoted for use in SQL statements. */
     public String quoted() {
-        return Quoting.name(database) + (name.isEmpty() ? "" : "." + Quoting.name(name));
+        return Quoting.identifier(database) + (name.isEmpty() ? "" : "." + Quoting.identifier(name));
     }
 
     /** Returns an id that is unique within an engine. */
@@ -58,13 +59,13 @@ public record SchemaObject(Kind kind, String database, String name, String table
     }
 
     /** Returns the statement that drops this object. */
-    public String drop() {
+    public String dropStatement() {
         return "DROP " + kind.keyword() + " IF EXISTS " + quoted();
     }
 
     /** Returns the next {@code AUTO_INCREMENT} value of a table, or 1 if its definition names none. */
-    public BigInteger nextId() {
-        Matcher counter = COUNTER.matcher(sql);
+    public BigInteger nextAutoIncrement() {
+        Matcher counter = AUTO_INCREMENT_OPTION.matcher(sql);
         return counter.find() ? new BigInteger(counter.group(2)) : BigInteger.ONE;
     }
 
@@ -94,18 +95,20 @@ public record SchemaObject(Kind kind, String database, String name, String table
      * Returns whether both objects have the same definition, ignoring {@code AUTO_INCREMENT} counters and the states of
      * events.
      */
-    public boolean sameAs(SchemaObject other) {
-        return comparable().equals(other.comparable());
+    public boolean hasSameDdl(SchemaObject other) {
+        return normalizedSql().equals(other.normalizedSql());
     }
 
     /**
      * Returns the DDL in a form that can be compared. MySQL shows a column's character set only if the statement that
      * created the column named the character set or its collation.
      */
-    private String comparable() {
+    private String normalizedSql() {
         return switch (kind) {
             case TABLE ->
-                IMPLIED_CHARSET.matcher(COUNTER.matcher(sql).replaceFirst("$1")).replaceAll("");
+                IMPLIED_CHARSET
+                        .matcher(AUTO_INCREMENT_OPTION.matcher(sql).replaceFirst("$1"))
+                        .replaceAll("");
             case EVENT -> withState(false).sql;
             default -> sql;
         };

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A buffer that spills to a temporary file when it exceeds one megabyte. Not thread-safe. */
 public final class Spool extends OutputStream {
-    private static final int MAX_MEMORY = 1 << 20;
+    private static final int MAX_MEMORY_BYTES = 1 << 20;
 
     private final Path directory;
     private byte[] tail = new byte[1024];
@@ -42,26 +42,26 @@ public final class Spool extends OutputStream {
     @Override
     public void write(int octet) throws IOException {
         if (tailBytes == tail.length) {
-            makeRoom();
+            growOrSpill();
         }
         tail[tailBytes++] = (byte) octet;
     }
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        for (int done = 0; done < length; ) {
+        for (int copied = 0; copied < length; ) {
             if (tailBytes == tail.length) {
-                makeRoom();
+                growOrSpill();
             }
-            int some = Math.min(length - done, tail.length - tailBytes);
-            System.arraycopy(bytes, offset + done, tail, tailBytes, some);
-            tailBytes += some;
-            done += some;
+            int count = Math.min(length - copied, tail.length - tailBytes);
+            System.arraycopy(bytes, offset + copied, tail, tailBytes, count);
+            tailBytes += count;
+            copied += count;
         }
     }
 
-    private void makeRoom() throws IOException {
-        if (tail.length < MAX_MEMORY) {
+    private void growOrSpill() throws IOException {
+        if (tail.length < MAX_MEMORY_BYTES) {
             tail = Arrays.copyOf(tail, tail.length * 2);
             return;
         }
@@ -89,11 +89,13 @@ public final class Spool extends OutputStream {
         return new String(read(0).readNBytes(maxBytes), StandardCharsets.UTF_8);
     }
 
-    boolean sameAs(Spool other) throws IOException {
+    boolean contentEquals(Spool other) throws IOException {
         boolean same =
                 fileBytes == other.fileBytes && Arrays.equals(tail, 0, tailBytes, other.tail, 0, other.tailBytes);
-        for (long at = 0; same && at < fileBytes; at += MAX_MEMORY) {
-            same = Arrays.equals(read(at).readNBytes(MAX_MEMORY), other.read(at).readNBytes(MAX_MEMORY));
+        for (long position = 0; same && position < fileBytes; position += MAX_MEMORY_BYTES) {
+            same = Arrays.equals(
+                    read(position).readNBytes(MAX_MEMORY_BYTES),
+                    other.read(position).readNBytes(MAX_MEMORY_BYTES));
         }
         return same;
     }
@@ -107,19 +109,19 @@ public final class Spool extends OutputStream {
             private long at = offset;
 
             @Override
-            protected int readSome(byte[] into, int from, int length) throws IOException {
+            protected int readBulk(byte[] buffer, int from, int length) throws IOException {
                 if (at >= size()) {
                     return -1;
                 }
-                int some = (int) Math.min(length, (at < fileBytes ? fileBytes : size()) - at);
+                int count = (int) Math.min(length, (at < fileBytes ? fileBytes : size()) - at);
                 if (file != null && at < fileBytes) {
                     file.seek(at);
-                    file.readFully(into, from, some);
+                    file.readFully(buffer, from, count);
                 } else {
-                    System.arraycopy(tail, (int) (at - fileBytes), into, from, some);
+                    System.arraycopy(tail, (int) (at - fileBytes), buffer, from, count);
                 }
-                at += some;
-                return some;
+                at += count;
+                return count;
             }
         };
     }

@@ -11,22 +11,22 @@ import java.util.regex.Pattern;
  * {@code USE}, but no other client command. Not thread-safe.
  */
 public final class SqlScript {
-    private static final Pattern DUMP_BEGINS = Pattern.compile("-- (MySQL|MariaDB|Shared DB) dump");
-    private static final String DUMP_ENDS = "-- Dump completed";
+    private static final Pattern DUMP_HEADER = Pattern.compile("-- (MySQL|MariaDB|Shared DB) dump");
+    private static final String DUMP_TRAILER = "-- Dump completed";
     private static final String DELIMITER = "DELIMITER";
-    private static final int MAX_LINE = 64;
+    private static final int MAX_LINE_CHARS = 64;
 
     /** No engine accepts a longer statement. */
     private static final long MAX_STATEMENT_BYTES = 1 << 30;
 
     private final InputStream in;
     private final byte[] buffer = new byte[64 << 10];
-    private int at;
-    private int end;
+    private int position;
+    private int limit;
     private String delimiter = ";";
     private boolean backslashEscapes = true;
     private ClientCharset charset = ClientCharset.PLAIN;
-    private boolean awaitsLastLine;
+    private boolean expectsTrailer;
     private boolean ownDump;
     private boolean endedWithoutDelimiter;
     private long line = 1;
@@ -53,12 +53,12 @@ public final class SqlScript {
     }
 
     /** Sets whether backslashes escape characters, which must match the session's {@code sql_mode}. */
-    public void backslashEscapes(boolean on) {
-        backslashEscapes = on;
+    public void setBackslashEscapes(boolean enabled) {
+        backslashEscapes = enabled;
     }
 
     /** Sets the character set, which must match the session's {@code character_set_client}. */
-    public void charset(ClientCharset client) {
+    public void setCharset(ClientCharset client) {
         charset = client;
     }
 
@@ -72,21 +72,22 @@ public final class SqlScript {
         statement.clear();
         skipToStatement();
         if (peek(0) < 0) {
-            if (awaitsLastLine) {
-                throw new DumpException("the dump is truncated: it lacks its last line, \"" + DUMP_ENDS + "\"");
+            if (expectsTrailer) {
+                throw new DumpException("the dump is truncated: it lacks its last line, \"" + DUMP_TRAILER + "\"");
             }
             return false;
         }
-        boolean use = isAt("USE ") || isAt("USE\t"); // USE is a client command, which a line break terminates as well.
-        while (!skip(delimiter) && !(use && (peek(0) == '\n' || peek(0) == '\r' || peek(0) < 0 || atLineComment()))) {
+        boolean isUse =
+                isAt("USE ") || isAt("USE\t"); // USE is a client command, which a line break terminates as well.
+        while (!skip(delimiter) && !(isUse && (peek(0) == '\n' || peek(0) == '\r' || peek(0) < 0 || atLineComment()))) {
             int octet = peek(0);
-            if (octet < 0 && !awaitsLastLine) {
+            if (octet < 0 && !expectsTrailer) {
                 endedWithoutDelimiter = true;
                 break;
             } else if (octet == '\'' || octet == '"' || octet == '`') {
                 copyQuoted(statement);
-            } else if (!copyComment(statement) && !copyPair(statement)) {
-                statement.write(take());
+            } else if (!copyComment(statement) && !copyDoubleByteChar(statement)) {
+                statement.write(consume());
             }
             checkSize(statement);
         }
@@ -97,12 +98,12 @@ public final class SqlScript {
         for (int octet = peek(0); octet >= 0; octet = peek(0)) {
             statementLine = line;
             if (Character.isWhitespace(octet)) {
-                take();
+                consume();
             } else if (atLineComment() || isAt("--")) { // Between statements, the dashes need no trailing space.
                 String comment = restOfLine();
                 ownDump |= comment.startsWith("-- Shared DB dump");
-                awaitsLastLine =
-                        DUMP_BEGINS.matcher(comment).lookingAt() || (awaitsLastLine && !comment.startsWith(DUMP_ENDS));
+                expectsTrailer = DUMP_HEADER.matcher(comment).lookingAt()
+                        || (expectsTrailer && !comment.startsWith(DUMP_TRAILER));
             } else if (skip(DELIMITER)) {
                 delimiter = restOfLine().strip().split("\\s", 2)[0].replaceFirst("^(['\"`])(.+)\\1$", "$2");
                 if (delimiter.isEmpty()) {
@@ -121,7 +122,7 @@ public final class SqlScript {
     private String restOfLine() throws IOException {
         StringBuilder text = new StringBuilder();
         while (peek(0) >= 0 && peek(0) != '\n' && !isAt("\r\n")) {
-            text.append((char) take()).setLength(Math.min(text.length(), MAX_LINE));
+            text.append((char) consume()).setLength(Math.min(text.length(), MAX_LINE_CHARS));
         }
         return text.toString();
     }
@@ -152,39 +153,39 @@ public final class SqlScript {
         return true;
     }
 
-    private void copyThrough(String last, OutputStream out) throws IOException {
-        while (!isAt(last) && !(last.equals("\n") && isAt("\r\n"))) {
-            if (peek(0) < 0 && last.equals("\n")) {
+    private void copyThrough(String terminator, OutputStream out) throws IOException {
+        while (!isAt(terminator) && !(terminator.equals("\n") && isAt("\r\n"))) {
+            if (peek(0) < 0 && terminator.equals("\n")) {
                 return;
             }
-            out.write(take());
+            out.write(consume());
         }
-        for (int i = 0; i < last.length(); i++) {
-            out.write(take());
+        for (int i = 0; i < terminator.length(); i++) {
+            out.write(consume());
         }
     }
 
     private void copyQuoted(Spool out) throws IOException {
-        int quote = take();
+        int quote = consume();
         out.write(quote);
         while (true) {
-            int plainEnd = at;
-            while (plainEnd < end && isPlain(buffer[plainEnd], quote)) {
+            int plainEnd = position;
+            while (plainEnd < limit && isPlain(buffer[plainEnd], quote)) {
                 plainEnd++;
             }
-            out.write(buffer, at, plainEnd - at);
-            at = plainEnd;
+            out.write(buffer, position, plainEnd - position);
+            position = plainEnd;
             checkSize(out);
-            if (copyPair(out)) {
+            if (copyDoubleByteChar(out)) {
                 continue;
             }
-            int octet = take();
+            int octet = consume();
             out.write(octet);
             if (octet == quote) {
                 return;
             }
             if (octet == '\\' && backslashEscapes && quote != '`') {
-                out.write(take());
+                out.write(consume());
             }
         }
     }
@@ -198,11 +199,11 @@ public final class SqlScript {
     }
 
     /** Copies a two-byte character, if one starts here. Its second byte may look like a backslash or a quote. */
-    private boolean copyPair(Spool out) throws IOException {
+    private boolean copyDoubleByteChar(Spool out) throws IOException {
         boolean pair = charset != ClientCharset.PLAIN && charset.isPair(peek(0), peek(1));
         if (pair) {
-            out.write(take());
-            out.write(take());
+            out.write(consume());
+            out.write(consume());
         }
         return pair;
     }
@@ -215,7 +216,7 @@ public final class SqlScript {
 
     private boolean skip(String text) throws IOException {
         boolean found = isAt(text);
-        at += found ? text.length() : 0;
+        position += found ? text.length() : 0;
         return found;
     }
 
@@ -233,27 +234,27 @@ public final class SqlScript {
      * Consumes one byte. Drops a carriage return before a line feed, as the client does, except in a Shared DB backup,
      * whose routines keep theirs.
      */
-    private int take() throws IOException {
+    private int consume() throws IOException {
         if (peek(0) == '\r' && peek(1) == '\n' && !ownDump) {
-            at++;
+            position++;
         }
         int octet = peek(0);
         if (octet < 0) {
             throw new DumpException("line " + statementLine + ": the statement does not end with \"" + delimiter
                     + "\"; the file is truncated, or it is not SQL");
         }
-        at++;
+        position++;
         line += octet == '\n' ? 1 : 0;
         return octet;
     }
 
-    private int peek(int ahead) throws IOException {
-        if (at + ahead >= end) {
-            System.arraycopy(buffer, at, buffer, 0, end - at);
-            end -= at;
-            at = 0;
-            end += in.readNBytes(buffer, end, buffer.length - end);
+    private int peek(int offset) throws IOException {
+        if (position + offset >= limit) {
+            System.arraycopy(buffer, position, buffer, 0, limit - position);
+            limit -= position;
+            position = 0;
+            limit += in.readNBytes(buffer, limit, buffer.length - limit);
         }
-        return at + ahead < end ? buffer[at + ahead] & 0xff : -1;
+        return position + offset < limit ? buffer[position + offset] & 0xff : -1;
     }
 }

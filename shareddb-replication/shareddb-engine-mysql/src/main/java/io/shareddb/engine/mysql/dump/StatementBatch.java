@@ -10,12 +10,12 @@ import java.nio.charset.StandardCharsets;
 
 /** Joins rows or conditions into statements of bounded length. Not thread-safe. */
 public final class StatementBatch implements AutoCloseable {
-    private static final int ROW_BYTES = 512 << 10;
+    private static final int MAX_INSERT_BYTES = 512 << 10;
 
     /** Engines stop using the index if a statement has many more ranges than fit into this size. */
-    private static final int CONDITION_BYTES = 8 << 10;
+    private static final int MAX_DELETE_BYTES = 8 << 10;
 
-    private final String head;
+    private final String prefix;
     private final byte[] separator;
     private final int maxBytes;
     private final Spool statement;
@@ -35,33 +35,34 @@ public final class StatementBatch implements AutoCloseable {
         }
     }
 
-    private StatementBatch(String head, String separator, int maxBytes, Workspace workspace, Target target) {
-        this.head = head;
+    private StatementBatch(String prefix, String separator, int maxBytes, TaskContext workspace, Target target) {
+        this.prefix = prefix;
         this.separator = separator.getBytes(StandardCharsets.UTF_8);
         this.maxBytes = maxBytes;
-        this.statement = workspace.spool();
+        this.statement = workspace.newSpool();
         this.target = target;
     }
 
     /** Creates a batch of rows. {@code command} is, for example, {@code INSERT INTO `t`}. */
-    public static StatementBatch ofRows(String command, Columns columns, Workspace workspace, Target target) {
-        String head = command + " (" + String.join(",", columns.names()) + ") VALUES\n";
-        return new StatementBatch(head, ",\n", ROW_BYTES, workspace, target);
+    public static StatementBatch ofRows(String command, Columns columns, TaskContext workspace, Target target) {
+        String prefix = command + " (" + String.join(",", columns.names()) + ") VALUES\n";
+        return new StatementBatch(prefix, ",\n", MAX_INSERT_BYTES, workspace, target);
     }
 
     /** Creates a batch of conditions, each of which selects a row to delete. */
-    public static StatementBatch ofDeletes(TableName table, Workspace workspace, Target target) {
+    public static StatementBatch ofDeletes(TableName table, TaskContext workspace, Target target) {
         return new StatementBatch(
-                "DELETE FROM " + table.quoted() + " WHERE ", " OR ", CONDITION_BYTES, workspace, target);
+                "DELETE FROM " + table.quoted() + " WHERE ", " OR ", MAX_DELETE_BYTES, workspace, target);
     }
 
-    /** Reads a table and passes {@code target} the statements that insert its rows into the table {@code into}. */
+    /** Reads a table and passes {@code target} the statements that insert its rows into the table {@code targetTable}. */
     public static TableChecksum copy(
-            BulkConnection from, TableCopy table, String into, Workspace workspace, Target target) throws IOException {
-        try (RowScan scan = new RowScan(from, table, workspace);
-                StatementBatch inserts = ofRows("INSERT INTO " + into, table.columns(), workspace, target)) {
+            BulkConnection connection, TableCopy table, String targetTable, TaskContext workspace, Target target)
+            throws IOException {
+        try (RowScan scan = new RowScan(connection, table, workspace);
+                StatementBatch inserts = ofRows("INSERT INTO " + targetTable, table.columns(), workspace, target)) {
             while (scan.next()) {
-                scan.row().text().writeTo(inserts.next());
+                scan.row().text().writeTo(inserts.nextItem());
             }
             inserts.flush();
             return scan.checksum();
@@ -69,12 +70,12 @@ public final class StatementBatch implements AutoCloseable {
     }
 
     /** Starts the next item and returns the buffer to write it to. */
-    public Spool next() throws IOException {
+    public Spool nextItem() throws IOException {
         if (statement.size() >= maxBytes) {
             flush();
         }
         if (statement.size() == 0) {
-            statement.write(head);
+            statement.write(prefix);
         } else {
             statement.write(separator);
         }

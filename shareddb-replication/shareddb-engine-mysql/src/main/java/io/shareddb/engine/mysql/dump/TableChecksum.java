@@ -21,7 +21,7 @@ public record TableChecksum(
      */
     public record EngineDigest(long rows, String sum) {}
 
-    public TableChecksum with(EngineDigest digest) {
+    public TableChecksum withEngineDigest(EngineDigest digest) {
         return new TableChecksum(database, name, rows, checksum, digest);
     }
 

@@ -9,32 +9,33 @@ import java.util.function.LongSupplier;
  * change of leader, and the lag of followers would be meaningless. Stateless.
  */
 final class EngineClock {
-    private static final long MAX_SECONDS = 10;
+    private static final long MAX_SKEW_SECONDS = 10;
 
     private EngineClock() {}
 
     /**
      * Queries the engine's clock and describes the skew if it is too large.
      *
-     * @param now the operator's clock, in milliseconds since the Unix epoch
+     * @param clock the operator's clock, in milliseconds since the Unix epoch
      */
-    static Optional<String> problem(AdminSession session, LongSupplier now) {
-        long before = now.getAsLong();
-        long engine = (long) (Double.parseDouble(session.value("SELECT UNIX_TIMESTAMP(SYSDATE(3))")) * 1000);
-        return problem(engine, before, now.getAsLong());
+    static Optional<String> checkSkew(AdminSession session, LongSupplier clock) {
+        long beforeMillis = clock.getAsLong();
+        long engineMillis = (long) (Double.parseDouble(session.value("SELECT UNIX_TIMESTAMP(SYSDATE(3))")) * 1000);
+        return checkSkew(engineMillis, beforeMillis, clock.getAsLong());
     }
 
     /**
-     * Describes the skew if it is too large. The engine was queried between {@code before} and {@code after}. All times
+     * Describes the skew if it is too large. The engine was queried between {@code beforeMillis} and {@code afterMillis}. All times
      * are in milliseconds.
      */
-    static Optional<String> problem(long engine, long before, long after) {
-        long behind = (before - engine) / 1000;
-        long ahead = (engine - after) / 1000;
-        if (Math.max(behind, ahead) <= MAX_SECONDS) {
+    static Optional<String> checkSkew(long engineMillis, long beforeMillis, long afterMillis) {
+        long behindSeconds = (beforeMillis - engineMillis) / 1000;
+        long aheadSeconds = (engineMillis - afterMillis) / 1000;
+        if (Math.max(behindSeconds, aheadSeconds) <= MAX_SKEW_SECONDS) {
             return Optional.empty();
         }
-        return Optional.of("its clock is " + Math.max(behind, ahead) + " s " + (behind > ahead ? "behind" : "ahead of")
-                + " this node's clock (expected: at most " + MAX_SECONDS + " s; synchronize both with NTP)");
+        return Optional.of("its clock is " + Math.max(behindSeconds, aheadSeconds) + " s "
+                + (behindSeconds > aheadSeconds ? "behind" : "ahead of") + " this node's clock (expected: at most "
+                + MAX_SKEW_SECONDS + " s; synchronize both with NTP)");
     }
 }

@@ -19,23 +19,23 @@ final class ExistingContent {
      * @return the empty databases to drop, such as those that container images create
      */
     static List<String> check(AdminSession session, ExistingData existing, List<EngineProblem> problems) {
-        List<String> full = Content.summary(session).databases().stream()
+        List<String> nonEmpty = Content.summary(session).databases().stream()
                 .map(EngineContent.Database::name)
                 .toList();
         if (existing == ExistingData.KEEP) {
-            if (full.isEmpty()) {
+            if (nonEmpty.isEmpty()) {
                 problems.add(new EngineProblem("the cluster was formed to adopt its databases, but they are gone"));
             }
             problems.addAll(adoptionProblems(session));
             return List.of();
         }
-        if (!full.isEmpty() && existing == ExistingData.REFUSE) {
+        if (!nonEmpty.isEmpty() && existing == ExistingData.REFUSE) {
             problems.add(new EngineProblem("it holds databases that do not come from this cluster: "
-                    + String.join(", ", full) + " (give this node an empty engine; to import the databases, dump"
+                    + String.join(", ", nonEmpty) + " (give this node an empty engine; to import the databases, dump"
                     + " them and load the dump through the cluster)"));
         }
         List<String> empty = new ArrayList<>(Content.databases(session));
-        empty.removeAll(full);
+        empty.removeAll(nonEmpty);
         return empty;
     }
 
@@ -63,7 +63,7 @@ final class ExistingContent {
 
     static void drop(AdminSession session, List<String> databases) {
         for (String database : databases) {
-            session.execute("DROP DATABASE " + Quoting.name(database));
+            session.execute("DROP DATABASE " + Quoting.identifier(database));
         }
     }
 }

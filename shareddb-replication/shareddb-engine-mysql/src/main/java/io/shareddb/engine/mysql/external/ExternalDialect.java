@@ -9,9 +9,9 @@ import java.util.List;
 /** The flavor-specific steps of claiming an external engine. Implementations are stateless. */
 public interface ExternalDialect {
     /** Returns whether {@code version}, the result of {@code SELECT VERSION()}, belongs to this flavor. */
-    boolean speaks(String version);
+    boolean supports(String version);
 
-    MySqlFlavor family();
+    MySqlFlavor flavor();
 
     /** Returns the engine's position in the history of its cluster. */
     EngineProgress progress(AdminSession session);
@@ -26,25 +26,25 @@ public interface ExternalDialect {
      * Terminates the sessions of clients and operators, releases the commits that wait for an acknowledgement, and
      * makes the engine read-only. A released commit that is not in the history is detected later by its GTID.
      */
-    void release(AdminSession session);
+    void fence(AdminSession session);
 
     /**
-     * Allows the following statements to change the engine's system tables. Call this method after {@link #release}.
+     * Allows the following statements to change the engine's system tables. Call this method after {@link #fence}.
      */
     void beginSetup(AdminSession session);
 
     /** Applies the settings with which a managed engine is started. */
-    void set(AdminSession session);
+    void applySettings(AdminSession session);
 
     /**
      * Erases the record of transactions from before the engine was claimed, so that its position equals that of an
      * empty engine.
      */
-    void forgetHistory(AdminSession session);
+    void resetHistory(AdminSession session);
 
     /**
      * Gives an engine that keeps its data a position that no engine without this data has. Only this engine and its
-     * snapshots then count as being at the start of the history. Call this method after {@link #forgetHistory}.
+     * snapshots then count as being at the start of the history. Call this method after {@link #resetHistory}.
      *
      * @param cluster the id of the cluster
      */
@@ -55,15 +55,15 @@ public interface ExternalDialect {
      *
      * @param hosts the hosts from which the operator logs in, as the engine sees them
      */
-    void makeOperator(AdminSession session, Credentials operator, List<String> hosts);
+    void createOperatorAccount(AdminSession session, Credentials operator, List<String> hosts);
 
     /**
      * Recreates the operator's account while the engine is in use, on a connection that logged in before the account
      * was lost. The change is not replicated.
      *
-     * @param hosts as for {@link #makeOperator}
+     * @param hosts as for {@link #createOperatorAccount}
      */
-    void restoreOperator(AdminSession session, Credentials operator, List<String> hosts);
+    void restoreOperatorAccount(AdminSession session, Credentials operator, List<String> hosts);
 
     /** Reverses {@link #beginSetup}. */
     void endSetup(AdminSession session);

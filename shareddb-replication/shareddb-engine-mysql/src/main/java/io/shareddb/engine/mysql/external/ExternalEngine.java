@@ -5,12 +5,12 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.FoundEngine;
+import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.PreviousOwner;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.DigestReader;
-import io.shareddb.engine.mysql.admin.OperatorGuard;
+import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.copy.LoadMarker;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
@@ -44,34 +44,34 @@ import org.slf4j.LoggerFactory;
  */
 public final class ExternalEngine implements MySqlProcess {
     private static final Logger log = LoggerFactory.getLogger(ExternalEngine.class);
-    private static final int ANSWER_MILLIS = 60_000;
-    private static final int LOCK_SECONDS = 5;
+    private static final int READ_TIMEOUT_MILLIS = 60_000;
+    private static final int LOCK_TIMEOUT_SECONDS = 5;
 
     private final ExternalEngineConfig config;
     private final ExternalDialect dialect;
-    private volatile Supplier<EnginePosition> committed;
+    private volatile Supplier<EnginePosition> committedPosition;
     private volatile boolean alive;
     private volatile CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
-    private final AtomicInteger kills = new AtomicInteger();
+    private final AtomicInteger killCount = new AtomicInteger();
     private boolean owned; // Guarded by this. Whether the marker confirmed ownership at the last start.
     private @Nullable Credentials account; // guarded by this
     private volatile @Nullable EngineAccess access; // Null while disconnected. Its host is a resolved address.
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
-    private @Nullable RestartWatch watch; // guarded by this
-    private @Nullable OperatorGuard guard; // guarded by this
+    private @Nullable RestartMonitor restartMonitor; // guarded by this
+    private @Nullable OperatorAccountGuard guard; // guarded by this
     private volatile @Nullable OwnerLease lease;
     private volatile List<String> voters = List.of(); // Empty while unknown.
-    private List<String> hosts = List.of(); // Guarded by this. The operator's hosts, as the engine sees them.
+    private List<String> operatorHosts = List.of(); // Guarded by this. The operator's hosts, as the engine sees them.
 
     /**
      * Creates an instance that is not connected yet.
      *
-     * @param family the engine's flavor, which {@link #familyOf} detects
+     * @param flavor the engine's flavor, which {@link #detectFlavor} detects
      */
-    public ExternalEngine(ExternalEngineConfig config, MySqlFlavor family) {
+    public ExternalEngine(ExternalEngineConfig config, MySqlFlavor flavor) {
         this.config = config;
-        this.dialect = dialect(config, family);
-        this.committed = () -> family.position("");
+        this.dialect = dialect(config, flavor);
+        this.committedPosition = () -> flavor.parsePosition("");
     }
 
     /**
@@ -79,21 +79,21 @@ public final class ExternalEngine implements MySqlProcess {
      *
      * @throws EngineException if the engine does not respond or refuses the login
      */
-    public static MySqlFlavor familyOf(ExternalEngineConfig config) {
-        try (DataSourceFactory.Connections entry = open(config);
-                AdminSession session = enter(config, entry)) {
-            return familyOf(config, session);
+    public static MySqlFlavor detectFlavor(ExternalEngineConfig config) {
+        try (DataSourceFactory.Connections pool = openConnections(config);
+                AdminSession session = openSession(config, pool)) {
+            return detectFlavor(config, session);
         }
     }
 
-    private static MySqlFlavor familyOf(ExternalEngineConfig config, AdminSession session) {
+    private static MySqlFlavor detectFlavor(ExternalEngineConfig config, AdminSession session) {
         String version = session.value("SELECT VERSION()");
         return config.dialects().stream()
-                .filter(each -> each.speaks(version))
-                .map(ExternalDialect::family)
+                .filter(candidate -> candidate.supports(version))
+                .map(ExternalDialect::flavor)
                 .findFirst()
                 .orElseThrow(() -> new EngineException(
-                        "the engine at " + config.place() + " is '" + version + "' (expected: MariaDB or MySQL)"));
+                        "the engine at " + config.address() + " is '" + version + "' (expected: MariaDB or MySQL)"));
     }
 
     /**
@@ -102,69 +102,71 @@ public final class ExternalEngine implements MySqlProcess {
      * @throws EngineInUseException if the operator of another node uses the engine
      * @throws EngineException if the engine does not respond or does not meet a requirement
      */
-    public static FoundEngine examine(ExternalEngineConfig config) {
-        try (DataSourceFactory.Connections entry = open(config);
-                AdminSession session = enter(config, entry)) {
-            MySqlFlavor family = familyOf(config, session);
-            ExternalDialect dialect = dialect(config, family);
-            EngineKind kind = EngineKind.of(family.product(), session.value("SELECT VERSION()"));
+    public static EngineProbeResult examine(ExternalEngineConfig config) {
+        try (DataSourceFactory.Connections pool = openConnections(config);
+                AdminSession session = openSession(config, pool)) {
+            MySqlFlavor flavor = detectFlavor(config, session);
+            ExternalDialect dialect = dialect(config, flavor);
+            EngineKind kind = EngineKind.of(flavor.product(), session.value("SELECT VERSION()"));
             Optional<OwnerMarker> marker = OwnerMarker.read(session);
-            marker.ifPresent(found -> found.requireAbandoned(session, config.place()));
+            marker.ifPresent(found -> found.requireAbandoned(session, config.address()));
             List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));
-            EngineClock.problem(session, System::currentTimeMillis)
+            EngineClock.checkSkew(session, System::currentTimeMillis)
                     .map(EngineProblem::new)
                     .ifPresent(problems::add);
-            check(config, problems);
+            requireNoProblems(config, problems);
             if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables.
-                return new FoundEngine(kind, EngineContent.NOTHING, null, previous(session, dialect, marker.get()));
+                return new EngineProbeResult(
+                        kind, EngineContent.EMPTY, null, previousOwner(session, dialect, marker.get()));
             }
             EngineContent content = Content.summary(session);
-            if (!content.nothing()) {
-                check(config, ExistingContent.adoptionProblems(session));
+            if (!content.hasNoData()) {
+                requireNoProblems(config, ExistingContent.adoptionProblems(session));
             }
-            return new FoundEngine(kind, content, null);
+            return new EngineProbeResult(kind, content, null);
         }
     }
 
-    private static PreviousOwner previous(AdminSession session, ExternalDialect dialect, OwnerMarker marker) {
+    private static PreviousOwner previousOwner(AdminSession session, ExternalDialect dialect, OwnerMarker marker) {
         return new PreviousOwner(
                 marker.cluster(),
                 marker.node(),
                 marker.voters(),
                 dialect.progress(session),
                 !LoadMarker.exists(session),
-                !Variables.of(session).text("read_only").matches("ON|NO_LOCK.*"));
+                !Variables.read(session).text("read_only").matches("ON|NO_LOCK.*"));
     }
 
     /**
      * Computes a digest of the engine's content for comparison with other engines. Changes nothing, and may block
-     * slightly longer than {@code limit}.
+     * slightly longer than {@code timeout}.
      *
      * @param progress receives the partial results
      * @throws EngineException if the engine does not respond
      */
-    public static ContentDigest digest(ExternalEngineConfig config, Duration limit, Consumer<ContentDigest> progress) {
-        try (DataSourceFactory.Connections entry = open(config);
-                AdminSession session = enter(config, entry)) {
-            session.connection().setNetworkTimeout(Runnable::run, (int) limit.toMillis() + ANSWER_MILLIS);
-            return DigestReader.read(session, limit, progress);
+    public static ContentDigest digest(
+            ExternalEngineConfig config, Duration timeout, Consumer<ContentDigest> progress) {
+        try (DataSourceFactory.Connections pool = openConnections(config);
+                AdminSession session = openSession(config, pool)) {
+            session.connection().setNetworkTimeout(Runnable::run, (int) timeout.toMillis() + READ_TIMEOUT_MILLIS);
+            return DigestReader.read(session, timeout, progress);
         } catch (SQLException e) {
             throw new EngineException(
-                    "the engine at " + config.place() + " closed the connection: " + e.getMessage(), e);
+                    "the engine at " + config.address() + " closed the connection: " + e.getMessage(), e);
         }
     }
 
-    private static ExternalDialect dialect(ExternalEngineConfig config, MySqlFlavor family) {
+    private static ExternalDialect dialect(ExternalEngineConfig config, MySqlFlavor flavor) {
         return config.dialects().stream()
-                .filter(each -> each.family().name().equals(family.name()))
+                .filter(candidate -> candidate.flavor().name().equals(flavor.name()))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static void check(ExternalEngineConfig config, List<EngineProblem> problems) {
+    private static void requireNoProblems(ExternalEngineConfig config, List<EngineProblem> problems) {
         if (!problems.isEmpty()) {
             throw new EngineException(
-                    "the engine at " + config.place() + " cannot be used: " + EngineProblem.describe(problems));
+                    "the engine at " + config.address() + " cannot be used: " + EngineProblem.describe(problems));
         }
     }
 
@@ -172,32 +174,33 @@ public final class ExternalEngine implements MySqlProcess {
      * Connects with the operator's own account if the engine still accepts it, and otherwise with the configured
      * bootstrap account.
      */
-    private static DataSourceFactory.Connections open(ExternalEngineConfig config) {
-        Optional<Credentials> kept = config.operator().read();
-        if (kept.isPresent()) {
-            DataSourceFactory.Connections own = config.connections().open(config.host(), config.port(), kept.get());
+    private static DataSourceFactory.Connections openConnections(ExternalEngineConfig config) {
+        Optional<Credentials> stored = config.passwordFile().read();
+        if (stored.isPresent()) {
+            DataSourceFactory.Connections operatorPool =
+                    config.connections().open(config.host(), config.port(), stored.get());
             try {
-                own.dataSource().getConnection().close();
-                return own;
+                operatorPool.dataSource().getConnection().close();
+                return operatorPool;
             } catch (SQLException e) {
-                own.close();
-                log.debug("the engine at {} rejected the operator's account: {}", config.place(), e.toString());
+                operatorPool.close();
+                log.debug("the engine at {} rejected the operator's account: {}", config.address(), e.toString());
             }
         }
-        return config.connections().open(config.host(), config.port(), config.entry());
+        return config.connections().open(config.host(), config.port(), config.bootstrapAccount());
     }
 
     /** Opens a short-lived session for a single task. */
-    private static AdminSession enter(ExternalEngineConfig config, DataSourceFactory.Connections entry) {
+    private static AdminSession openSession(ExternalEngineConfig config, DataSourceFactory.Connections pool) {
         try {
-            AdminSession session = AdminSession.open(entry.dataSource());
-            session.connection().setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
+            AdminSession session = AdminSession.open(pool.dataSource());
+            session.connection().setNetworkTimeout(Runnable::run, READ_TIMEOUT_MILLIS);
             return session;
         } catch (EngineException | SQLException e) {
             throw new EngineException(
-                    "cannot log in to the engine at " + config.place() + " as "
-                            + config.entry().user() + ": "
-                            + RestartWatch.rootMessage(e)
+                    "cannot log in to the engine at " + config.address() + " as "
+                            + config.bootstrapAccount().user() + ": "
+                            + RestartMonitor.rootMessage(e)
                             + " (check ENGINE_HOST and ENGINE_PORT, and that DB_INIT_PASS is the current password)",
                     e);
         }
@@ -209,8 +212,8 @@ public final class ExternalEngine implements MySqlProcess {
      * engine.
      */
     @Override
-    public void knowCommitted(Supplier<EnginePosition> known) {
-        committed = known;
+    public void setCommittedPositionSource(Supplier<EnginePosition> known) {
+        committedPosition = known;
     }
 
     @Override
@@ -218,61 +221,62 @@ public final class ExternalEngine implements MySqlProcess {
         if (alive) {
             return false;
         }
-        int killsBefore = kills.get();
-        leave();
+        int killsBefore = killCount.get();
+        disconnect();
         owned = false;
-        boolean first;
-        try (DataSourceFactory.Connections entry = open(config);
-                AdminSession session = enter(config, entry)) {
-            first = take(session);
+        boolean startsEmpty;
+        try (DataSourceFactory.Connections pool = openConnections(config);
+                AdminSession session = openSession(config, pool)) {
+            startsEmpty = claim(session);
         }
         Credentials operator = account;
         if (operator == null) {
             throw new IllegalStateException("the engine was taken without an account");
         }
-        String address = address();
+        String address = resolveAddress();
         DataSourceFactory.Connections opened = config.connections().open(address, config.port(), operator);
         connections = opened;
-        CompletableFuture<Integer> ending = new CompletableFuture<>();
+        CompletableFuture<Integer> exitFuture = new CompletableFuture<>();
         try {
-            watch = new RestartWatch(config.place(), opened.dataSource(), why -> ended(ending, why));
+            restartMonitor = new RestartMonitor(
+                    config.address(), opened.dataSource(), reason -> onEngineLost(exitFuture, reason));
         } catch (EngineException e) {
-            leave();
+            disconnect();
             throw new EngineException(
-                    "cannot log in to the engine at " + config.place() + " as " + operator.user() + ": "
-                            + RestartWatch.rootMessage(e),
+                    "cannot log in to the engine at " + config.address() + " as " + operator.user() + ": "
+                            + RestartMonitor.rootMessage(e),
                     e);
         }
         lease = new OwnerLease(
-                config.place(), opened.dataSource(), dialect, config.owner().node());
-        List<String> from = hosts;
-        guard = new OperatorGuard(
-                config.place(),
+                config.address(), opened.dataSource(), dialect, config.owner().node());
+        List<String> allowedHosts = operatorHosts;
+        guard = new OperatorAccountGuard(
+                config.address(),
                 opened.dataSource(),
-                from,
-                session -> dialect.restoreOperator(session, operator, from),
+                allowedHosts,
+                session -> dialect.restoreOperatorAccount(session, operator, allowedHosts),
                 () -> {}); // The next start falls back to the bootstrap account.
         access = new EngineAccess(address, config.port(), Optional.empty(), operator, opened.dataSource(), false);
-        exited = ending;
+        exited = exitFuture;
         alive = true;
-        if (kills.get() != killsBefore) {
+        if (killCount.get() != killsBefore) {
             alive = false;
-            leave();
-            throw new EngineException("the engine at " + config.place() + " was fenced during its setup");
+            disconnect();
+            throw new EngineException("the engine at " + config.address() + " was fenced during its setup");
         }
         log.info(
                 "external engine is ready: family={} at={} empty={}",
-                dialect.family().name(),
-                config.place(),
-                first);
-        return first;
+                dialect.flavor().name(),
+                config.address(),
+                startsEmpty);
+        return startsEmpty;
     }
 
     /**
      * Resolves the host name. This happens at each start, because the address may change, and it spares other
      * components the lookup.
      */
-    private String address() {
+    private String resolveAddress() {
         try {
             return InetAddress.getByName(config.host()).getHostAddress();
         } catch (UnknownHostException e) {
@@ -285,32 +289,32 @@ public final class ExternalEngine implements MySqlProcess {
      *
      * @return whether the engine starts without any data of this cluster
      */
-    private boolean take(AdminSession session) {
-        if (!session.value("SELECT GET_LOCK('shareddb_node', " + LOCK_SECONDS + ")")
+    private boolean claim(AdminSession session) {
+        if (!session.value("SELECT GET_LOCK('shareddb_node', " + LOCK_TIMEOUT_SECONDS + ")")
                 .equals("1")) {
-            throw new EngineException("another operator is taking the engine at " + config.place());
+            throw new EngineException("another operator is taking the engine at " + config.address());
         }
-        MySqlFlavor found = familyOf(config, session);
-        if (!found.name().equals(dialect.family().name())) {
-            throw new EngineException("the engine at " + config.place() + " is " + found.product() + " (expected: "
-                    + dialect.family().product() + ", as at the last start)");
+        MySqlFlavor found = detectFlavor(config, session);
+        if (!found.name().equals(dialect.flavor().name())) {
+            throw new EngineException("the engine at " + config.address() + " is " + found.product() + " (expected: "
+                    + dialect.flavor().product() + ", as at the last start)");
         }
         EngineOwner owner = config.owner();
         Optional<OwnerMarker> marker = OwnerMarker.read(session);
-        marker.ifPresent(it -> it.requireOwner(session, config.place(), owner));
+        marker.ifPresent(stored -> stored.requireOwner(session, config.address(), owner));
         Optional<OwnerMarker> inherited = marker.filter(it -> !it.node().equals(owner.node()));
         boolean newHistory = marker.isEmpty()
                 || inherited.filter(it -> !it.cluster().equals(owner.cluster())).isPresent();
-        ExistingData existing = existing();
+        ExistingData existing = existingDataPolicy();
         List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));
-        List<String> empty = marker.isEmpty() ? ExistingContent.check(session, existing, problems) : List.of();
-        check(config, problems);
+        List<String> emptyDatabases = marker.isEmpty() ? ExistingContent.check(session, existing, problems) : List.of();
+        requireNoProblems(config, problems);
 
         owned = true;
-        dialect.release(session);
+        dialect.fence(session);
         dialect.beginSetup(session);
-        ExistingContent.drop(session, empty);
-        dialect.set(session);
+        ExistingContent.drop(session, emptyDatabases);
+        dialect.applySettings(session);
         if (newHistory) {
             resetHistory(session, inherited, existing == ExistingData.KEEP);
         }
@@ -324,79 +328,79 @@ public final class ExternalEngine implements MySqlProcess {
             session.execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
         }
         createAccount(session);
-        inherited.ifPresent(it -> log.info("took over the engine at {} from node {}", config.place(), it.node()));
+        inherited.ifPresent(it -> log.info("took over the engine at {} from node {}", config.address(), it.node()));
         dialect.endSetup(session);
         return newHistory && existing != ExistingData.KEEP;
     }
 
     /** Existing data can only be kept as the start of a history that is still empty. */
-    private ExistingData existing() {
-        boolean tooLate = config.existing() == ExistingData.KEEP
-                && !committed.get().text().isEmpty();
-        return tooLate ? ExistingData.REFUSE : config.existing();
+    private ExistingData existingDataPolicy() {
+        boolean tooLate = config.existingData() == ExistingData.KEEP
+                && !committedPosition.get().text().isEmpty();
+        return tooLate ? ExistingData.REFUSE : config.existingData();
     }
 
     /** Erases the engine's GTIDs, because the same GTID can name different transactions in two clusters. */
     private void resetHistory(AdminSession session, Optional<OwnerMarker> inherited, boolean keepData) {
         // After a crash in the following steps, the position must not decide which engine is the most advanced.
-        inherited.ifPresent(it -> OwnerMarker.writeVoters(session, it.node(), List.of()));
+        inherited.ifPresent(stored -> OwnerMarker.writeVoters(session, stored.node(), List.of()));
         if (inherited.isPresent() && !keepData) {
             // The old data must count neither as a base for the log nor as a complete snapshot.
             LoadMarker.set(session);
         }
-        dialect.forgetHistory(session);
+        dialect.resetHistory(session);
         if (keepData) {
             dialect.beginHistory(session, config.owner().cluster());
         }
     }
 
     private void createAccount(AdminSession session) {
-        Credentials operator = config.operator().read().orElseGet(OperatorAccount::random);
-        config.operator().write(operator);
-        String seen = session.value("SELECT USER()");
-        hosts = List.of(seen.substring(seen.lastIndexOf('@') + 1));
-        dialect.makeOperator(session, operator, hosts);
-        Sessions.end(session, Sessions.OPERATORS); // A predecessor may have reconnected with its old password.
+        Credentials operator = config.passwordFile().read().orElseGet(OperatorAccount::randomCredentials);
+        config.passwordFile().write(operator);
+        String loginUser = session.value("SELECT USER()");
+        operatorHosts = List.of(loginUser.substring(loginUser.lastIndexOf('@') + 1));
+        dialect.createOperatorAccount(session, operator, operatorHosts);
+        Sessions.kill(session, Sessions.OPERATORS); // A predecessor may have reconnected with its old password.
         account = operator;
     }
 
     @Override
     public boolean recordVoters(List<String> ids) {
         voters = ids;
-        OwnerLease held = lease;
-        return held != null && held.record(ids);
+        OwnerLease currentLease = lease;
+        return currentLease != null && currentLease.recordVoters(ids);
     }
 
-    private void ended(CompletableFuture<Integer> ending, String why) {
-        log.warn("external engine at {}: {}", config.place(), why);
+    private void onEngineLost(CompletableFuture<Integer> exitFuture, String reason) {
+        log.warn("external engine at {}: {}", config.address(), reason);
         synchronized (this) {
-            if (ending == exited) {
+            if (exitFuture == exited) {
                 alive = false;
-                leave(); // Fails the requests that still wait for a response from the former process.
+                disconnect(); // Fails the requests that still wait for a response from the former process.
             }
         }
-        ending.completeExceptionally(new EngineException("the engine at " + config.place() + ": " + why));
+        exitFuture.completeExceptionally(new EngineException("the engine at " + config.address() + ": " + reason));
     }
 
     @Override
-    public boolean managed() {
+    public boolean isManaged() {
         return false;
     }
 
     /** Fences the engine in the background. The engine may hang, and the role change must not wait for it. */
     @Override
     public void kill() {
-        kills.incrementAndGet();
-        CompletableFuture<Integer> ending = exited;
-        boolean was = alive;
+        killCount.incrementAndGet();
+        CompletableFuture<Integer> exitFuture = exited;
+        boolean wasAlive = alive;
         alive = false;
         access = null;
-        if (was) {
-            Thread fencing = new Thread(this::fence, "fence-" + config.place());
+        if (wasAlive) {
+            Thread fencing = new Thread(this::fence, "fence-" + config.address());
             fencing.setDaemon(true);
             fencing.start();
         }
-        ending.complete(0);
+        exitFuture.complete(0);
     }
 
     /** Terminates the activity of clients on the engine, unless a later start has already done so. */
@@ -404,14 +408,15 @@ public final class ExternalEngine implements MySqlProcess {
         if (alive) {
             return;
         }
-        leave();
+        disconnect();
         if (owned) {
-            try (DataSourceFactory.Connections entry = open(config);
-                    AdminSession session = enter(config, entry)) {
-                OwnerMarker.read(session).ifPresent(it -> it.requireOwner(session, config.place(), config.owner()));
-                dialect.release(session);
+            try (DataSourceFactory.Connections pool = openConnections(config);
+                    AdminSession session = openSession(config, pool)) {
+                OwnerMarker.read(session)
+                        .ifPresent(stored -> stored.requireOwner(session, config.address(), config.owner()));
+                dialect.fence(session);
             } catch (EngineException e) { // The next start fences the engine first.
-                log.warn("cannot fence the engine at {}: {}", config.place(), e.getMessage());
+                log.warn("cannot fence the engine at {}: {}", config.address(), e.getMessage());
             }
         }
     }
@@ -421,30 +426,30 @@ public final class ExternalEngine implements MySqlProcess {
     public synchronized void stop(Duration grace) {
         if (alive) {
             try {
-                dialect.family().administer(access()).stopFollowing();
+                dialect.flavor().administer(access()).stopFollowing();
             } catch (EngineException e) {
-                log.warn("cannot stop replication on the engine at {}: {}", config.place(), e.getMessage());
+                log.warn("cannot stop replication on the engine at {}: {}", config.address(), e.getMessage());
             }
         }
         alive = false;
-        leave();
+        disconnect();
         exited.complete(0);
     }
 
-    private synchronized void leave() {
+    private synchronized void disconnect() {
         access = null;
-        OwnerLease held = lease;
-        if (held != null) {
-            held.close();
+        OwnerLease currentLease = lease;
+        if (currentLease != null) {
+            currentLease.close();
             lease = null;
         }
         if (guard != null) {
             guard.close();
             guard = null;
         }
-        if (watch != null) {
-            watch.close();
-            watch = null;
+        if (restartMonitor != null) {
+            restartMonitor.close();
+            restartMonitor = null;
         }
         if (connections != null) {
             connections.close();
@@ -453,12 +458,12 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     @Override
-    public CompletionStage<Integer> exited() {
+    public CompletionStage<Integer> whenExited() {
         return exited.minimalCompletionStage();
     }
 
     @Override
-    public boolean alive() {
+    public boolean isAlive() {
         return alive;
     }
 
@@ -469,32 +474,32 @@ public final class ExternalEngine implements MySqlProcess {
 
     @Override
     public EngineAccess access() {
-        EngineAccess now = access;
-        if (now == null) {
-            throw new EngineException("the engine at " + config.place() + " is not connected");
+        EngineAccess current = access;
+        if (current == null) {
+            throw new EngineException("the engine at " + config.address() + " is not connected");
         }
-        return now;
+        return current;
     }
 
     @Override
     public MySqlFlavor family() {
-        return dialect.family();
+        return dialect.flavor();
     }
 
     @Override
     public void wipe() {
-        throw new EngineException("cannot delete the files of the external engine at " + config.place());
+        throw new EngineException("cannot delete the files of the external engine at " + config.address());
     }
 
     @Override
     public void sync() {
-        throw new EngineException("cannot sync the files of the external engine at " + config.place());
+        throw new EngineException("cannot sync the files of the external engine at " + config.address());
     }
 
     /** Disconnects without changing the engine. Call {@link #stop} first. */
     @Override
     public synchronized void close() {
         alive = false;
-        leave();
+        disconnect();
     }
 }

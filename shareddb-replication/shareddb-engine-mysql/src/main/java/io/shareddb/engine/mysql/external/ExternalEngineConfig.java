@@ -9,25 +9,25 @@ import java.util.List;
  *
  * @param host an address or a name
  * @param port the TCP port
- * @param entry an account with all privileges, which creates the operator's own account
- * @param operator stores the password of the operator's own account
+ * @param bootstrapAccount an account with all privileges, which creates the operator's own account
+ * @param passwordFile stores the password of the operator's own account
  * @param owner the node that claims the engine
- * @param existing the treatment of data that the engine already holds
+ * @param existingData the treatment of data that the engine already holds
  * @param connections opens connections to the engine
  * @param dialects one dialect for each supported flavor
  */
 public record ExternalEngineConfig(
         String host,
         int port,
-        Credentials entry,
-        OperatorFile operator,
+        Credentials bootstrapAccount,
+        OperatorPasswordFile passwordFile,
         EngineOwner owner,
-        ExistingData existing,
+        ExistingData existingData,
 
         DataSourceFactory connections,
         List<ExternalDialect> dialects) {
     /** Returns the address for messages. */
-    String place() {
+    String address() {
         return host + ":" + port;
     }
 }

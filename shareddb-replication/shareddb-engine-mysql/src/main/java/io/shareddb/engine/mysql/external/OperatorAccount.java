@@ -19,7 +19,7 @@ public final class OperatorAccount {
     private OperatorAccount() {}
 
     /** Returns credentials with a new random password. */
-    static Credentials random() {
+    static Credentials randomCredentials() {
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);
         return new Credentials(
@@ -30,7 +30,7 @@ public final class OperatorAccount {
     public static void dropAll(AdminSession session) {
         for (Map<String, @Nullable String> row :
                 session.rows("SELECT host FROM mysql.user WHERE user='" + EngineAccess.OPERATOR + "'")) {
-            session.execute("DROP USER " + name(AdminSession.text(row, "host")));
+            session.execute("DROP USER " + accountName(AdminSession.text(row, "host")));
         }
     }
 
@@ -38,31 +38,32 @@ public final class OperatorAccount {
      * Removes the rows that the grant tables may still contain for a missing account. Until then, MySQL refuses to
      * create an account of that name.
      */
-    public static void forget(AdminSession session, String host) {
-        session.execute("DROP USER IF EXISTS " + name(host));
+    public static void dropIfExists(AdminSession session, String host) {
+        session.execute("DROP USER IF EXISTS " + accountName(host));
     }
 
     /**
      * Executes a statement that is built from {@code before}, the account name, {@code between}, the quoted password
      * and {@code after}.
      */
-    public static void execute(
+    public static void executeWithPassword(
             AdminSession session, String before, String host, String between, Credentials operator, String after) {
         try {
-            session.executeRaw(before + name(host) + between + Quoting.string(operator.password()) + after);
+            session.executeRaw(before + accountName(host) + between + Quoting.string(operator.password()) + after);
         } catch (SQLException e) {
             throw new EngineException(
-                    "cannot create the account " + name(host) + ": error " + e.getErrorCode() + " " + e.getMessage(),
+                    "cannot create the account " + accountName(host) + ": error " + e.getErrorCode() + " "
+                            + e.getMessage(),
                     e);
         }
     }
 
     /** Grants all privileges to the account. */
-    public static void grant(AdminSession session, String host) {
-        session.execute("GRANT ALL PRIVILEGES ON *.* TO " + name(host) + " WITH GRANT OPTION");
+    public static void grantAll(AdminSession session, String host) {
+        session.execute("GRANT ALL PRIVILEGES ON *.* TO " + accountName(host) + " WITH GRANT OPTION");
     }
 
-    private static String name(String host) {
+    private static String accountName(String host) {
         return Quoting.string(EngineAccess.OPERATOR) + "@" + Quoting.string(host);
     }
 }

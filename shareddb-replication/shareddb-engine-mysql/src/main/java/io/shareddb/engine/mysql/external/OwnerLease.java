@@ -16,45 +16,45 @@ import org.slf4j.LoggerFactory;
  */
 final class OwnerLease implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OwnerLease.class);
-    private static final String LOCK = "'shareddb_owner'";
-    private static final int RENEW_MILLIS = 500;
+    private static final String LOCK_NAME = "'shareddb_owner'";
+    private static final int RENEW_INTERVAL_MILLIS = 500;
     private static final int EXPIRY_SECONDS = 10;
-    private static final Duration ANSWER = Duration.ofSeconds(60);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final DataSource administration;
     private final ExternalDialect dialect;
     private final String node;
-    private final Semaphore wake = new Semaphore(0);
-    private volatile List<String> wanted = List.of();
-    private volatile List<String> recorded = List.of();
+    private final Semaphore wakeup = new Semaphore(0);
+    private volatile List<String> requestedVoters = List.of();
+    private volatile List<String> recordedVoters = List.of();
     private volatile boolean closed;
 
     /** Starts a thread that holds the lease for {@code node}. */
-    OwnerLease(String place, DataSource administration, ExternalDialect dialect, String node) {
+    OwnerLease(String address, DataSource administration, ExternalDialect dialect, String node) {
         this.administration = administration;
         this.dialect = dialect;
         this.node = node;
-        Thread thread = new Thread(this::run, "lease-" + place);
+        Thread thread = new Thread(this::run, "lease-" + address);
         thread.setDaemon(true);
         thread.start();
     }
 
     static boolean isHeld(AdminSession session) {
-        return session.value("SELECT IS_FREE_LOCK(" + LOCK + ")").equals("0");
+        return session.value("SELECT IS_FREE_LOCK(" + LOCK_NAME + ")").equals("0");
     }
 
     /** Requests that the marker lists {@code voters}, and returns whether it already does. Does not block. */
-    boolean record(List<String> voters) {
-        if (!voters.equals(wanted)) {
-            wanted = voters;
-            wake.release();
+    boolean recordVoters(List<String> voters) {
+        if (!voters.equals(requestedVoters)) {
+            requestedVoters = voters;
+            wakeup.release();
         }
-        return voters.equals(recorded);
+        return voters.equals(recordedVoters);
     }
 
     private void run() {
         while (!closed) {
-            try (AdminSession session = AdminSession.open(administration, ANSWER)) {
+            try (AdminSession session = AdminSession.open(administration, READ_TIMEOUT)) {
                 session.discardOnClose();
                 hold(session);
             } catch (EngineException e) { // The restart monitor reports an engine that stays unreachable.
@@ -66,19 +66,19 @@ final class OwnerLease implements AutoCloseable {
 
     private void hold(AdminSession session) {
         session.execute("SET SESSION sql_log_bin=0, wait_timeout=" + EXPIRY_SECONDS);
-        if (!session.value("SELECT GET_LOCK(" + LOCK + ", 1)").equals("1")) {
+        if (!session.value("SELECT GET_LOCK(" + LOCK_NAME + ", 1)").equals("1")) {
             return;
         }
-        recorded = storedVoters(session);
+        recordedVoters = storedVoters(session);
         while (!closed) {
-            List<String> voters = wanted;
-            if (voters.isEmpty() || voters.equals(recorded)) {
+            List<String> voters = requestedVoters;
+            if (voters.isEmpty() || voters.equals(recordedVoters)) {
                 session.execute("DO 0");
             } else {
                 dialect.writeLocally(session, () -> OwnerMarker.writeVoters(session, node, voters));
                 // A follower commits with relaxed durability, and an outdated list could allow a second cluster.
                 session.execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
-                recorded = storedVoters(session);
+                recordedVoters = storedVoters(session);
             }
             pause();
         }
@@ -90,7 +90,7 @@ final class OwnerLease implements AutoCloseable {
 
     private void pause() {
         try {
-            boolean unused = wake.tryAcquire(RENEW_MILLIS, TimeUnit.MILLISECONDS);
+            boolean unused = wakeup.tryAcquire(RENEW_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             closed = true;
@@ -100,6 +100,6 @@ final class OwnerLease implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        wake.release();
+        wakeup.release();
     }
 }

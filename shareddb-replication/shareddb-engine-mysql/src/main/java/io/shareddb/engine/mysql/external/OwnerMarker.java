@@ -32,26 +32,27 @@ record OwnerMarker(String cluster, String node, List<String> voters) {
     }
 
     /**
-     * Throws unless {@code own} may claim the engine. The cluster id is not compared, because a recovery changes it.
+     * Throws unless {@code claimant} may claim the engine. The cluster id is not compared, because a recovery changes it.
      */
-    void requireOwner(AdminSession session, String place, EngineOwner own) {
-        if (node.equals(own.node())) {
+    void requireOwner(AdminSession session, String address, EngineOwner claimant) {
+        if (node.equals(claimant.node())) {
             return;
         }
-        requireAbandoned(session, place);
-        if (!node.equals(own.formerNode())) {
-            throw new EngineException("the engine at " + place + " belongs to node " + node + " of cluster " + cluster
-                    + ", but this is node " + own.node() + ". The engine was not changed. Set ENGINE_HOST and"
+        requireAbandoned(session, address);
+        if (!node.equals(claimant.formerNode())) {
+            throw new EngineException("the engine at " + address + " belongs to node " + node + " of cluster " + cluster
+                    + ", but this is node " + claimant.node() + ". The engine was not changed. Set ENGINE_HOST and"
                     + " ENGINE_PORT to this node's own engine, or start a node with an empty DATA_DIR to take over"
                     + " from " + node);
         }
     }
 
     /** Throws {@link EngineInUseException} if the owner's operator is connected. */
-    void requireAbandoned(AdminSession session, String place) {
+    void requireAbandoned(AdminSession session, String address) {
         if (OwnerLease.isHeld(session)) {
-            throw new EngineInUseException("the engine at " + place + " belongs to node " + node + ", which is running."
-                    + " The engine was not changed. Each node needs its own engine: check ENGINE_HOST and ENGINE_PORT");
+            throw new EngineInUseException(
+                    "the engine at " + address + " belongs to node " + node + ", which is running."
+                            + " The engine was not changed. Each node needs its own engine: check ENGINE_HOST and ENGINE_PORT");
         }
     }
 

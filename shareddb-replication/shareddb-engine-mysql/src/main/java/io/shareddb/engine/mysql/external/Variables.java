@@ -12,7 +12,7 @@ import java.util.Map;
  */
 public record Variables(Map<String, String> values) {
     /** Reads the variables from the engine. */
-    public static Variables of(AdminSession session) {
+    public static Variables read(AdminSession session) {
         Map<String, String> values = new HashMap<>();
         session.rows("SHOW GLOBAL VARIABLES")
                 .forEach(row -> values.put(
@@ -27,7 +27,7 @@ public record Variables(Map<String, String> values) {
     }
 
     /** Returns whether a boolean variable is {@code ON}. */
-    public boolean on(String name) {
+    public boolean isOn(String name) {
         return text(name).equals("ON");
     }
 }

@@ -8,7 +8,7 @@ public interface AccountDialect {
      * Returns a statement that makes {@code SHOW CREATE USER} print hashes as text in the current session, or empty if
      * the engine always does so.
      */
-    Optional<String> showHashes();
+    Optional<String> showHashesStatement();
 
     /**
      * Returns the statement that makes the engine accept a PROXY protocol header, which carries the client's address,
@@ -18,5 +18,5 @@ public interface AccountDialect {
      * <p>The result is empty if the engine does not support the header. Such an engine authenticates clients by the
      * node's own address.
      */
-    Optional<String> trust();
+    Optional<String> trustProxyStatement();
 }

@@ -18,7 +18,7 @@ public record ConnectionActivity(
         @Nullable OpenTransaction transaction,
         long blockedBy) {
     /** Returns whether the connection waits for a lock of any kind. */
-    public boolean isLocked() {
+    public boolean isWaitingForLock() {
         return (transaction != null && transaction.waits())
                 || state.equals("User lock")
                 || (state.startsWith("Waiting for") && state.endsWith("lock"));

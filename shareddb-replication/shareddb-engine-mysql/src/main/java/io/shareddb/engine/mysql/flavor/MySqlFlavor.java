@@ -33,10 +33,10 @@ public interface MySqlFlavor extends EngineFamily {
     StatementPolicy statements();
 
     /** Returns the dialect that makes DDL produce the same result on every engine. */
-    DefinitionDialect definitions();
+    DdlDialect ddl();
 
     /** Returns the copier for the files of a running engine. */
-    FileStage fileStage();
+    DataDirectoryCopier dataDirectoryCopier();
 
     /** Returns the administration interface of a running engine. */
     Engine administer(EngineAccess access);

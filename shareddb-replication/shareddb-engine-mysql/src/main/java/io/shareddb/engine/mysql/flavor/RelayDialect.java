@@ -9,7 +9,7 @@ import java.util.List;
  * Stateless.
  */
 public interface RelayDialect {
-    /** The number of leading bytes that {@link #isDefinition} inspects. */
+    /** The number of leading bytes that {@link #isDdl} inspects. */
     int HEAD_BYTES = 256;
 
     /**
@@ -22,13 +22,13 @@ public interface RelayDialect {
     String authMethod();
 
     /** Creates the session for a new connection from an engine. */
-    ReplicaSession session();
+    ReplicaSession newSession();
 
     /**
      * Appends the event that follows the format description and announces the start position of the stream, including a
      * CRC-32. Appends nothing if the flavor needs no such event.
      */
-    void writeOpening(EnginePosition from, ByteBuf out);
+    void writeStartEvent(EnginePosition from, ByteBuf out);
 
     /**
      * Returns whether the transaction is a statement that the engine executes itself. The engine receives such a
@@ -36,7 +36,7 @@ public interface RelayDialect {
      *
      * @param head the first {@link #HEAD_BYTES} bytes of the transaction, or all of a shorter one; not modified
      */
-    boolean isDefinition(ByteBuf head);
+    boolean isDdl(ByteBuf head);
 
     /** Returns the server id that the relay uses in the events that it generates. */
     long serverId();
@@ -53,7 +53,7 @@ public interface RelayDialect {
      *
      * @throws IllegalArgumentException if {@code text} is not a valid position
      */
-    EnginePosition readerPosition(String text);
+    EnginePosition parseReaderPosition(String text);
 
     /** Returns {@code reader} without the sources that do not occur in {@code history}. */
     EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history);
@@ -62,10 +62,10 @@ public interface RelayDialect {
      * Returns the statements that replace one that a reader may not see, so that the reader still counts its GTID as
      * executed.
      */
-    List<String> emptyStatement();
+    List<String> placeholderStatements();
 
     /**
      * Returns the statements that are equivalent to a complete GTID event, for readers that do not support such events.
      */
-    List<String> impliedBy(ByteBuf gtidEvent);
+    List<String> impliedStatements(ByteBuf gtidEvent);
 }

@@ -16,7 +16,7 @@ public interface ReplicaSession {
      * Returns whether this command requests the binlog stream. {@code command} stays the caller's, and its indexes do
      * not move.
      */
-    boolean isDump(ByteBuf command);
+    boolean isDumpCommand(ByteBuf command);
 
     /**
      * Returns the engine's position, according to the dump command and the preceding queries.
@@ -30,10 +30,10 @@ public interface ReplicaSession {
     Duration heartbeat();
 
     /** The response to a query. */
-    sealed interface Reply permits Done, Row, Refused {}
+    sealed interface Reply permits Ok, Row, Refused {}
 
     /** An OK response. */
-    record Done() implements Reply {}
+    record Ok() implements Reply {}
 
     /**
      * A result set with one row.

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.flavor;
 
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -35,38 +35,38 @@ public interface SessionDialect {
     String greetingVersion(String version);
 
     /** Returns a query that yields the single value {@code 0} once a follower's engine has applied {@code gtid}. */
-    default String awaitApplied(Gtid gtid, Duration timeout) {
-        return awaitPosition(gtid.text(), timeout);
+    default String awaitAppliedQuery(TransactionId gtid, Duration timeout) {
+        return awaitPositionQuery(gtid.text(), timeout);
     }
 
     /**
      * Returns a query that yields the single value {@code 0} once a follower's engine has applied everything up to
      * {@code position}.
      */
-    default String awaitApplied(EnginePosition position, Duration timeout) {
-        return awaitPosition(position.text(), timeout);
+    default String awaitAppliedQuery(EnginePosition position, Duration timeout) {
+        return awaitPositionQuery(position.text(), timeout);
     }
 
-    /** Returns the query of {@link #awaitApplied} for a GTID or position in the engine's notation. */
-    String awaitPosition(String position, Duration timeout);
+    /** Returns the query of {@link #awaitAppliedQuery} for a GTID or position in the engine's notation. */
+    String awaitPositionQuery(String position, Duration timeout);
 
     /**
      * Returns the statement that kills connection {@code connectionId}, or only its current query, without interrupting
      * a commit that is waiting.
      */
-    String kill(long connectionId, boolean queryOnly);
+    String killStatement(long connectionId, boolean queryOnly);
 
     /**
      * Returns whether a reset restores the engine's default character set and collation instead of those with which the
      * client logged in.
      */
-    boolean resetForgetsCharset();
+    boolean resetRestoresDefaultCharset();
 
     /**
      * Returns the message of error 4031, which the engine sends before it disconnects an idle client, or empty if the
      * engine disconnects silently.
      */
-    Optional<String> idleTooLong();
+    Optional<String> idleTimeoutMessage();
 
     /**
      * Returns the lower-case name of the session variable that reports the GTID of a commit, or an empty string if the
@@ -81,8 +81,8 @@ public interface SessionDialect {
      * <p>A session that bypasses {@link StatementPolicy}, for example with dynamic SQL, is closed when the engine
      * reports another value. Engines also report assignments that change nothing.
      */
-    Map<String, String> fencedVariables();
+    Map<String, String> protectedVariables();
 
     /** Returns whether an engine of {@code version} still supports {@code COM_PROCESS_INFO}. */
-    boolean knowsProcessInfo(String version);
+    boolean supportsProcessInfo(String version);
 }

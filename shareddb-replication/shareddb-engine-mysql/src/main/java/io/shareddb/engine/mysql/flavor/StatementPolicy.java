@@ -8,7 +8,7 @@ import java.util.Optional;
  * Stateless.
  *
  * <p>The policy prevents accidents, not attacks: it does not see dynamic SQL such as {@code PREPARE … FROM @variable}.
- * {@link SessionDialect#fencedVariables} catches the most harmful of those cases.
+ * {@link SessionDialect#protectedVariables} catches the most harmful of those cases.
  */
 public interface StatementPolicy {
     /**
@@ -19,17 +19,17 @@ public interface StatementPolicy {
      * @param backslashEscapes false if the session's {@code sql_mode} contains {@code NO_BACKSLASH_ESCAPES}
      * @return the reason for the refusal and an alternative, or empty if the text is allowed
      */
-    Optional<Refusal> refuse(CharSequence sql, boolean backslashEscapes);
+    Optional<Refusal> findRefusal(CharSequence sql, boolean backslashEscapes);
 
     /**
-     * Checks text like {@link #refuse(CharSequence, boolean)}, but without decoding it. The check is cheap for harmless
+     * Checks text like {@link #findRefusal(CharSequence, boolean)}, but without decoding it. The check is cheap for harmless
      * statements.
      *
      * @param sql the readable bytes, in a character set that extends ASCII; stays the caller's, and its indexes do not
      *     move
      */
-    default Optional<Refusal> refuse(ByteBuf sql, boolean backslashEscapes) {
-        return refuse(new AsciiText(sql, sql.readerIndex(), sql.readableBytes()), backslashEscapes);
+    default Optional<Refusal> findRefusal(ByteBuf sql, boolean backslashEscapes) {
+        return findRefusal(new AsciiText(sql, sql.readerIndex(), sql.readableBytes()), backslashEscapes);
     }
 
     /**
@@ -39,7 +39,7 @@ public interface StatementPolicy {
      * @param database the session's default database; empty if there is none
      * @return the rewritten text, or empty if the text is still refused
      */
-    Optional<String> passOver(String sql, boolean backslashEscapes, String database);
+    Optional<String> skipReservedStatements(String sql, boolean backslashEscapes, String database);
 
     /**
      * The reason why a statement is refused.

@@ -2,19 +2,19 @@ package io.shareddb.engine.mysql.flavor;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.EngineException;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.EventHeader;
 
 /** Finds the transaction boundaries in one engine's stream of binlog events. Not thread-safe. */
 public interface TransactionFramer {
     /** The maximum number of leading bytes of an event that the framer receives. */
-    int VISIBLE_BYTES = 64 << 10;
+    int MAX_HEAD_BYTES = 64 << 10;
 
     /**
      * Classifies the next event.
      *
      * @param header the header of the event
-     * @param event the event with its header and without its checksum, limited to the first {@link #VISIBLE_BYTES}
+     * @param event the event with its header and without its checksum, limited to the first {@link #MAX_HEAD_BYTES}
      *     bytes; stays the caller's
      * @throws EngineException if the stream violates a rule on which the history relies, for example if a GTID does not
      *     follow its predecessor; nothing more can be captured afterwards
@@ -22,5 +22,5 @@ public interface TransactionFramer {
     EventRole next(EventHeader header, ByteBuf event);
 
     /** Returns the GTID of the most recently opened transaction. */
-    Gtid gtid();
+    TransactionId gtid();
 }

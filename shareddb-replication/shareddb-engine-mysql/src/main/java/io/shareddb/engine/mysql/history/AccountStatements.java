@@ -14,39 +14,40 @@ import org.jspecify.annotations.Nullable;
  */
 final class AccountStatements {
     private static final int HEADER_BYTES = 19;
-    private static final int TYPE = 4;
-    private static final int LENGTH = 9;
+    private static final int TYPE_OFFSET = 4;
+    private static final int LENGTH_OFFSET = 9;
     private static final byte QUERY_EVENT = 2;
-    private static final int READ_BYTES = 4096;
-    private static final int LONGEST_WORD = "privileges".length();
-    private static final Set<String> WORDS = Set.of("user", "role", "grant", "revoke", "password", "privileges");
+    private static final int CHUNK_BYTES = 4096;
+    private static final int MAX_KEYWORD_LENGTH = "privileges".length();
+    private static final Set<String> KEYWORDS = Set.of("user", "role", "grant", "revoke", "password", "privileges");
 
     private AccountStatements() {}
 
     /**
      * Returns whether the transaction may contain an account statement.
      *
-     * @param whole the events of a transaction, starting with its GTID event, or null if it is too large to be a single
+     * @param events the events of a transaction, starting with its GTID event, or null if it is too large to be a single
      *     statement
      */
-    static boolean mayBeIn(@Nullable ByteBuffer whole) {
-        if (whole == null) {
+    static boolean mayChangeAccounts(@Nullable ByteBuffer events) {
+        if (events == null) {
             return false;
         }
-        ByteBuffer all = whole.duplicate().order(ByteOrder.LITTLE_ENDIAN);
-        if (all.remaining() < HEADER_BYTES) {
+        ByteBuffer buffer = events.duplicate().order(ByteOrder.LITTLE_ENDIAN);
+        if (buffer.remaining() < HEADER_BYTES) {
             return false;
         }
-        long second = all.position() + Integer.toUnsignedLong(all.getInt(all.position() + LENGTH));
-        if (second + HEADER_BYTES > all.limit() || all.get((int) second + TYPE) != QUERY_EVENT) {
+        long queryOffset = buffer.position() + Integer.toUnsignedLong(buffer.getInt(buffer.position() + LENGTH_OFFSET));
+        if (queryOffset + HEADER_BYTES > buffer.limit() || buffer.get((int) queryOffset + TYPE_OFFSET) != QUERY_EVENT) {
             return false;
         }
-        long end = Math.min(all.limit(), second + Integer.toUnsignedLong(all.getInt((int) second + LENGTH)));
-        for (int at = (int) second; at < end; at += READ_BYTES - LONGEST_WORD) {
-            byte[] text = new byte[(int) Math.min(READ_BYTES, end - at)];
-            all.get(at, text);
-            String lower = new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
-            if (WORDS.stream().anyMatch(lower::contains)) {
+        long end = Math.min(
+                buffer.limit(), queryOffset + Integer.toUnsignedLong(buffer.getInt((int) queryOffset + LENGTH_OFFSET)));
+        for (int offset = (int) queryOffset; offset < end; offset += CHUNK_BYTES - MAX_KEYWORD_LENGTH) {
+            byte[] text = new byte[(int) Math.min(CHUNK_BYTES, end - offset)];
+            buffer.get(offset, text);
+            String lowerCase = new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
+            if (KEYWORDS.stream().anyMatch(lowerCase::contains)) {
                 return true;
             }
         }

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  */
 public record CommitMarker(String id) {
     private static final String PREFIX = "shareddb_";
-    private static final Pattern LOGGED = Pattern.compile("SAVEPOINT [`\"]?" + PREFIX + "([0-9a-f]{32})[`\"]?");
+    private static final Pattern SAVEPOINT_PATTERN =
+            Pattern.compile("SAVEPOINT [`\"]?" + PREFIX + "([0-9a-f]{32})[`\"]?");
 
     /**
      * Returns the statement that sets the marker. The engine logs it only if the transaction has already changed rows.
@@ -21,8 +22,8 @@ public record CommitMarker(String id) {
         return "SAVEPOINT " + PREFIX + id;
     }
 
-    static Optional<CommitMarker> in(String statement) {
-        Matcher logged = LOGGED.matcher(statement);
-        return logged.matches() ? Optional.of(new CommitMarker(logged.group(1))) : Optional.empty();
+    static Optional<CommitMarker> parse(String statement) {
+        Matcher matcher = SAVEPOINT_PATTERN.matcher(statement);
+        return matcher.matches() ? Optional.of(new CommitMarker(matcher.group(1))) : Optional.empty();
     }
 }

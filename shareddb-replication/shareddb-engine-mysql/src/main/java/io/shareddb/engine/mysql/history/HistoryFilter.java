@@ -32,7 +32,7 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
         /** A statement that is logged as text, usually DDL. */
         SCHEMA;
 
-        boolean isIn(TableCounts table) {
+        boolean occursIn(TableCounts table) {
             return switch (this) {
                 case INSERT -> table.inserted() > 0;
                 case UPDATE -> table.updated() > 0;
@@ -46,57 +46,57 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
      * The prefix of the cluster's internal database, which holds the audit log. Its transactions match only if the
      * filter names one of its tables.
      */
-    private static final String OWN = "shareddb.";
+    private static final String INTERNAL_TABLE_PREFIX = "shareddb.";
 
-    private static final Pattern OWN_DEFINITION =
+    private static final Pattern INTERNAL_DDL =
             Pattern.compile("CREATE (TABLE|DATABASE) IF NOT EXISTS shareddb(\\.|$)");
 
     /** Returns whether the transaction meets all criteria except the key. */
     boolean matches(TransactionOverview transaction) {
-        return (table.isPresent() || !isOwn(transaction))
-                && rowsMatch(transaction)
-                && text.map(part -> contains(transaction, part)).orElse(true);
+        return (table.isPresent() || !isInternal(transaction))
+                && matchesTableAndKind(transaction)
+                && text.map(substring -> containsText(transaction, substring)).orElse(true);
     }
 
-    static boolean isOwn(TransactionOverview transaction) {
+    static boolean isInternal(TransactionOverview transaction) {
         if (transaction.tables().isEmpty()) {
             return transaction.statements().stream()
-                    .anyMatch(statement ->
-                            OWN_DEFINITION.matcher(statement.text()).lookingAt());
+                    .anyMatch(
+                            statement -> INTERNAL_DDL.matcher(statement.text()).lookingAt());
         }
-        return transaction.tables().stream().allMatch(changed -> changed.name().startsWith(OWN));
+        return transaction.tables().stream().allMatch(changed -> changed.name().startsWith(INTERNAL_TABLE_PREFIX));
     }
 
-    private boolean rowsMatch(TransactionOverview transaction) {
+    private boolean matchesTableAndKind(TransactionOverview transaction) {
         if (kind.filter(Kind.SCHEMA::equals).isPresent()) {
             return transaction.statements().stream()
-                    .anyMatch(statement ->
-                            table.map(name -> names(statement.text(), name)).orElse(true));
+                    .anyMatch(statement -> table.map(name -> mentionsTable(statement.text(), name))
+                            .orElse(true));
         }
         if (table.isEmpty() && kind.isEmpty()) {
             return true;
         }
         return transaction.tables().stream()
                         .filter(changed -> table.map(changed.name()::equals).orElse(true))
-                        .anyMatch(this::did)
+                        .anyMatch(this::matchesKind)
                 || (kind.isEmpty()
                         && transaction.statements().stream()
-                                .anyMatch(statement -> names(statement.text(), table.orElse(""))));
+                                .anyMatch(statement -> mentionsTable(statement.text(), table.orElse(""))));
     }
 
-    private boolean did(TableCounts table) {
-        return kind.map(wanted -> wanted.isIn(table)).orElse(true);
+    private boolean matchesKind(TableCounts table) {
+        return kind.map(wanted -> wanted.occursIn(table)).orElse(true);
     }
 
     /**
      * Returns whether the statement contains the table name. The database is ignored, because statements may omit it.
      */
-    private static boolean names(String statement, String table) {
+    private static boolean mentionsTable(String statement, String table) {
         return statement.contains(table.substring(table.indexOf('.') + 1));
     }
 
-    private static boolean contains(TransactionOverview transaction, String part) {
-        String wanted = part.toLowerCase(Locale.ROOT);
+    private static boolean containsText(TransactionOverview transaction, String substring) {
+        String wanted = substring.toLowerCase(Locale.ROOT);
         return String.valueOf(transaction.seq()).equals(wanted)
                 || transaction.gtid().toLowerCase(Locale.ROOT).contains(wanted)
                 || transaction.tables().stream()

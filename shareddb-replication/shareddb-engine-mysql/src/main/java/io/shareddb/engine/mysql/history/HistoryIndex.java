@@ -26,7 +26,7 @@ public final class HistoryIndex {
     private final Path directory;
     private final LogArchive archive;
     private final NavigableMap<Long, IndexBlock> blocks = new ConcurrentSkipListMap<>();
-    private @Nullable BlockBuilder unfinished;
+    private @Nullable IndexBlockBuilder partialBlock;
 
     /** Opens the index in {@code directory}. The directory must be deleted whenever the log is replaced. */
     public HistoryIndex(Path directory, LogArchive archive) throws IOException {
@@ -34,7 +34,8 @@ public final class HistoryIndex {
         this.archive = archive;
         if (Files.isDirectory(directory)) {
             try (Stream<Path> files = Files.list(directory)) {
-                files.flatMap(file -> IndexBlock.of(file).stream()).forEach(block -> blocks.put(block.first(), block));
+                files.flatMap(file -> IndexBlock.of(file).stream())
+                        .forEach(block -> blocks.put(block.firstSeq(), block));
             }
         }
     }
@@ -42,53 +43,55 @@ public final class HistoryIndex {
     /**
      * Deletes the blocks whose transactions have left the log, and builds the oldest missing block.
      *
-     * @param pace called frequently; it may block to slow the work down, or throw to abort it
+     * @param throttle called frequently; it may block to slow the work down, or throw to abort it
      * @return whether a block was completed, in which case more work may remain
      */
-    public boolean update(Runnable pace) throws IOException, InterruptedException {
-        long last = archive.committed().seq();
-        long oldest = archive.firstSeq();
-        long begin = oldest;
+    public boolean update(Runnable throttle) throws IOException, InterruptedException {
+        long lastSeq = archive.committed().seq();
+        long oldestSeq = archive.firstSeq();
+        long startSeq = oldestSeq;
         for (IndexBlock block : blocks.values()) {
-            if (block.last() < oldest) {
-                drop(block);
-            } else if (block.first() <= begin) {
-                begin = Math.max(begin, block.last() + 1);
+            if (block.lastSeq() < oldestSeq) {
+                delete(block);
+            } else if (block.firstSeq() <= startSeq) {
+                startSeq = Math.max(startSeq, block.lastSeq() + 1);
             }
         }
-        long end = Objects.requireNonNullElse(blocks.higherKey(begin), Long.MAX_VALUE);
-        BlockBuilder builder = unfinished != null && unfinished.first() == begin ? unfinished : new BlockBuilder(begin);
-        unfinished = null;
+        long endSeq = Objects.requireNonNullElse(blocks.higherKey(startSeq), Long.MAX_VALUE);
+        IndexBlockBuilder builder = partialBlock != null && partialBlock.firstSeq() == startSeq
+                ? partialBlock
+                : new IndexBlockBuilder(startSeq);
+        partialBlock = null;
         try (HistoryReader reader = new HistoryReader(archive, null)) {
-            while (!builder.isFull() && builder.next() < end) {
-                if (builder.next() > last) {
-                    unfinished = builder;
+            while (!builder.isFull() && builder.nextSeq() < endSeq) {
+                if (builder.nextSeq() > lastSeq) {
+                    partialBlock = builder;
                     return false;
                 }
-                pace.run();
-                builder.add(reader.transaction(builder.next()), pace);
+                throttle.run();
+                builder.add(reader.transaction(builder.nextSeq()), throttle);
             }
         }
         Files.createDirectories(directory);
-        blocks.put(begin, builder.write(directory));
+        blocks.put(startSeq, builder.write(directory));
         return true;
     }
 
     /** Returns the block that covers {@code seq}, or null if there is none. */
     @Nullable
     IndexBlock blockOf(long seq) {
-        Map.Entry<Long, IndexBlock> below = blocks.floorEntry(seq);
-        return below != null && below.getValue().last() >= seq ? below.getValue() : null;
+        Map.Entry<Long, IndexBlock> floor = blocks.floorEntry(seq);
+        return floor != null && floor.getValue().lastSeq() >= seq ? floor.getValue() : null;
     }
 
     /** Deletes an unreadable block. The next update rebuilds it. */
-    void damaged(IndexBlock block, IOException cause) {
+    void discardCorrupt(IndexBlock block, IOException cause) {
         log.info("{} cannot be read and will be recreated: {}", block.file(), FailureText.of(cause));
-        drop(block);
+        delete(block);
     }
 
-    private synchronized void drop(IndexBlock block) {
-        if (!block.equals(blocks.get(block.first()))) {
+    private synchronized void delete(IndexBlock block) {
+        if (!block.equals(blocks.get(block.firstSeq()))) {
             return;
         }
         try {
@@ -96,6 +99,6 @@ public final class HistoryIndex {
         } catch (IOException e) {
             log.warn("cannot delete {}: {}", block.file(), FailureText.of(e));
         }
-        blocks.remove(block.first());
+        blocks.remove(block.firstSeq());
     }
 }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryReader implements AutoCloseable {
     /** The number of bytes of a transaction that are read for an overview that is not in the index. */
-    private static final long OVERVIEW_BYTES = 1 << 20;
+    private static final long MAX_OVERVIEW_BYTES = 1 << 20;
 
     /** The distance at which scanning forward costs about as much as seeking to a checkpoint. */
-    private static final long NEAR_BYTES = 64 << 10;
+    private static final long SEEK_THRESHOLD_BYTES = 64 << 10;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
@@ -26,7 +26,7 @@ final class HistoryReader implements AutoCloseable {
     private final @Nullable HistoryIndex index;
     private @Nullable TransactionCursor cursor;
     private @Nullable TransactionRecord current;
-    private @Nullable IndexBlock loaded;
+    private @Nullable IndexBlock loadedBlock;
     private Map<Long, TransactionOverview> overviews = Map.of();
 
     HistoryReader(LogArchive archive, @Nullable HistoryIndex index) {
@@ -40,46 +40,49 @@ final class HistoryReader implements AutoCloseable {
      * @throws IllegalStateException if the log does not contain the transaction
      */
     TransactionRecord transaction(long seq) throws InterruptedException {
-        TransactionCursor open = cursor;
-        TransactionRecord at = current;
-        if (open == null || at == null || seq < at.seq() || (seq - at.seq() - 1) * at.eventBytes() > NEAR_BYTES) {
+        TransactionCursor activeCursor = cursor;
+        TransactionRecord candidate = current;
+        if (activeCursor == null
+                || candidate == null
+                || seq < candidate.seq()
+                || (seq - candidate.seq() - 1) * candidate.eventBytes() > SEEK_THRESHOLD_BYTES) {
             close();
-            open = archive.read(seq);
-            cursor = open;
-            at = null;
+            activeCursor = archive.read(seq);
+            cursor = activeCursor;
+            candidate = null;
         }
-        while (at == null || at.seq() < seq) {
-            at = open.next(READ_TIMEOUT);
-            if (at == null) {
+        while (candidate == null || candidate.seq() < seq) {
+            candidate = activeCursor.next(READ_TIMEOUT);
+            if (candidate == null) {
                 throw new IllegalStateException("transaction " + seq + " cannot be read");
             }
         }
-        current = at;
-        return at;
+        current = candidate;
+        return candidate;
     }
 
     TransactionOverview overview(long seq) throws InterruptedException {
-        TransactionOverview known = indexed(seq);
-        return known != null ? known : TransactionDecoder.overview(transaction(seq), OVERVIEW_BYTES);
+        TransactionOverview indexed = indexedOverview(seq);
+        return indexed != null ? indexed : TransactionDecoder.overview(transaction(seq), MAX_OVERVIEW_BYTES);
     }
 
     long timestampMillis(long seq) throws InterruptedException {
-        TransactionOverview known = indexed(seq);
-        return known != null ? known.timestampMillis() : transaction(seq).timestampMillis();
+        TransactionOverview indexed = indexedOverview(seq);
+        return indexed != null ? indexed.timestampMillis() : transaction(seq).timestampMillis();
     }
 
     /**
      * Returns the overview of the transaction if it matches the filter. If the beginning of a large transaction does
      * not match, the whole transaction is read.
      */
-    Optional<TransactionOverview> matching(long seq, HistoryFilter filter) throws InterruptedException {
+    Optional<TransactionOverview> overviewIfMatches(long seq, HistoryFilter filter) throws InterruptedException {
         TransactionOverview overview = overview(seq);
-        if (!filter.matches(overview) && !overview.complete() && indexed(seq) == null) {
+        if (!filter.matches(overview) && !overview.complete() && indexedOverview(seq) == null) {
             overview = TransactionDecoder.overview(transaction(seq), Long.MAX_VALUE);
         }
         boolean matches = filter.matches(overview)
                 && (filter.key().isEmpty()
-                        || !RowSearch.changes(
+                        || !RowSearch.findChanges(
                                         transaction(seq),
                                         filter.table().orElseThrow(),
                                         filter.key().get(),
@@ -88,17 +91,17 @@ final class HistoryReader implements AutoCloseable {
         return matches ? Optional.of(overview) : Optional.empty();
     }
 
-    private @Nullable TransactionOverview indexed(long seq) {
+    private @Nullable TransactionOverview indexedOverview(long seq) {
         if (index == null) {
             return null;
         }
         IndexBlock block = index.blockOf(seq);
-        if (block != null && !block.equals(loaded)) {
+        if (block != null && !block.equals(loadedBlock)) {
             try {
                 overviews = block.overviews();
-                loaded = block;
+                loadedBlock = block;
             } catch (IOException e) {
-                index.damaged(block, e);
+                index.discardCorrupt(block, e);
             }
         }
         return overviews.get(seq);

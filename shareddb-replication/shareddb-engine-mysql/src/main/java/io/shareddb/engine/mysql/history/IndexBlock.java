@@ -34,19 +34,19 @@ import java.util.zip.CheckedOutputStream;
 final class IndexBlock {
     private static final int VERSION = 1;
     private static final int OFFSET_BITS = 15;
-    private static final int HEAD_BYTES = 8;
-    private static final int READ_AHEAD = 512;
-    private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.block");
+    private static final int HEADER_BYTES = 8;
+    private static final int READ_AHEAD_POSTINGS = 512;
+    private static final Pattern FILE_NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.block");
 
     private final Path file;
-    private final long first;
-    private final long last;
+    private final long firstSeq;
+    private final long lastSeq;
     private volatile boolean verified;
 
-    private IndexBlock(Path file, long first, long last) {
+    private IndexBlock(Path file, long firstSeq, long lastSeq) {
         this.file = file;
-        this.first = first;
-        this.last = last;
+        this.firstSeq = firstSeq;
+        this.lastSeq = lastSeq;
     }
 
     /**
@@ -54,7 +54,7 @@ final class IndexBlock {
      * yet.
      */
     static Optional<IndexBlock> of(Path file) {
-        Matcher name = NAME.matcher(file.getFileName().toString());
+        Matcher name = FILE_NAME.matcher(file.getFileName().toString());
         return name.matches()
                 ? Optional.of(new IndexBlock(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))))
                 : Optional.empty();
@@ -65,9 +65,10 @@ final class IndexBlock {
     }
 
     /** Writes a block without syncing it. A torn file fails its checksum and is rebuilt. */
-    static IndexBlock write(Path directory, long first, long last, long[] postings, List<TransactionOverview> overviews)
+    static IndexBlock write(
+            Path directory, long firstSeq, long lastSeq, long[] postings, List<TransactionOverview> overviews)
             throws IOException {
-        IndexBlock block = new IndexBlock(directory.resolve(first + "-" + last + ".block"), first, last);
+        IndexBlock block = new IndexBlock(directory.resolve(firstSeq + "-" + lastSeq + ".block"), firstSeq, lastSeq);
         CRC32C checksum = new CRC32C();
         try (DataOutputStream out = new DataOutputStream(
                 new BufferedOutputStream(new CheckedOutputStream(Files.newOutputStream(block.file), checksum)))) {
@@ -86,19 +87,19 @@ final class IndexBlock {
         return block;
     }
 
-    long first() {
-        return first;
+    long firstSeq() {
+        return firstSeq;
     }
 
-    long last() {
-        return last;
+    long lastSeq() {
+        return lastSeq;
     }
 
     Path file() {
         return file;
     }
 
-    /** Returns the transactions that have any of {@code terms}, as offsets from {@link #first}. */
+    /** Returns the transactions that have any of {@code terms}, as offsets from {@link #firstSeq}. */
     BitSet find(List<Long> terms) throws IOException {
         verify();
         BitSet found = new BitSet();
@@ -114,18 +115,18 @@ final class IndexBlock {
     private static void find(RandomAccessFile in, int count, long term, BitSet found) throws IOException {
         long lowest = posting(term, 0);
         int low = 0;
-        for (int high = count; high - low > READ_AHEAD; ) {
+        for (int high = count; high - low > READ_AHEAD_POSTINGS; ) {
             int middle = (low + high) >>> 1;
-            if (postings(in, middle, 1).getLong() < lowest) {
+            if (readPostings(in, middle, 1).getLong() < lowest) {
                 low = middle;
             } else {
                 high = middle;
             }
         }
-        for (; low < count; low += READ_AHEAD) {
-            ByteBuffer some = postings(in, low, Math.min(READ_AHEAD, count - low));
-            while (some.hasRemaining()) {
-                long offset = some.getLong() - lowest;
+        for (; low < count; low += READ_AHEAD_POSTINGS) {
+            ByteBuffer batch = readPostings(in, low, Math.min(READ_AHEAD_POSTINGS, count - low));
+            while (batch.hasRemaining()) {
+                long offset = batch.getLong() - lowest;
                 if (offset >= 1 << OFFSET_BITS) {
                     return;
                 }
@@ -136,8 +137,8 @@ final class IndexBlock {
         }
     }
 
-    private static ByteBuffer postings(RandomAccessFile in, long from, int count) throws IOException {
-        return read(in, HEAD_BYTES + from * Long.BYTES, count * Long.BYTES);
+    private static ByteBuffer readPostings(RandomAccessFile in, long from, int count) throws IOException {
+        return read(in, HEADER_BYTES + from * Long.BYTES, count * Long.BYTES);
     }
 
     private static ByteBuffer read(RandomAccessFile in, long position, int length) throws IOException {
@@ -150,16 +151,16 @@ final class IndexBlock {
     /** Returns the overviews of the large transactions in this block, keyed by sequence number. */
     Map<Long, TransactionOverview> overviews() throws IOException {
         verify();
-        Map<Long, TransactionOverview> all = new HashMap<>();
+        Map<Long, TransactionOverview> overviewsBySeq = new HashMap<>();
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             in.skipNBytes(Integer.BYTES);
             in.skipNBytes((long) in.readInt() * Long.BYTES);
-            for (int left = in.readInt(); left > 0; left--) {
+            for (int remaining = in.readInt(); remaining > 0; remaining--) {
                 TransactionOverview overview = readOverview(in);
-                all.put(overview.seq(), overview);
+                overviewsBySeq.put(overview.seq(), overview);
             }
         }
-        return all;
+        return overviewsBySeq;
     }
 
     private void verify() throws IOException {
@@ -196,7 +197,7 @@ final class IndexBlock {
     private static TransactionOverview readOverview(DataInput in) throws IOException {
         long seq = in.readLong();
         List<TableCounts> tables = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
+        for (int remaining = in.readInt(); remaining > 0; remaining--) {
             tables.add(new TableCounts(in.readUTF(), in.readLong(), in.readLong(), in.readLong()));
         }
         return new TransactionOverview(

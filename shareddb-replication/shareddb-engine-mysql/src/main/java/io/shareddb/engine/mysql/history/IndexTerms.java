@@ -35,12 +35,12 @@ final class IndexTerms {
     /** Returns the terms of {@code transaction}, except those for its keys and its commit marker. */
     static Set<Long> of(TransactionOverview transaction) {
         Set<Long> terms = new HashSet<>();
-        boolean listed = !HistoryFilter.isOwn(transaction);
+        boolean visibleByDefault = !HistoryFilter.isInternal(transaction);
         for (TableCounts table : transaction.tables()) {
             for (HistoryFilter.Kind kind : HistoryFilter.Kind.values()) {
-                if (kind.isIn(table) || !transaction.complete()) {
+                if (kind.occursIn(table) || !transaction.complete()) {
                     terms.add(change(table.name(), kind));
-                    if (listed) {
+                    if (visibleByDefault) {
                         terms.add(change("", kind));
                     }
                 }
@@ -55,11 +55,11 @@ final class IndexTerms {
     }
 
     /** Returns the search terms for {@code filter}. Every matching transaction has at least one of them. */
-    static List<Long> anyOf(HistoryFilter filter) {
+    static List<Long> forFilter(HistoryFilter filter) {
         String table = filter.table().orElse("");
         List<Long> terms = new ArrayList<>();
         if (filter.key().isPresent()) {
-            RowKeys.spellings(filter.key().get()).forEach(key -> terms.add(key(table, key)));
+            RowKeys.representations(filter.key().get()).forEach(key -> terms.add(key(table, key)));
             terms.add(anyKey(table));
             return terms;
         }

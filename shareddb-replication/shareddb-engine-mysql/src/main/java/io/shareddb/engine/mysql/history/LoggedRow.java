@@ -41,13 +41,13 @@ public record LoggedRow(
         @Nullable RowImage before,
         @Nullable RowImage after) {
     private static final int TABLE_ID_BYTES = 6;
-    private static final int END_OF_STATEMENT = 1;
+    private static final int END_OF_STATEMENT_FLAG = 1;
 
     /**
      * Returns all row changes of {@code transaction} in order. The transaction must fit in memory. Performs blocking
      * file I/O.
      */
-    public static List<LoggedRow> allOf(TransactionRecord transaction) {
+    public static List<LoggedRow> readAll(TransactionRecord transaction) {
         record Table(Bytes event, TableMapEvent map) {}
         Map<Long, Table> tables = new HashMap<>();
         List<LoggedRow> rows = new ArrayList<>();
@@ -81,8 +81,8 @@ public record LoggedRow(
      *
      * @param format the format description event of the binlog
      */
-    public List<String> setup(ByteBuffer format) {
-        String description = binlog(Unpooled.wrappedBuffer(format));
+    public List<String> setupStatements(ByteBuffer format) {
+        String description = binlogStatement(Unpooled.wrappedBuffer(format));
         // After a format description event, MySQL expects gtid_next to be set.
         return version2 ? List.of(description, "SET gtid_next = 'AUTOMATIC'") : List.of(description);
     }
@@ -97,7 +97,7 @@ public record LoggedRow(
         ByteBuf map = tableMap.toByteBuf();
         ByteBuf body = Unpooled.buffer()
                 .writeBytes(map, EventHeader.BYTES, TABLE_ID_BYTES)
-                .writeShortLE(END_OF_STATEMENT | (foreignKeyChecks ? 0 : RowsEvent.NO_FOREIGN_KEY_CHECKS));
+                .writeShortLE(END_OF_STATEMENT_FLAG | (foreignKeyChecks ? 0 : RowsEvent.NO_FOREIGN_KEY_CHECKS));
         if (version2) {
             body.writeShortLE(Short.BYTES); // The length of the extra data, which counts only this field.
         }
@@ -119,11 +119,11 @@ public record LoggedRow(
                         0,
                         0)
                 .write(event);
-        Checksum.CRC32.fix(event.writeBytes(body));
-        return binlog(Unpooled.copiedBuffer(map, event));
+        Checksum.CRC32.recompute(event.writeBytes(body));
+        return binlogStatement(Unpooled.copiedBuffer(map, event));
     }
 
-    private static String binlog(ByteBuf events) {
+    private static String binlogStatement(ByteBuf events) {
         return "BINLOG '" + Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(events)) + "'";
     }
 }

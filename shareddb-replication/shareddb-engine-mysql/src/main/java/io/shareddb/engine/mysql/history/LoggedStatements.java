@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class LoggedStatements implements CommitObserver {
     private static final Logger log = LoggerFactory.getLogger(LoggedStatements.class);
 
-    private final List<Consumer<LoggedDefinition>> definitionListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<LoggedDdl>> ddlListeners = new CopyOnWriteArrayList<>();
     private volatile long accountsSeq;
 
     /**
@@ -25,21 +25,20 @@ public final class LoggedStatements implements CommitObserver {
     }
 
     /** Adds a listener for DDL. It runs on the log's thread before the commit is published, and must not block. */
-    public void onDefinition(Consumer<LoggedDefinition> listener) {
-        definitionListeners.add(listener);
+    public void addDdlListener(Consumer<LoggedDdl> listener) {
+        ddlListeners.add(listener);
     }
 
     @Override
-    public void committed(long seq, @Nullable ByteBuffer events) {
-        if (AccountStatements.mayBeIn(events)) {
+    public void onCommitted(long seq, @Nullable ByteBuffer events) {
+        if (AccountStatements.mayChangeAccounts(events)) {
             accountsSeq = seq;
         }
-        if (events == null || definitionListeners.isEmpty()) {
+        if (events == null || ddlListeners.isEmpty()) {
             return;
         }
         try {
-            LoggedDefinition.in(seq, events)
-                    .ifPresent(definition -> definitionListeners.forEach(listener -> listener.accept(definition)));
+            LoggedDdl.parse(seq, events).ifPresent(ddl -> ddlListeners.forEach(listener -> listener.accept(ddl)));
         } catch (RuntimeException e) { // A client's statement must not stop the log.
             log.warn("cannot examine a DDL statement: seq={}", seq, e);
         }

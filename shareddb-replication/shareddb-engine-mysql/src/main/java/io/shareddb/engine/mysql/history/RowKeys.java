@@ -22,15 +22,15 @@ public final class RowKeys {
     private RowKeys() {}
 
     /** Returns the primary key of {@code row}, or an empty string if the table has no primary key. */
-    public static String text(TableMapEvent table, List<@Nullable Object> row) {
+    public static String format(TableMapEvent table, List<@Nullable Object> row) {
         StringJoiner key = new StringJoiner(",");
         for (int column : table.key()) {
-            key.add(text(row.get(column)));
+            key.add(format(row.get(column)));
         }
         return key.toString();
     }
 
-    private static String text(@Nullable Object value) {
+    private static String format(@Nullable Object value) {
         if (value instanceof Bytes bytes) {
             return Base64.getEncoder().encodeToString(bytes.toByteArray());
         }
@@ -38,17 +38,18 @@ public final class RowKeys {
     }
 
     /** Returns the texts that a user's {@code key} may stand for. Binlogs hold UUIDs and IP addresses as bytes. */
-    static List<String> spellings(String key) {
-        String uuids = UUID_TEXT
+    static List<String> representations(String key) {
+        String withBinaryUuids = UUID_TEXT
                 .matcher(key)
-                .replaceAll(found -> text(Bytes.hex(found.group().replace("-", ""))));
-        String addresses =
-                Stream.of(uuids.split(",", -1)).map(RowKeys::addressAsBytes).collect(Collectors.joining(","));
-        return Stream.of(key, uuids, addresses).distinct().toList();
+                .replaceAll(match -> format(Bytes.hex(match.group().replace("-", ""))));
+        String withBinaryAddresses = Stream.of(withBinaryUuids.split(",", -1))
+                .map(RowKeys::addressAsBytes)
+                .collect(Collectors.joining(","));
+        return Stream.of(key, withBinaryUuids, withBinaryAddresses).distinct().toList();
     }
 
     private static String addressAsBytes(String value) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(value);
-        return address == null ? value : text(Bytes.of(address));
+        return address == null ? value : format(Bytes.of(address));
     }
 }

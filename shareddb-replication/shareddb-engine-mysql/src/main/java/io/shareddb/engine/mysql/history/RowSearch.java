@@ -20,49 +20,49 @@ public final class RowSearch {
      * @param key the primary key before or after the change, in the format of {@link RowKeys}
      * @param maxBytes the approximate heap limit for the result; the first change is always returned
      */
-    public static List<RowChange> changes(TransactionRecord transaction, String table, String key, long maxBytes) {
-        Collector collector = new Collector(table, RowKeys.spellings(key), maxBytes);
+    public static List<RowChange> findChanges(TransactionRecord transaction, String table, String key, long maxBytes) {
+        Collector collector = new Collector(table, RowKeys.representations(key), maxBytes);
         new TransactionScan(transaction).read(Long.MAX_VALUE, collector);
         return collector.changes;
     }
 
-    private static final class Collector implements TransactionScan.Keys {
+    private static final class Collector implements TransactionScan.KeyListener {
         private final List<RowChange> changes = new ArrayList<>();
-        private final String name;
+        private final String tableName;
         private final List<String> keys;
-        private long bytesLeft;
+        private long remainingBytes;
         private boolean eventDecoded;
 
-        Collector(String name, List<String> keys, long maxBytes) {
-            this.name = name;
+        Collector(String tableName, List<String> keys, long maxBytes) {
+            this.tableName = tableName;
             this.keys = keys;
-            this.bytesLeft = maxBytes;
+            this.remainingBytes = maxBytes;
         }
 
         @Override
-        public boolean wanted(String table) {
+        public boolean wantsKeys(String table) {
             eventDecoded = false;
-            return table.equals(name);
+            return table.equals(tableName);
         }
 
         @Override
-        public void key(String key, TableMapEvent table, ByteBuf event) {
+        public void onKey(String key, TableMapEvent table, ByteBuf event) {
             if (eventDecoded || !keys.contains(key)) {
                 return;
             }
             eventDecoded = true;
             RowsEvent.read(event, Checksum.CRC32, table, change -> {
-                if (!enough() && !Collections.disjoint(keys, TransactionScan.keysOf(table, change))) {
+                if (!isDone() && !Collections.disjoint(keys, TransactionScan.keysOf(table, change))) {
                     RowChange found = new RowChange(table, change);
-                    bytesLeft -= found.heapBytes();
+                    remainingBytes -= found.heapBytes();
                     changes.add(found);
                 }
             });
         }
 
         @Override
-        public boolean enough() {
-            return bytesLeft < 0;
+        public boolean isDone() {
+            return remainingBytes < 0;
         }
     }
 }

@@ -12,7 +12,7 @@ import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
  */
 public record TableCounts(String name, long inserted, long updated, long deleted) {
     /** Returns the counts for a single changed row of the table {@code name}. */
-    public static TableCounts one(String name, Kind kind) {
+    public static TableCounts singleRow(String name, Kind kind) {
         return of(name, kind, 1);
     }
 

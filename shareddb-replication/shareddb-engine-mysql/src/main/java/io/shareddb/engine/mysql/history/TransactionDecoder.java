@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the binlog events of transactions. Stateless; performs blocking file I/O. */
 public final class TransactionDecoder {
-    private static final int LONGEST_STATEMENT = 10_000;
+    private static final int MAX_STATEMENT_LENGTH = 10_000;
 
-    private static final int OBJECT_BYTES = 32;
-    private static final Set<String> FRAME = Set.of("BEGIN", "COMMIT");
+    private static final int OBJECT_OVERHEAD_BYTES = 32;
+    private static final Set<String> TRANSACTION_BOUNDARIES = Set.of("BEGIN", "COMMIT");
 
     /**
      * Matches a keyword that introduces a password, and all text after it. MariaDB logs passwords as they were typed.
@@ -60,15 +60,15 @@ public final class TransactionDecoder {
             private long bytes;
 
             @Override
-            public void row(TableMapEvent table, RowsEvent.Change change) {
-                if (seen++ >= skip && !enough()) {
+            public void onRow(TableMapEvent table, RowsEvent.Change change) {
+                if (seen++ >= skip && !isDone()) {
                     bytes += heapBytes(change.before()) + heapBytes(change.after());
                     changes.add(new RowChange(table, change));
                 }
             }
 
             @Override
-            public boolean enough() {
+            public boolean isDone() {
                 return changes.size() >= limit || bytes > maxBytes;
             }
         });
@@ -79,7 +79,7 @@ public final class TransactionDecoder {
         if (row == null) {
             return 0;
         }
-        long bytes = OBJECT_BYTES * (2L + row.size());
+        long bytes = OBJECT_OVERHEAD_BYTES * (2L + row.size());
         for (Object value : row) {
             bytes += value instanceof Bytes binary ? binary.length() : value instanceof String text ? text.length() : 0;
         }
@@ -88,7 +88,7 @@ public final class TransactionDecoder {
 
     /** Receives the row changes and statements of a transaction. */
     public interface Listener {
-        void row(TableMapEvent table, RowsEvent.Change change);
+        void onRow(TableMapEvent table, RowsEvent.Change change);
 
         /** Returns the table definition with which the rows of {@code logged} are decoded. */
         default TableMapEvent decodeAs(TableMapEvent logged) {
@@ -96,13 +96,13 @@ public final class TransactionDecoder {
         }
 
         /** Reports whether the following rows were written with {@code foreign_key_checks} enabled. */
-        default void foreignKeyChecks(boolean on) {}
+        default void onForeignKeyChecks(boolean enabled) {}
 
         /** Receives a statement that was logged as text. */
-        default void statement(LoggedStatement statement) {}
+        default void onStatement(LoggedStatement statement) {}
 
         /** Returns whether decoding can stop. Called after each event. */
-        default boolean enough() {
+        default boolean isDone() {
             return false;
         }
     }
@@ -127,16 +127,16 @@ public final class TransactionDecoder {
                 TableMapEvent table = TableMapEvent.read(event, Checksum.CRC32);
                 tables.put(table.tableId(), listener.decodeAs(table));
             } else if (type == EventType.QUERY) {
-                statement(event, listener::statement);
+                decodeStatement(event, listener::onStatement);
             } else if (RowsEvent.kind(type) != null) {
                 TableMapEvent table = tables.get(RowsEvent.tableId(event, Checksum.CRC32));
                 if (table == null) {
                     throw new MalformedPacketException("rows without a table map event");
                 }
-                listener.foreignKeyChecks(RowsEvent.checksForeignKeys(event, Checksum.CRC32));
-                RowsEvent.read(event, Checksum.CRC32, table, change -> listener.row(table, change));
+                listener.onForeignKeyChecks(RowsEvent.checksForeignKeys(event, Checksum.CRC32));
+                RowsEvent.read(event, Checksum.CRC32, table, change -> listener.onRow(table, change));
             }
-            if (listener.enough() || events.end() > maxBytes) {
+            if (listener.isDone() || events.end() > maxBytes) {
                 break;
             }
         }
@@ -148,13 +148,13 @@ public final class TransactionDecoder {
         return CREDENTIALS.matcher(sql).replaceFirst("$1 …");
     }
 
-    static void statement(ByteBuf event, Consumer<LoggedStatement> statements) {
+    static void decodeStatement(ByteBuf event, Consumer<LoggedStatement> statements) {
         QueryEvent query = QueryEvent.read(event, Checksum.CRC32);
         String text = withoutCredentials(query.text().toString(StandardCharsets.UTF_8));
-        if (!FRAME.contains(text) && !text.startsWith("SAVEPOINT ")) {
+        if (!TRANSACTION_BOUNDARIES.contains(text) && !text.startsWith("SAVEPOINT ")) {
             statements.accept(new LoggedStatement(
                     query.database(),
-                    text.length() > LONGEST_STATEMENT ? text.substring(0, LONGEST_STATEMENT) + " …" : text));
+                    text.length() > MAX_STATEMENT_LENGTH ? text.substring(0, MAX_STATEMENT_LENGTH) + " …" : text));
         }
     }
 }

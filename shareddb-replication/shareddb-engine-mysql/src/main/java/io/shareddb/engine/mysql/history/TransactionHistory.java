@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  * methods perform blocking file I/O.
  */
 public final class TransactionHistory {
-    private static final int STEP_GROWTH = 8;
-    private static final int LARGEST_STEP = 1024;
+    private static final int BATCH_GROWTH_FACTOR = 8;
+    private static final int MAX_BATCH_SIZE = 1024;
 
     /**
      * The maximum number of transactions that are read for a chart. If there are more, each bucket is estimated from a
      * sample.
      */
-    private static final int MOST_FOR_CHART = 20_000;
+    private static final int MAX_CHART_TRANSACTIONS = 20_000;
 
     private final LogArchive archive;
-    private final Duration patience;
+    private final Duration timeout;
 
     private final @Nullable HistoryIndex index;
 
@@ -46,43 +46,43 @@ public final class TransactionHistory {
     /**
      * Creates a history without an index.
      *
-     * @param patience the time limit for one query
+     * @param timeout the time limit for one query
      */
-    public TransactionHistory(LogArchive archive, Duration patience) {
-        this(archive, null, patience);
+    public TransactionHistory(LogArchive archive, Duration timeout) {
+        this(archive, null, timeout);
     }
 
     /**
      * Creates a history that uses {@code index}, if it is not null.
      *
-     * @param patience the time limit for one query
+     * @param timeout the time limit for one query
      */
-    public TransactionHistory(LogArchive archive, @Nullable HistoryIndex index, Duration patience) {
+    public TransactionHistory(LogArchive archive, @Nullable HistoryIndex index, Duration timeout) {
         this.index = index;
         this.archive = archive;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
-     * Returns the sequence number of the oldest retained transaction, or {@link #last} plus one if the history is
+     * Returns the sequence number of the oldest retained transaction, or {@link #lastSeq} plus one if the history is
      * empty.
      */
-    public long first() {
+    public long firstSeq() {
         return archive.firstSeq();
     }
 
     /** Returns the sequence number of the newest transaction, or 0 if there is none. */
-    public long last() {
+    public long lastSeq() {
         return archive.committed().seq();
     }
 
     /** Returns the transaction with the given sequence number, or empty if the history does not contain it. */
     public Optional<TransactionRecord> find(long seq) throws InterruptedException {
-        if (seq < first() || seq > last()) {
+        if (seq < firstSeq() || seq > lastSeq()) {
             return Optional.empty();
         }
         try (TransactionCursor cursor = archive.read(seq)) {
-            return Optional.ofNullable(cursor.next(patience));
+            return Optional.ofNullable(cursor.next(timeout));
         }
     }
 
@@ -94,37 +94,37 @@ public final class TransactionHistory {
     /**
      * Returns the newest transactions that match the filter.
      *
-     * @param before the exclusive upper bound on sequence numbers
+     * @param beforeSeq the exclusive upper bound on sequence numbers
      * @param fromMillis the earliest commit time, in milliseconds since 1970
      * @param limit the maximum number of transactions to return
      */
-    public HistoryPage newest(HistoryFilter filter, long before, long fromMillis, int limit)
+    public HistoryPage findNewest(HistoryFilter filter, long beforeSeq, long fromMillis, int limit)
             throws InterruptedException {
-        return newest(filter, seq -> seq, before, fromMillis, limit);
+        return findNewest(filter, seq -> seq, beforeSeq, fromMillis, limit);
     }
 
     /**
      * Returns the newest transactions in {@code selection} that match the filter.
      *
-     * @param before the exclusive upper bound on sequence numbers
+     * @param beforeSeq the exclusive upper bound on sequence numbers
      * @param fromMillis the earliest commit time, in milliseconds since 1970
      * @param limit the maximum number of transactions to return
      */
-    public HistoryPage newest(HistoryFilter filter, Selection selection, long before, long fromMillis, int limit)
+    public HistoryPage findNewest(HistoryFilter filter, Selection selection, long beforeSeq, long fromMillis, int limit)
             throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
-        Candidates candidates = new Candidates(index, IndexTerms.anyOf(filter));
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Candidates candidates = new Candidates(index, IndexTerms.forFilter(filter));
         List<TransactionOverview> found = new ArrayList<>();
-        long oldest = Math.max(first(), archive.seqBefore(fromMillis) + 1);
-        long end = Math.min(before, last() + 1);
-        long read = 0;
+        long oldest = Math.max(firstSeq(), archive.seqBefore(fromMillis) + 1);
+        long end = Math.min(beforeSeq, lastSeq() + 1);
+        long examined = 0;
         try (HistoryReader reader = new HistoryReader(archive, index)) {
             // The log can only be read forward, so the search moves backward in batches. The first batch ignores the
             // deadline.
-            for (int step = 1;
+            for (int batchSize = 1;
                     end > oldest && found.size() < limit;
-                    step = Math.min(LARGEST_STEP, step * STEP_GROWTH)) {
-                long wanted = Math.min(step, limit - found.size() + 2 * (read - found.size()));
+                    batchSize = Math.min(MAX_BATCH_SIZE, batchSize * BATCH_GROWTH_FACTOR)) {
+                long candidateLimit = Math.min(batchSize, limit - found.size() + 2 * (examined - found.size()));
                 Deque<Long> seqs = new ArrayDeque<>();
                 long seq = end - 1;
                 do {
@@ -134,22 +134,22 @@ public final class TransactionHistory {
                     }
                     seq = Math.min(next, seq - 1);
                 } while (seq >= oldest
-                        && seqs.size() < wanted
-                        && !isPast(deadline)
-                        && (seqs.isEmpty() || seqs.getLast() - seq < LARGEST_STEP));
-                Deque<TransactionOverview> part = new ArrayDeque<>();
+                        && seqs.size() < candidateLimit
+                        && !isExpired(deadline)
+                        && (seqs.isEmpty() || seqs.getLast() - seq < MAX_BATCH_SIZE));
+                Deque<TransactionOverview> batchMatches = new ArrayDeque<>();
                 for (long candidate : seqs) {
-                    if (step > 1 && isPast(deadline)) {
+                    if (batchSize > 1 && isExpired(deadline)) {
                         return new HistoryPage(found, end, false);
                     }
-                    reader.matching(candidate, filter)
+                    reader.overviewIfMatches(candidate, filter)
                             .filter(match -> match.timestampMillis() >= fromMillis)
-                            .ifPresent(part::addFirst);
+                            .ifPresent(batchMatches::addFirst);
                 }
-                part.stream().limit(limit - found.size()).forEach(found::add);
-                read += seqs.size();
+                batchMatches.stream().limit(limit - found.size()).forEach(found::add);
+                examined += seqs.size();
                 end = found.size() == limit ? found.get(limit - 1).seq() : seq + 1;
-                if (isPast(deadline)) {
+                if (isExpired(deadline)) {
                     break;
                 }
             }
@@ -157,7 +157,7 @@ public final class TransactionHistory {
         return new HistoryPage(found, end > oldest ? end : 0, end <= oldest || found.size() == limit);
     }
 
-    private static boolean isPast(long deadline) {
+    private static boolean isExpired(long deadline) {
         return System.nanoTime() - deadline > 0;
     }
 
@@ -177,11 +177,11 @@ public final class TransactionHistory {
      * @throws IllegalStateException if the log no longer contains one of these transactions
      */
     public MarkerSearch findMarker(CommitMarker marker, long from, long to) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         Candidates candidates = new Candidates(index, List.of(IndexTerms.marker(marker)));
         long seq = from;
         try (HistoryReader reader = new HistoryReader(archive, index)) {
-            while (seq <= to && (seq == from || !isPast(deadline))) {
+            while (seq <= to && (seq == from || !isExpired(deadline))) {
                 long next = candidates.atOrAfter(seq);
                 if (next == seq) {
                     TransactionScan scan = new TransactionScan(reader.transaction(seq));
@@ -197,19 +197,19 @@ public final class TransactionHistory {
     }
 
     /**
-     * Returns the sequence number of the first transaction that was committed at or after {@code millis} (since 1970),
-     * or {@link #last} plus one if there is none.
+     * Returns the sequence number of the first transaction that was committed at or after {@code timestampMillis} (since 1970),
+     * or {@link #lastSeq} plus one if there is none.
      */
-    public long firstSince(long millis) throws InterruptedException {
+    public long firstSeqSince(long timestampMillis) throws InterruptedException {
         try (HistoryReader reader = new HistoryReader(archive, index)) {
-            return firstSince(reader, first(), millis);
+            return firstSeqSince(reader, firstSeq(), timestampMillis);
         }
     }
 
-    private long firstSince(HistoryReader reader, long from, long millis) throws InterruptedException {
-        long seq = Math.max(from, archive.seqBefore(millis) + 1);
-        long last = last();
-        while (seq <= last && reader.timestampMillis(seq) < millis) {
+    private long firstSeqSince(HistoryReader reader, long from, long timestampMillis) throws InterruptedException {
+        long seq = Math.max(from, archive.seqBefore(timestampMillis) + 1);
+        long last = lastSeq();
+        while (seq <= last && reader.timestampMillis(seq) < timestampMillis) {
             seq++;
         }
         return Math.min(seq, last + 1);
@@ -221,35 +221,36 @@ public final class TransactionHistory {
      *
      * @param table the table as {@code database.table}, or empty for all tables
      */
-    public List<HistoryBucket> chart(long fromMillis, long toMillis, int parts, Optional<String> table)
+    public List<HistoryBucket> chart(long fromMillis, long toMillis, int bucketCount, Optional<String> table)
             throws InterruptedException {
         long total = archive.seqBefore(toMillis) - archive.seqBefore(fromMillis);
-        int sample = total <= MOST_FOR_CHART ? Integer.MAX_VALUE : MOST_FOR_CHART / parts;
+        int sampleSize = total <= MAX_CHART_TRANSACTIONS ? Integer.MAX_VALUE : MAX_CHART_TRANSACTIONS / bucketCount;
         HistoryFilter filter = new HistoryFilter(table, Optional.empty(), Optional.empty());
-        List<HistoryBucket> buckets = new ArrayList<>(parts);
-        long deadline = System.nanoTime() + patience.toNanos();
-        try (HistoryReader bounds = new HistoryReader(archive, index);
+        List<HistoryBucket> buckets = new ArrayList<>(bucketCount);
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try (HistoryReader boundaryReader = new HistoryReader(archive, index);
                 HistoryReader reader = new HistoryReader(archive, index)) {
-            long begin = firstSince(bounds, first(), fromMillis);
-            boolean few = last() - begin < parts;
-            for (int i = 0; i < parts; i++) {
-                long end = firstSince(bounds, begin, fromMillis + (toMillis - fromMillis) * (i + 1) / parts);
-                List<TransactionOverview> read = new ArrayList<>();
+            long begin = firstSeqSince(boundaryReader, firstSeq(), fromMillis);
+            boolean readAll = lastSeq() - begin < bucketCount;
+            for (int i = 0; i < bucketCount; i++) {
+                long end = firstSeqSince(
+                        boundaryReader, begin, fromMillis + (toMillis - fromMillis) * (i + 1) / bucketCount);
+                List<TransactionOverview> examined = new ArrayList<>();
                 for (long seq = begin;
-                        seq < end && read.size() < sample && (few || seq == begin || !isPast(deadline));
+                        seq < end && examined.size() < sampleSize && (readAll || seq == begin || !isExpired(deadline));
                         seq++) {
-                    read.add(reader.overview(seq));
+                    examined.add(reader.overview(seq));
                 }
-                buckets.add(bucket(read, end - begin, filter));
+                buckets.add(toBucket(examined, end - begin, filter));
                 begin = end;
             }
         }
         return buckets;
     }
 
-    private static HistoryBucket bucket(List<TransactionOverview> read, long transactions, HistoryFilter filter) {
+    private static HistoryBucket toBucket(List<TransactionOverview> examined, long transactions, HistoryFilter filter) {
         long[] sums = new long[4];
-        for (TransactionOverview transaction : read) {
+        for (TransactionOverview transaction : examined) {
             if (!filter.matches(transaction)) {
                 continue;
             }
@@ -262,7 +263,7 @@ public final class TransactionHistory {
                 }
             }
         }
-        double scale = read.isEmpty() ? 0 : (double) transactions / read.size();
+        double scale = examined.isEmpty() ? 0 : (double) transactions / examined.size();
         return new HistoryBucket(
                 Math.round(sums[0] * scale),
                 Math.round(sums[1] * scale),
@@ -277,8 +278,8 @@ public final class TransactionHistory {
     private static final class Candidates {
         private final @Nullable HistoryIndex index;
         private final List<Long> terms;
-        private @Nullable IndexBlock loaded;
-        private BitSet found = new BitSet();
+        private @Nullable IndexBlock loadedBlock;
+        private BitSet hits = new BitSet();
 
         Candidates(@Nullable HistoryIndex index, List<Long> terms) {
             this.index = index;
@@ -288,7 +289,7 @@ public final class TransactionHistory {
         /** Returns {@code seq} if it is a candidate, otherwise the next older sequence number to check. */
         long atOrBefore(long seq) {
             IndexBlock block = load(seq);
-            return block == null ? seq : block.first() + found.previousSetBit((int) (seq - block.first()));
+            return block == null ? seq : block.firstSeq() + hits.previousSetBit((int) (seq - block.firstSeq()));
         }
 
         /** Returns {@code seq} if it is a candidate, otherwise the next newer sequence number to check. */
@@ -297,8 +298,8 @@ public final class TransactionHistory {
             if (block == null) {
                 return seq;
             }
-            int offset = found.nextSetBit((int) (seq - block.first()));
-            return offset < 0 ? block.last() + 1 : block.first() + offset;
+            int offset = hits.nextSetBit((int) (seq - block.firstSeq()));
+            return offset < 0 ? block.lastSeq() + 1 : block.firstSeq() + offset;
         }
 
         private @Nullable IndexBlock load(long seq) {
@@ -306,12 +307,12 @@ public final class TransactionHistory {
                 return null;
             }
             IndexBlock block = index.blockOf(seq);
-            if (block != null && !block.equals(loaded)) {
+            if (block != null && !block.equals(loadedBlock)) {
                 try {
-                    found = block.find(terms);
-                    loaded = block;
+                    hits = block.find(terms);
+                    loadedBlock = block;
                 } catch (IOException e) {
-                    index.damaged(block, e);
+                    index.discardCorrupt(block, e);
                     return null;
                 }
             }

@@ -27,28 +27,28 @@ import org.jspecify.annotations.Nullable;
  * an unknown format are skipped. Not thread-safe; performs blocking file I/O.
  */
 final class TransactionScan {
-    private static final int MOST_STATEMENTS = 20;
+    private static final int MAX_STATEMENTS = 20;
 
     private final TransactionRecord transaction;
     private final Map<Long, TableMapEvent> tables = new HashMap<>();
     private final Map<String, TableCounts> counts = new LinkedHashMap<>();
     private final List<LoggedStatement> statements = new ArrayList<>();
     private Optional<CommitMarker> marker = Optional.empty();
-    private boolean passedOver;
+    private boolean skippedEvents;
 
     /** Receives the primary keys of changed rows. */
-    interface Keys {
+    interface KeyListener {
         /** Returns whether the keys of {@code table} should be decoded. Called for each rows event. */
-        boolean wanted(String table);
+        boolean wantsKeys(String table);
 
         /**
          * Receives a key that a row had before or after a change. {@code event} contains the row, and the caller keeps
          * ownership of it.
          */
-        default void key(String key, TableMapEvent table, ByteBuf event) {}
+        default void onKey(String key, TableMapEvent table, ByteBuf event) {}
 
         /** Returns whether the scan can stop. */
-        default boolean enough() {
+        default boolean isDone() {
             return false;
         }
     }
@@ -62,13 +62,13 @@ final class TransactionScan {
         return read(maxBytes, table -> false);
     }
 
-    TransactionOverview read(long maxBytes, Keys keys) {
+    TransactionOverview read(long maxBytes, KeyListener listener) {
         EventCursor events = new EventCursor(transaction);
-        while (events.end() <= maxBytes && !keys.enough() && events.next()) {
+        while (events.end() <= maxBytes && !listener.isDone() && events.next()) {
             if (events.isTooLargeToDecode()) {
-                passOver();
+                markSkipped();
             } else {
-                read(events.view(), keys);
+                read(events.view(), listener);
             }
         }
 
@@ -79,13 +79,13 @@ final class TransactionScan {
                 transaction.eventBytes(),
                 List.copyOf(counts.values()),
                 statements,
-                events.isLast() && !passedOver);
+                events.isLast() && !skippedEvents);
     }
 
-    private void read(ByteBuf event, Keys keys) {
+    private void read(ByteBuf event, KeyListener listener) {
         int type = EventHeader.type(event);
         if (type == EventType.QUERY) {
-            statement(event);
+            readStatement(event);
             return;
         }
         RowsEvent.Kind kind = RowsEvent.kind(type);
@@ -94,16 +94,16 @@ final class TransactionScan {
                 TableMapEvent table = TableMapEvent.read(event, Checksum.CRC32);
                 tables.put(table.tableId(), table);
             } else if (kind != null) {
-                rows(event, kind, keys);
+                readRows(event, kind, listener);
             }
         } catch (MalformedPacketException | IndexOutOfBoundsException | NumberFormatException e) {
-            passOver();
+            markSkipped();
         }
     }
 
     /** Records that an event was skipped. Its rows may belong to any table that was mapped so far. */
-    private void passOver() {
-        passedOver = true;
+    private void markSkipped() {
+        skippedEvents = true;
         tables.values().forEach(table -> counts.putIfAbsent(table.name(), new TableCounts(table.name(), 0, 0, 0)));
     }
 
@@ -114,40 +114,40 @@ final class TransactionScan {
         return marker;
     }
 
-    private void statement(ByteBuf event) {
+    private void readStatement(ByteBuf event) {
         String text = QueryEvent.read(event, Checksum.CRC32).text().toString(StandardCharsets.ISO_8859_1);
         if (!text.equals("COMMIT")) {
-            marker = CommitMarker.in(text); // A marker that is followed by ROLLBACK does not count.
+            marker = CommitMarker.parse(text); // A marker that is followed by ROLLBACK does not count.
         }
-        if (statements.size() < MOST_STATEMENTS) {
-            TransactionDecoder.statement(event, statements::add);
+        if (statements.size() < MAX_STATEMENTS) {
+            TransactionDecoder.decodeStatement(event, statements::add);
         }
     }
 
-    private void rows(ByteBuf event, RowsEvent.Kind kind, Keys keys) {
+    private void readRows(ByteBuf event, RowsEvent.Kind kind, KeyListener listener) {
         TableMapEvent table = tables.get(RowsEvent.tableId(event, Checksum.CRC32));
         if (table == null) {
             throw new MalformedPacketException("rows without a table map event");
         }
         String name = table.name();
-        BitSet wanted = new BitSet();
-        if (keys.wanted(name)) {
-            table.key().forEach(wanted::set);
+        BitSet keyColumns = new BitSet();
+        if (listener.wantsKeys(name)) {
+            table.key().forEach(keyColumns::set);
         }
-        int rows = RowsEvent.read(event, Checksum.CRC32, table, wanted::get, change -> {
-            if (!wanted.isEmpty()) {
-                keysOf(table, change).forEach(key -> keys.key(key, table, event));
+        int rowCount = RowsEvent.read(event, Checksum.CRC32, table, keyColumns::get, change -> {
+            if (!keyColumns.isEmpty()) {
+                keysOf(table, change).forEach(key -> listener.onKey(key, table, event));
             }
         });
-        counts.merge(name, TableCounts.of(name, kind, rows), TableCounts::plus);
+        counts.merge(name, TableCounts.of(name, kind, rowCount), TableCounts::plus);
     }
 
     /** Returns the primary key of the row, or the old and the new key if an update changed it. */
     static List<String> keysOf(TableMapEvent table, RowsEvent.Change change) {
         List<@Nullable Object> before = change.before();
         List<@Nullable Object> after = change.after();
-        String first = RowKeys.text(table, Objects.requireNonNull(before == null ? after : before));
-        String second = before == null || after == null ? first : RowKeys.text(table, after);
+        String first = RowKeys.format(table, Objects.requireNonNull(before == null ? after : before));
+        String second = before == null || after == null ? first : RowKeys.format(table, after);
         return first.equals(second) ? List.of(first) : List.of(first, second);
     }
 }

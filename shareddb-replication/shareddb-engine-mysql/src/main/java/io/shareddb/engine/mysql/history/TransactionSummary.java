@@ -24,10 +24,10 @@ public final class TransactionSummary {
     private static final int MAX_PARTS = 5;
 
     /** The size of the table ID and the flags, which precede the database name in a table map event. */
-    private static final int TABLE_ID_BYTES = 8;
+    private static final int TABLE_MAP_HEADER_BYTES = 8;
 
     /** Matches the leading keywords of a statement, such as {@code ALTER TABLE}, after any comments. */
-    private static final Pattern FIRST_WORDS =
+    private static final Pattern LEADING_KEYWORDS =
             Pattern.compile("(?:\\s|/\\*.*?\\*/)*([A-Za-z]+(?:\\s+[A-Za-z]+)?)", Pattern.DOTALL);
 
     private TransactionSummary() {}
@@ -48,10 +48,10 @@ public final class TransactionSummary {
      */
     public static String contentOf(TransactionRecord transaction) {
         Set<String> parts = new LinkedHashSet<>();
-        Iterator<ByteBuffer> pieces = transaction.events();
-        if (pieces.hasNext()) {
+        Iterator<ByteBuffer> chunks = transaction.events();
+        if (chunks.hasNext()) {
             try {
-                read(Unpooled.wrappedBuffer(pieces.next()), parts);
+                read(Unpooled.wrappedBuffer(chunks.next()), parts);
             } catch (MalformedPacketException | IndexOutOfBoundsException e) {
                 parts.add("events of an unknown format");
             }
@@ -69,7 +69,7 @@ public final class TransactionSummary {
             }
             ByteBuf event = events.readSlice((int) length);
             switch (EventHeader.type(event)) {
-                case EventType.TABLE_MAP -> table = table(event);
+                case EventType.TABLE_MAP -> table = readTableName(event);
                 case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> parts.add("INSERT " + table);
                 case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_V1, EventType.PARTIAL_UPDATE_ROWS ->
                     parts.add("UPDATE " + table);
@@ -80,23 +80,23 @@ public final class TransactionSummary {
         }
     }
 
-    private static String table(ByteBuf event) {
+    private static String readTableName(ByteBuf event) {
         ByteBuf body = event.slice(EventHeader.BYTES, event.readableBytes() - EventHeader.BYTES);
-        body.skipBytes(TABLE_ID_BYTES);
-        String database = name(body);
-        return database + "." + name(body);
+        body.skipBytes(TABLE_MAP_HEADER_BYTES);
+        String database = readName(body);
+        return database + "." + readName(body);
     }
 
     /** Reads a name, which is encoded as a length byte, the characters and a zero byte. */
-    private static String name(ByteBuf body) {
+    private static String readName(ByteBuf body) {
         String name = body.readSlice(body.readUnsignedByte()).toString(StandardCharsets.UTF_8);
         body.skipBytes(1);
         return name;
     }
 
     private static void addStatement(QueryEvent query, Set<String> parts) {
-        Matcher words = FIRST_WORDS.matcher(query.text().toString(StandardCharsets.UTF_8));
-        String kind = words.lookingAt() ? words.group(1) : "a statement";
+        Matcher keywords = LEADING_KEYWORDS.matcher(query.text().toString(StandardCharsets.UTF_8));
+        String kind = keywords.lookingAt() ? keywords.group(1) : "a statement";
         if (!kind.equals("BEGIN") && !kind.equals("COMMIT")) {
             parts.add(kind + (query.database().isEmpty() ? "" : " in " + query.database()));
         }

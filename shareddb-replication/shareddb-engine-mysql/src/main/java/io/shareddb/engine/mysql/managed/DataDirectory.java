@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class DataDirectory {
     /** The marker file that exists once the first start has created the accounts. */
-    private static final String READY = "shareddb-accounts-made";
+    private static final String ACCOUNTS_MARKER = "shareddb-accounts-made";
 
     private final Path path;
     private final Path cache;
@@ -42,43 +42,43 @@ final class DataDirectory {
      *
      * @return true if the directory was created
      */
-    boolean ensure() throws IOException {
+    boolean createIfMissing() throws IOException {
         if (Files.isDirectory(path) && isEmpty()) {
             Files.delete(path);
         }
         if (Files.exists(path)) {
-            checkContent();
+            validate();
             return false;
         }
         String name = binaries.product() == EngineBinaries.Product.MARIADB ? "data-" : "data-mysql-";
         Path template = cache.resolve(name + binaries.version());
         Folders.buildOnce(template, folder -> {
             Path data = Files.createDirectory(folder.resolve("data"));
-            program.create(binaries, data, folder);
+            program.initialize(binaries, data, folder);
         });
         Folders.buildOnce(path, folder -> Folders.copy(template.resolve("data"), folder));
         return true;
     }
 
-    boolean accountsMade() {
-        return Files.exists(path.resolve(READY));
+    boolean hasAccounts() {
+        return Files.exists(path.resolve(ACCOUNTS_MARKER));
     }
 
     /** Returns a watch that detects when the current files are deleted or replaced. The accounts must exist. */
     FileIdentity identity() {
-        FileIdentity identity = new FileIdentity(path.resolve(READY));
+        FileIdentity identity = new FileIdentity(path.resolve(ACCOUNTS_MARKER));
         identity.isLost(); // the first call records the file's identity
         return identity;
     }
 
-    void markAccountsMade() throws IOException {
-        DurableFiles.write(path.resolve(READY), "");
+    void markAccountsCreated() throws IOException {
+        DurableFiles.write(path.resolve(ACCOUNTS_MARKER), "");
     }
 
-    /** Atomically replaces the data with the directory {@code other}, which must contain the same accounts. */
-    void replaceBy(Path other) throws IOException {
-        DurableFiles.write(other.resolve(READY), "");
-        Folders.replace(path, other);
+    /** Atomically replaces the data with the directory {@code replacement}, which must contain the same accounts. */
+    void replaceWith(Path replacement) throws IOException {
+        DurableFiles.write(replacement.resolve(ACCOUNTS_MARKER), "");
+        Folders.replace(path, replacement);
     }
 
     /** Deletes a replica's files, which engines do not sync. The operator sets up replication after each start. */
@@ -93,11 +93,11 @@ final class DataDirectory {
     }
 
     void sync() throws IOException {
-        Folders.writeThrough(path);
+        Folders.forceRecursively(path);
     }
 
     void wipe() throws IOException {
-        Folders.wipe(path);
+        Folders.deleteAtomically(path);
     }
 
     private boolean isEmpty() throws IOException {
@@ -106,20 +106,20 @@ final class DataDirectory {
         }
     }
 
-    private void checkContent() throws IOException {
-        if (!program.isData(path)) {
+    private void validate() throws IOException {
+        if (!program.isDataDirectory(path)) {
             throw new BrokenEngineException(
                     path + " is neither empty nor a " + binaries.product().displayName() + " data directory");
         }
         if (!Files.isWritable(path)) {
             throw new EngineException(path + " is not writable");
         }
-        Optional<EngineVersion> written = program.dataVersion(path);
-        if (written.isEmpty()) {
+        Optional<EngineVersion> dataVersion = program.dataVersion(path);
+        if (dataVersion.isEmpty()) {
             return;
         }
-        EngineVersion data = written.get();
-        if (!data.sameSeries(binaries.version())) {
+        EngineVersion data = dataVersion.get();
+        if (!data.isSameSeries(binaries.version())) {
             throw new EngineException(
                     "data of " + binaries.product().displayName() + " " + data + " in " + path + " cannot be used by "
                             + binaries.product().displayName() + " "
@@ -132,7 +132,7 @@ final class DataDirectory {
     }
 
     /** Creates {@code folder} for the engine's files, without access for users outside the owner's group. */
-    static void makeFolder(Path folder) throws IOException {
+    static void createDirectory(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(
                     folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));

@@ -16,20 +16,20 @@ final class EngineFiles {
         void run() throws IOException;
     }
 
-    /** Runs {@code step}. An I/O failure becomes an {@link EngineException} whose message starts with {@code tried}. */
-    static void run(String tried, Step step) {
-        checked(tried, () -> {
+    /** Runs {@code step}. An I/O failure becomes an {@link EngineException} whose message starts with {@code message}. */
+    static void run(String message, Step step) {
+        call(message, () -> {
             step.run();
             return true;
         });
     }
 
     /** Returns the result of {@code action}, and converts failures like {@link #run}. */
-    static <T> T checked(String tried, Action<T> action) {
+    static <T> T call(String message, Action<T> action) {
         try {
             return action.run();
         } catch (IOException e) {
-            throw new EngineException(tried + ": " + reason(e), e);
+            throw new EngineException(message + ": " + reason(e), e);
         }
     }
 

@@ -39,9 +39,9 @@ final class EngineLog {
             List<String> lines = Arrays.asList(new String(bytes, StandardCharsets.UTF_8).split("\n", -1));
             List<String> errors =
                     lines.stream().filter(line -> line.contains("ERROR")).collect(Collectors.toList());
-            List<String> shown = errors.isEmpty() ? lines : errors;
+            List<String> selected = errors.isEmpty() ? lines : errors;
             return "last lines of " + file + ":\n"
-                    + String.join("\n", shown.subList(Math.max(0, shown.size() - TAIL_LINES), shown.size()));
+                    + String.join("\n", selected.subList(Math.max(0, selected.size() - TAIL_LINES), selected.size()));
         } catch (IOException e) {
             return "its log " + file + " cannot be read: " + e.getMessage();
         }

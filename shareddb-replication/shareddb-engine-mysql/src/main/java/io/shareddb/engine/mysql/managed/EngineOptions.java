@@ -22,15 +22,15 @@ final class EngineOptions {
     /** Returns the command line, in which {@code productOptions} precede the options of the user. */
     static List<String> of(ManagedEngineConfig config, List<String> productOptions, Path data, Path initFile) {
 
-        List<String> all = new ArrayList<>(config.binaries().command());
-        runAsOwner(all);
-        all.addAll(List.of(
+        List<String> command = new ArrayList<>(config.binaries().baseCommand());
+        allowRootIfNeeded(command);
+        command.addAll(List.of(
                 dataOption(data),
                 "--init-file=" + initFile,
                 "--pid-file=" + data.resolve("engine.pid"),
                 // a starting engine deletes the temporary tables that it finds
-                "--tmpdir=" + temporary(config.directory()),
-                "--socket=" + socket(config.directory()),
+                "--tmpdir=" + tempDirectory(config.directory()),
+                "--socket=" + socketPath(config.directory()),
                 "--bind-address=127.0.0.1",
                 "--port=" + config.port(),
                 "--skip-name-resolve",
@@ -57,9 +57,9 @@ final class EngineOptions {
                 "--innodb-flush-log-at-trx-commit=2",
                 "--relay-log=relay",
                 "--relay-log-recovery=1"));
-        all.addAll(productOptions);
-        all.addAll(config.options());
-        return all;
+        command.addAll(productOptions);
+        command.addAll(config.options());
+        return command;
     }
 
     /**
@@ -81,12 +81,12 @@ final class EngineOptions {
      * Returns the engine's private temporary directory. In a shared directory, engines would mistake each other's
      * temporary tables for leftovers.
      */
-    static Path temporary(Path directory) {
+    static Path tempDirectory(Path directory) {
         return directory.resolve("tmp");
     }
 
     /** Adds {@code --user=root} if this process runs as root. The engine refuses to run as root without that option. */
-    static void runAsOwner(List<String> command) {
+    static void allowRootIfNeeded(List<String> command) {
         try {
             if (Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {
                 command.add("--user=root");
@@ -97,10 +97,10 @@ final class EngineOptions {
     }
 
     /** Returns the path of the engine's Unix socket. */
-    static Path socket(Path directory) {
-        Path beside = directory.resolve("engine.sock");
-        return beside.toString().length() <= MAX_SOCKET_PATH
-                ? beside
+    static Path socketPath(Path directory) {
+        Path preferred = directory.resolve("engine.sock");
+        return preferred.toString().length() <= MAX_SOCKET_PATH
+                ? preferred
                 : Path.of(
                         System.getProperty("java.io.tmpdir", "/tmp"),
                         "shareddb-" + Integer.toHexString(directory.hashCode()) + ".sock");

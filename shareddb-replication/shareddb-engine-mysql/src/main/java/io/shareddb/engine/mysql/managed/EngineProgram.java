@@ -20,7 +20,7 @@ interface EngineProgram {
         };
     }
 
-    MySqlFlavor family();
+    MySqlFlavor flavor();
 
     /** Returns the options to add to those of {@link EngineOptions}. */
     List<String> options(EngineBinaries binaries);
@@ -29,10 +29,10 @@ interface EngineProgram {
      * Creates the system tables in the empty directory {@code data}, without a test database and without accounts that
      * can log in remotely.
      */
-    void create(EngineBinaries binaries, Path data, Path workFolder) throws IOException;
+    void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException;
 
     /** Returns whether {@code data} appears to be a data directory of this product. */
-    boolean isData(Path data);
+    boolean isDataDirectory(Path data);
 
     /**
      * Returns the version that wrote {@code data}. The result is empty if the version is not recorded, or if the
@@ -43,9 +43,9 @@ interface EngineProgram {
     /**
      * Returns the statements of the {@code --init-file}, one per line. None of them are written to the binlog.
      *
-     * @param first whether to create the client account as well
+     * @param firstStart whether to create the client account as well
      */
-    String accounts(Credentials operator, Credentials clients, boolean first);
+    String initFileSql(Credentials operator, Credentials clients, boolean firstStart);
 
     /** Recreates the operator's account on a running engine that has lost it, without writing to the binlog. */
     void restoreOperator(AdminSession session, Credentials operator);
@@ -55,5 +55,5 @@ interface EngineProgram {
      *
      * @param committed supplies the last position known to be committed; later transactions may be committed too
      */
-    void cutTail(Path data, Supplier<EnginePosition> committed) throws IOException;
+    void truncateUncommitted(Path data, Supplier<EnginePosition> committed) throws IOException;
 }

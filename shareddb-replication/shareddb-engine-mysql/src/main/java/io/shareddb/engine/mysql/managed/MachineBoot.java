@@ -12,7 +12,7 @@ public final class MachineBoot {
     private static final Logger log = LoggerFactory.getLogger(MachineBoot.class);
 
     /** The kernel generates this id at each boot; see {@code random(4)}. A container sees the id of its host. */
-    private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
+    private static final String BOOT_ID_FILE = "/proc/sys/kernel/random/boot_id";
 
     private MachineBoot() {}
 
@@ -22,7 +22,7 @@ public final class MachineBoot {
      */
     public static String id() {
         try {
-            return Files.readString(Path.of(System.getProperty("shareddb.bootIdFile", BOOT_ID)))
+            return Files.readString(Path.of(System.getProperty("shareddb.bootIdFile", BOOT_ID_FILE)))
                     .strip();
         } catch (IOException e) {
             log.info("the system has no boot id, so the leader's engine syncs each commit: {}", FailureText.of(e));

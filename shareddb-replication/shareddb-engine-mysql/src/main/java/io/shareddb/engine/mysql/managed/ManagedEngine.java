@@ -3,12 +3,12 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.OperatorGuard;
+import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.FileIdentity;
 import io.shareddb.log.position.EnginePosition;
@@ -59,28 +59,28 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagedEngine implements MySqlProcess {
     private static final Logger log = LoggerFactory.getLogger(ManagedEngine.class);
-    private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int POLL_MILLIS = 10;
 
     /** The disk space that an engine needs for its temporary files, plus a margin. */
-    private static final long ROOM_BYTES = 128_000_000;
+    private static final long MIN_FREE_BYTES = 128_000_000;
 
     private final ManagedEngineConfig config;
     private final DataDirectory data;
     private final EngineProgram program;
     private final MySqlFlavor family;
-    private final EngineCopies copies;
+    private final ManagedFileSnapshots snapshots;
     private final PowerLossCheck powerLoss; // guarded by this
-    private final ProvenOptions provenOptions; // guarded by this
+    private final LastGoodOptions lastGoodOptions; // guarded by this
     private volatile Optional<String> distrusted = Optional.empty();
-    private volatile @Nullable Started answered; // the last process that completed its start
+    private volatile @Nullable Started lastStarted; // the last process that completed its start
     private volatile Supplier<EnginePosition> committed;
 
     private volatile @Nullable Process process;
     private volatile CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
     private volatile @Nullable EngineAccess access;
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
-    private @Nullable OperatorGuard guard; // guarded by this
+    private @Nullable OperatorAccountGuard guard; // guarded by this
     private @Nullable FileChannel lock; // guarded by this
 
     /** A process and the data directory on which it started. */
@@ -89,63 +89,64 @@ public final class ManagedEngine implements MySqlProcess {
     public ManagedEngine(ManagedEngineConfig config) {
         this.config = config;
         this.program = EngineProgram.of(config.binaries().product());
-        this.family = program.family();
-        this.committed = () -> family.position("");
+        this.family = program.flavor();
+        this.committed = () -> family.parsePosition("");
         this.data = new DataDirectory(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
-        this.provenOptions = new ProvenOptions(config);
-        this.copies = new EngineCopies(
+        this.lastGoodOptions = new LastGoodOptions(config);
+        this.snapshots = new ManagedFileSnapshots(
                 config.directory(),
                 data.path(),
                 family,
                 config.binaries().version().toString(),
                 this::access,
-                this::replaceBy);
+                this::replaceData);
     }
 
     /** Returns the flavors of all products that can run as a managed engine. */
-    public static List<MySqlFlavor> families() {
+    public static List<MySqlFlavor> flavors() {
         return Stream.of(EngineBinaries.Product.values())
-                .map(product -> EngineProgram.of(product).family())
+                .map(product -> EngineProgram.of(product).flavor())
                 .toList();
     }
 
     @Override
-    public void knowCommitted(Supplier<EnginePosition> known) {
-        committed = known;
+    public void setCommittedPositionSource(Supplier<EnginePosition> position) {
+        committed = position;
     }
 
     @Override
     public synchronized boolean start() throws InterruptedException {
-        if (alive()) {
+        if (isAlive()) {
             return false;
         }
-        long begin = System.nanoTime();
-        takeFolder();
+        long startNanos = System.nanoTime();
+        acquireDirectory();
         requireFreePort();
-        boolean anew = EngineFiles.checked("cannot initialize the engine's data in " + data.path(), data::ensure);
-        boolean accounts = !data.accountsMade();
-        distrusted = EngineFiles.checked("cannot examine " + data.path(), powerLoss::beforeStart);
+        boolean initialized =
+                EngineFiles.call("cannot initialize the engine's data in " + data.path(), data::createIfMissing);
+        boolean needsAccounts = !data.hasAccounts();
+        distrusted = EngineFiles.call("cannot examine " + data.path(), powerLoss::beforeStart);
         EngineFiles.run("cannot delete the relay log in " + data.path(), data::deleteReplicaFiles);
-        if (!anew) {
+        if (!initialized) {
             EngineFiles.run("cannot truncate the binlog in " + data.path(), () -> {
-                program.cutTail(data.path(), committed);
+                program.truncateUncommitted(data.path(), committed);
             });
         }
-        launch(accounts);
+        launch(needsAccounts);
         try {
-            awaitAnswer(begin + config.startTimeout().toNanos());
-            if (accounts) {
+            awaitReady(startNanos + config.startTimeout().toNanos());
+            if (needsAccounts) {
                 EngineFiles.run("cannot write to " + data.path(), () -> {
-                    data.markAccountsMade();
+                    data.markAccountsCreated();
                 });
             }
-            EngineFiles.run("cannot write to " + config.directory(), provenOptions::record);
-            guardOperator();
-            answered = new Started(Objects.requireNonNull(process), data.identity());
+            EngineFiles.run("cannot write to " + config.directory(), lastGoodOptions::record);
+            startOperatorGuard();
+            lastStarted = new Started(Objects.requireNonNull(process), data.identity());
         } catch (BrokenEngineException e) {
             kill();
-            throw provenOptions.explain(e);
+            throw lastGoodOptions.explain(e);
         } catch (EngineException | InterruptedException e) {
             kill();
             throw e;
@@ -156,30 +157,30 @@ public final class ManagedEngine implements MySqlProcess {
                 config.binaries().version(),
                 pid(),
                 config.port(),
-                anew,
-                (System.nanoTime() - begin) / 1_000_000);
-        return anew;
+                initialized,
+                (System.nanoTime() - startNanos) / 1_000_000);
+        return initialized;
     }
 
-    private void guardOperator() {
+    private void startOperatorGuard() {
         EngineAccess running = access();
-        guard = new OperatorGuard(
+        guard = new OperatorAccountGuard(
                 String.valueOf(config.port()),
                 running.administration(),
-                Accounts.OPERATOR_HOSTS,
+                InitFile.OPERATOR_HOSTS,
                 session -> program.restoreOperator(session, running.account()),
                 this::kill); // the next start recreates the account
     }
 
-    private void launch(boolean makeAccounts) {
+    private void launch(boolean createAccounts) {
         Path directory = config.directory();
         Path logFile = logFile();
         Path initFile = directory.resolve("engine-init.sql");
-        Credentials operator = Accounts.newOperator();
+        Credentials operator = InitFile.newOperatorCredentials();
         closeConnections();
-        process = EngineFiles.checked("cannot start " + config.binaries().server(), () -> {
+        process = EngineFiles.call("cannot start " + config.binaries().server(), () -> {
             EngineLog.rotate(logFile);
-            Accounts.writePrivately(initFile, program.accounts(operator, config.clients(), makeAccounts));
+            InitFile.writeOwnerOnly(initFile, program.initFileSql(operator, config.clients(), createAccounts));
             List<String> command = EngineOptions.of(config, program.options(config.binaries()), data.path(), initFile);
             Process started = new ProcessBuilder(command)
                     .directory(directory.toFile())
@@ -195,7 +196,7 @@ public final class ManagedEngine implements MySqlProcess {
         access = new EngineAccess(
                 "127.0.0.1",
                 config.port(),
-                Optional.of(EngineOptions.socket(directory)),
+                Optional.of(EngineOptions.socketPath(directory)),
                 operator,
                 opened.dataSource(),
                 true);
@@ -206,14 +207,14 @@ public final class ManagedEngine implements MySqlProcess {
      * Waits for a greeting first and then for a successful query. Connection attempts are cheap while the server is
      * starting, but logins are not.
      */
-    private void awaitAnswer(long deadline) throws InterruptedException {
-        while (!greets() || !acceptsLogin()) {
+    private void awaitReady(long deadlineNanos) throws InterruptedException {
+        while (!sendsGreeting() || !acceptsLogin()) {
             Process started = process;
             if (started == null || started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 throw new BrokenEngineException("the engine exited during startup, exit code "
                         + (started == null ? "unknown" : started.exitValue()) + "; " + EngineLog.tail(logFile()));
             }
-            if (System.nanoTime() > deadline) {
+            if (System.nanoTime() > deadlineNanos) {
                 throw new BrokenEngineException("engine does not answer on port " + config.port() + " after "
                         + config.startTimeout().toSeconds() + "s; " + EngineLog.tail(logFile()));
             }
@@ -246,7 +247,7 @@ public final class ManagedEngine implements MySqlProcess {
         return failure.getSQLState() == null || failure.getSQLState().startsWith("08");
     }
 
-    private boolean greets() {
+    private boolean sendsGreeting() {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), config.port()), 1000);
             socket.setSoTimeout(1000);
@@ -268,23 +269,23 @@ public final class ManagedEngine implements MySqlProcess {
         }
     }
 
-    private void takeFolder() throws InterruptedException {
+    private void acquireDirectory() throws InterruptedException {
         Path directory = config.directory();
-        boolean first = lock == null;
+        boolean firstStart = lock == null;
         EngineFiles.run("cannot use " + directory + " for an engine", () -> {
-            DataDirectory.makeFolder(directory);
-            DataDirectory.makeFolder(EngineOptions.temporary(directory));
-            if (first) {
-                lockFolder();
+            DataDirectory.createDirectory(directory);
+            DataDirectory.createDirectory(EngineOptions.tempDirectory(directory));
+            if (firstStart) {
+                lockDirectory();
             }
         });
-        LeftoverProcess.end(data.path());
-        if (first) {
-            EngineFiles.run("cannot use " + directory + " for an engine", copies::clean);
+        OrphanedProcesses.kill(data.path());
+        if (firstStart) {
+            EngineFiles.run("cannot use " + directory + " for an engine", snapshots::deleteLeftovers);
         }
     }
 
-    private void lockFolder() throws IOException {
+    private void lockDirectory() throws IOException {
         FileChannel channel = FileChannel.open(
                 config.directory().resolve("engine.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         boolean held = false;
@@ -304,7 +305,7 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     @Override
-    public boolean managed() {
+    public boolean isManaged() {
         return true;
     }
 
@@ -313,7 +314,7 @@ public final class ManagedEngine implements MySqlProcess {
         Process running = process;
         if (running != null) {
             running.destroyForcibly();
-            awaitEnd(running, KILL_LIMIT);
+            awaitExit(running, KILL_TIMEOUT);
         }
     }
 
@@ -326,7 +327,7 @@ public final class ManagedEngine implements MySqlProcess {
         }
         if (running.isAlive()) { // a system shutdown may have stopped it already
             running.destroy();
-            if (!awaitEnd(running, grace)) {
+            if (!awaitExit(running, grace)) {
                 log.warn(
                         "engine did not stop in time, killing it: pid={} graceMillis={}",
                         running.pid(),
@@ -347,12 +348,12 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     @Override
-    public Optional<String> distrusted() {
+    public Optional<String> distrustReason() {
         return distrusted;
     }
 
     @Override
-    public synchronized void trust() {
+    public synchronized void trustData() {
         sync();
         EngineFiles.run("cannot write to " + config.directory(), powerLoss::trust);
         distrusted = Optional.empty();
@@ -360,7 +361,7 @@ public final class ManagedEngine implements MySqlProcess {
 
     @Override
     public void killIfDataIsLost() {
-        Started started = answered;
+        Started started = lastStarted;
         if (started != null && started.data().isLost() && started.process().isAlive()) {
             log.warn(
                     "{} was deleted or replaced; killing its engine: pid={}",
@@ -371,14 +372,14 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     private void deletePidFile() {
-        EngineFiles.checked(
+        EngineFiles.call(
                 "cannot delete engine.pid",
                 () -> Files.deleteIfExists(config.directory().resolve("engine.pid")));
     }
 
-    private static boolean awaitEnd(Process running, Duration limit) {
+    private static boolean awaitExit(Process running, Duration timeout) {
         try {
-            return running.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return running.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return !running.isAlive();
@@ -386,12 +387,12 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     @Override
-    public CompletionStage<Integer> exited() {
+    public CompletionStage<Integer> whenExited() {
         return exited.minimalCompletionStage();
     }
 
     @Override
-    public boolean alive() {
+    public boolean isAlive() {
         Process running = process;
         return running != null && running.isAlive();
     }
@@ -404,11 +405,11 @@ public final class ManagedEngine implements MySqlProcess {
 
     @Override
     public EngineAccess access() {
-        EngineAccess now = access;
-        if (now == null) {
+        EngineAccess current = access;
+        if (current == null) {
             throw new EngineException("the engine was not started");
         }
-        return now;
+        return current;
     }
 
     @Override
@@ -418,7 +419,7 @@ public final class ManagedEngine implements MySqlProcess {
 
     @Override
     public synchronized void wipe() {
-        if (alive()) {
+        if (isAlive()) {
             throw new EngineException("cannot delete " + data.path() + ": its engine is running, pid " + pid());
         }
         EngineFiles.run("cannot delete " + data.path(), () -> {
@@ -427,16 +428,16 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     @Override
-    public Optional<FileCopies> files() {
-        return Optional.of(copies);
+    public Optional<FileSnapshots> files() {
+        return Optional.of(snapshots);
     }
 
-    private synchronized void replaceBy(Path other) {
-        if (alive()) {
+    private synchronized void replaceData(Path replacement) {
+        if (isAlive()) {
             throw new EngineException("cannot replace " + data.path() + ": its engine is running, pid " + pid());
         }
         EngineFiles.run("cannot replace " + data.path(), () -> {
-            data.replaceBy(other);
+            data.replaceWith(replacement);
         });
     }
 
@@ -446,24 +447,24 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     @Override
-    public void beforeDefinition() {
-        EngineFiles.run("cannot write to " + config.directory(), powerLoss::beforeDefinition);
+    public void beforeDdl() {
+        EngineFiles.run("cannot write to " + config.directory(), powerLoss::beforeDdl);
     }
 
     @Override
-    public boolean hasUnsyncedDefinitions() {
-        return powerLoss.hasUnsyncedDefinitions();
+    public boolean hasUnsyncedDdl() {
+        return powerLoss.hasUnsyncedDdl();
     }
 
     @Override
-    public void syncDefinitions() {
-        EngineFiles.run("cannot sync " + data.path(), powerLoss::syncDefinitions);
+    public void syncDdl() {
+        EngineFiles.run("cannot sync " + data.path(), powerLoss::syncDdl);
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasDiskSpace() {
         try {
-            return Files.getFileStore(config.directory()).getUsableSpace() >= ROOM_BYTES;
+            return Files.getFileStore(config.directory()).getUsableSpace() >= MIN_FREE_BYTES;
         } catch (IOException e) {
             return false; // the disk cannot even report its free space
         }

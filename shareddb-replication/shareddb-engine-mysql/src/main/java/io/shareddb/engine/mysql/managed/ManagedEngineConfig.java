@@ -72,7 +72,7 @@ public record ManagedEngineConfig(
                 options);
     }
 
-    public ManagedEngineConfig withOptions(List<String> more) {
+    public ManagedEngineConfig withOptions(List<String> extraOptions) {
         return new ManagedEngineConfig(
                 directory,
                 cache,
@@ -83,6 +83,6 @@ public record ManagedEngineConfig(
                 bufferPoolMegabytes,
                 maxConnections,
                 startTimeout,
-                more);
+                extraOptions);
     }
 }

@@ -5,7 +5,7 @@ import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +20,8 @@ final class MariaDbProgram implements EngineProgram {
     private static final List<String> VERSION_FILES = List.of("mariadb_upgrade_info", "mysql_upgrade_info");
 
     @Override
-    public MySqlFlavor family() {
-        return new MariaDbFamily();
+    public MySqlFlavor flavor() {
+        return new MariaDbFlavor();
     }
 
     @Override
@@ -57,13 +57,13 @@ final class MariaDbProgram implements EngineProgram {
     }
 
     @Override
-    public void create(EngineBinaries binaries, Path data, Path workFolder) throws IOException {
-        SystemTables.create(binaries, data, workFolder);
+    public void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
+        SystemTables.create(binaries, data, workDirectory);
         Files.writeString(data.resolve(VERSION_FILES.get(0)), binaries.version() + "-MariaDB");
     }
 
     @Override
-    public boolean isData(Path data) {
+    public boolean isDataDirectory(Path data) {
         return Files.isDirectory(data.resolve("mysql"))
                 && Files.isRegularFile(data.resolve("ibdata1"))
                 && !Files.exists(data.resolve("mysql.ibd"));
@@ -78,23 +78,23 @@ final class MariaDbProgram implements EngineProgram {
         for (String name : VERSION_FILES) {
             Path file = data.resolve(name);
             if (Files.isRegularFile(file)) {
-                return Optional.of(EngineVersion.in(Files.readString(file, StandardCharsets.UTF_8)));
+                return Optional.of(EngineVersion.parse(Files.readString(file, StandardCharsets.UTF_8)));
             }
         }
         return Optional.empty();
     }
 
     @Override
-    public String accounts(Credentials operator, Credentials clients, boolean first) {
-        return Accounts.mariaDb(operator, clients, first);
+    public String initFileSql(Credentials operator, Credentials clients, boolean firstStart) {
+        return InitFile.forMariaDb(operator, clients, firstStart);
     }
 
     @Override
     public void restoreOperator(AdminSession session, Credentials operator) {
-        new MariaDbExternalDialect().restoreOperator(session, operator, Accounts.OPERATOR_HOSTS);
+        new MariaDbExternalDialect().restoreOperatorAccount(session, operator, InitFile.OPERATOR_HOSTS);
     }
 
     /** Does nothing, because {@code --init-rpl-role=SLAVE} makes the engine truncate its binlog. */
     @Override
-    public void cutTail(Path data, Supplier<EnginePosition> committed) {}
+    public void truncateUncommitted(Path data, Supplier<EnginePosition> committed) {}
 }

@@ -7,7 +7,7 @@ import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mysql.BinlogTail;
 import io.shareddb.engine.mysql.flavor.mysql.MySqlExternalDialect;
-import io.shareddb.engine.mysql.flavor.mysql.MySqlFamily;
+import io.shareddb.engine.mysql.flavor.mysql.OracleMySqlFlavor;
 import io.shareddb.log.io.Folders;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -26,13 +26,13 @@ import java.util.function.Supplier;
  * options are on its command line.
  */
 final class MySqlProgram implements EngineProgram {
-    private static final int LIMIT_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 120;
     /** The file with the engine's {@code server_uuid}. The engine generates a new one if the file is missing. */
-    private static final String IDENTITY = "auto.cnf";
+    private static final String SERVER_UUID_FILE = "auto.cnf";
 
     @Override
-    public MySqlFlavor family() {
-        return new MySqlFamily();
+    public MySqlFlavor flavor() {
+        return new OracleMySqlFlavor();
     }
 
     @Override
@@ -62,14 +62,14 @@ final class MySqlProgram implements EngineProgram {
     }
 
     @Override
-    public void create(EngineBinaries binaries, Path data, Path workFolder) throws IOException {
-        Path sql = workFolder.resolve("time-zones.sql");
-        Path logFile = workFolder.resolve("initialize.log");
+    public void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
+        Path sql = workDirectory.resolve("time-zones.sql");
+        Path logFile = workDirectory.resolve("initialize.log");
         try (Writer out = Files.newBufferedWriter(sql, StandardCharsets.UTF_8)) {
             TimeZoneTables.write(out);
         }
-        List<String> command = new ArrayList<>(binaries.command());
-        EngineOptions.runAsOwner(command);
+        List<String> command = new ArrayList<>(binaries.baseCommand());
+        EngineOptions.allowRootIfNeeded(command);
         command.addAll(List.of(
                 "--initialize-insecure",
                 EngineOptions.dataOption(data),
@@ -86,8 +86,8 @@ final class MySqlProgram implements EngineProgram {
                 .redirectOutput(logFile.toFile())
                 .start();
         try {
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new EngineException("cannot create the system tables: took more than " + LIMIT_SECONDS + "s; "
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new EngineException("cannot create the system tables: took more than " + TIMEOUT_SECONDS + "s; "
                         + EngineLog.tail(logFile));
             }
         } catch (InterruptedException e) {
@@ -100,12 +100,12 @@ final class MySqlProgram implements EngineProgram {
             throw new EngineException("cannot create the system tables: exit code " + process.exitValue() + "; "
                     + EngineLog.tail(logFile));
         }
-        Files.deleteIfExists(data.resolve(IDENTITY)); // each copy of the template gets its own UUID
+        Files.deleteIfExists(data.resolve(SERVER_UUID_FILE)); // each copy of the template gets its own UUID
         Files.delete(sql);
     }
 
     @Override
-    public boolean isData(Path data) {
+    public boolean isDataDirectory(Path data) {
         return Files.isRegularFile(data.resolve("mysql.ibd")) && Files.isRegularFile(data.resolve("ibdata1"));
     }
 
@@ -118,13 +118,13 @@ final class MySqlProgram implements EngineProgram {
     }
 
     @Override
-    public String accounts(Credentials operator, Credentials clients, boolean first) {
-        return Accounts.mySql(operator, clients, first);
+    public String initFileSql(Credentials operator, Credentials clients, boolean firstStart) {
+        return InitFile.forMySql(operator, clients, firstStart);
     }
 
     @Override
     public void restoreOperator(AdminSession session, Credentials operator) {
-        new MySqlExternalDialect().restoreOperator(session, operator, Accounts.OPERATOR_HOSTS);
+        new MySqlExternalDialect().restoreOperatorAccount(session, operator, InitFile.OPERATOR_HOSTS);
     }
 
     /**
@@ -132,9 +132,9 @@ final class MySqlProgram implements EngineProgram {
      * under the new UUID, so the GTID of a truncated transaction is never reused.
      */
     @Override
-    public void cutTail(Path data, Supplier<EnginePosition> committed) throws IOException {
-        if (BinlogTail.of(data, "binlog").cut(committed.get())) {
-            Files.deleteIfExists(data.resolve(IDENTITY));
+    public void truncateUncommitted(Path data, Supplier<EnginePosition> committed) throws IOException {
+        if (BinlogTail.of(data, "binlog").truncate(committed.get())) {
+            Files.deleteIfExists(data.resolve(SERVER_UUID_FILE));
             Folders.force(data);
         }
     }

@@ -23,21 +23,21 @@ import java.util.regex.Pattern;
  */
 final class PowerLossCheck {
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "sys", "performance_schema");
-    private static final Pattern DEFINITION = Pattern.compile("db\\.opt|.*\\.(frm|TRG|TRN|par)");
-    private static final Pattern UNSYNCED_ROWS = Pattern.compile(".*\\.(MYD|MAD|CSV|ARZ)");
+    private static final Pattern SCHEMA_FILE = Pattern.compile("db\\.opt|.*\\.(frm|TRG|TRN|par)");
+    private static final Pattern NON_TRANSACTIONAL_FILE = Pattern.compile(".*\\.(MYD|MAD|CSV|ARZ)");
 
     private static final Duration TIMESTAMP_RESOLUTION = Duration.ofSeconds(2);
 
     private final Path marker;
-    private final Path definitionMarker;
+    private final Path ddlMarker;
     private final Path data;
-    private final String boot;
+    private final String bootId;
 
-    PowerLossCheck(Path marker, Path data, String boot) {
+    PowerLossCheck(Path marker, Path data, String bootId) {
         this.marker = marker;
-        this.definitionMarker = marker.resolveSibling(marker.getFileName() + ".definition");
+        this.ddlMarker = marker.resolveSibling(marker.getFileName() + ".definition");
         this.data = data;
-        this.boot = boot;
+        this.bootId = bootId;
     }
 
     /**
@@ -45,34 +45,34 @@ final class PowerLossCheck {
      * {@link #trust} is called.
      */
     Optional<String> beforeStart() throws IOException {
-        boolean powerLost = Files.exists(marker) && !Files.readString(marker).equals(boot);
+        boolean powerLost = Files.exists(marker) && !Files.readString(marker).equals(bootId);
         Optional<String> damage = powerLost ? findDamage() : Optional.empty();
         if (damage.isEmpty()) {
-            DurableFiles.write(marker, boot);
+            DurableFiles.write(marker, bootId);
         }
         return damage.map(found -> "the machine lost power, and " + found);
     }
 
     /**
      * Records that the applier may execute DDL from now on. MariaDB commits DDL and the applier's position separately,
-     * so until {@link #syncDefinitions} a power loss may preserve one without the other.
+     * so until {@link #syncDdl} a power loss may preserve one without the other.
      */
-    void beforeDefinition() throws IOException {
-        if (Files.notExists(definitionMarker)) {
-            DurableFiles.write(definitionMarker, boot);
+    void beforeDdl() throws IOException {
+        if (Files.notExists(ddlMarker)) {
+            DurableFiles.write(ddlMarker, bootId);
         }
     }
 
-    boolean hasUnsyncedDefinitions() {
-        return Files.exists(definitionMarker);
+    boolean hasUnsyncedDdl() {
+        return Files.exists(ddlMarker);
     }
 
     /** Makes the DDL that the applier has finished durable, together with the position in InnoDB's redo log. */
-    void syncDefinitions() throws IOException {
-        if (Files.notExists(definitionMarker)) {
+    void syncDdl() throws IOException {
+        if (Files.notExists(ddlMarker)) {
             return;
         }
-        Instant since = Files.getLastModifiedTime(definitionMarker).toInstant().minus(TIMESTAMP_RESOLUTION);
+        Instant since = Files.getLastModifiedTime(ddlMarker).toInstant().minus(TIMESTAMP_RESOLUTION);
         try (DirectoryStream<Path> databases = Files.newDirectoryStream(data, Files::isDirectory)) {
             for (Path database : databases) {
                 syncIfChanged(database.resolve("db.opt"), since);
@@ -81,7 +81,7 @@ final class PowerLossCheck {
         }
         syncIfChanged(data.resolve("ib_logfile0"), Instant.MIN);
         Folders.force(data);
-        Files.deleteIfExists(definitionMarker); // if this deletion is lost, the only cost is a needless reseed
+        Files.deleteIfExists(ddlMarker); // if this deletion is lost, the only cost is a needless reseed
     }
 
     private static void syncIfChanged(Path path, Instant since) throws IOException {
@@ -96,20 +96,20 @@ final class PowerLossCheck {
 
     /** Records that the current data, which the caller has synced, is valid in this boot. */
     void trust() throws IOException {
-        Files.deleteIfExists(definitionMarker);
-        DurableFiles.write(marker, boot);
+        Files.deleteIfExists(ddlMarker);
+        DurableFiles.write(marker, bootId);
     }
 
     /** Makes the files of the stopped engine durable, so that the machine may be restarted. */
     void afterStop() throws IOException {
-        Folders.writeThrough(data);
-        Files.deleteIfExists(definitionMarker);
+        Folders.forceRecursively(data);
+        Files.deleteIfExists(ddlMarker);
         Files.deleteIfExists(marker);
         Folders.force(marker.resolveSibling(""));
     }
 
     private Optional<String> findDamage() throws IOException {
-        if (Files.exists(definitionMarker)) {
+        if (Files.exists(ddlMarker)) {
             return Optional.of("the engine had not yet synced a schema change");
         }
         try (DirectoryStream<Path> databases = Files.newDirectoryStream(data, Files::isDirectory)) {
@@ -130,10 +130,10 @@ final class PowerLossCheck {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(database)) {
             for (Path file : files) {
                 String name = file.getFileName().toString();
-                if (UNSYNCED_ROWS.matcher(name).matches()) {
+                if (NON_TRANSACTIONAL_FILE.matcher(name).matches()) {
                     return Optional.of("the engine does not sync " + data.relativize(file));
                 }
-                if (DEFINITION.matcher(name).matches() && isBlank(file)) {
+                if (SCHEMA_FILE.matcher(name).matches() && isBlank(file)) {
                     return Optional.of(data.relativize(file) + " has lost its content");
                 }
             }

@@ -23,23 +23,23 @@ final class SystemTables {
             "fill_help_tables.sql",
             "maria_add_gis_sp_bootstrap.sql",
             "sys_schema.sql");
-    private static final int LIMIT_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 120;
 
     private SystemTables() {}
 
-    /** Initializes {@code data}, which must exist and be empty. Leaves {@code bootstrap.log} in {@code workFolder}. */
-    static void create(EngineBinaries binaries, Path data, Path workFolder) throws IOException {
-        Path sql = workFolder.resolve("bootstrap.sql");
-        Path logFile = workFolder.resolve("bootstrap.log");
+    /** Initializes {@code data}, which must exist and be empty. Leaves {@code bootstrap.log} in {@code workDirectory}. */
+    static void create(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
+        Path sql = workDirectory.resolve("bootstrap.sql");
+        Path logFile = workDirectory.resolve("bootstrap.log");
         try (BufferedWriter out = Files.newBufferedWriter(sql, StandardCharsets.ISO_8859_1)) {
             writeSql(binaries, out);
         }
-        List<String> command = new ArrayList<>(binaries.command());
+        List<String> command = new ArrayList<>(binaries.baseCommand());
         command.addAll(List.of(
                 "--bootstrap",
                 "--basedir=" + binaries.base(),
                 "--datadir=" + data,
-                "--tmpdir=" + workFolder,
+                "--tmpdir=" + workDirectory,
                 "--lc-messages-dir=" + binaries.share(),
                 "--enforce-storage-engine=",
                 "--log-warnings=0",
@@ -48,15 +48,15 @@ final class SystemTables {
                 "--innodb-buffer-pool-size=32M",
                 "--innodb-log-file-size=16M",
                 "--innodb-flush-log-at-trx-commit=0"));
-        EngineOptions.runAsOwner(command);
+        EngineOptions.allowRootIfNeeded(command);
         Process process = new ProcessBuilder(command)
                 .redirectInput(sql.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(logFile.toFile())
                 .start();
         try {
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                throw failed("took more than " + LIMIT_SECONDS + "s", logFile);
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw failure("took more than " + TIMEOUT_SECONDS + "s", logFile);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -65,7 +65,7 @@ final class SystemTables {
             process.destroyForcibly();
         }
         if (process.exitValue() != 0) {
-            throw failed("exit code " + process.exitValue(), logFile);
+            throw failure("exit code " + process.exitValue(), logFile);
         }
         Files.delete(sql);
     }
@@ -77,7 +77,7 @@ final class SystemTables {
     private static void writeSql(EngineBinaries binaries, Writer out) throws IOException {
         out.write("CREATE DATABASE IF NOT EXISTS mysql;\nUSE mysql;\nSET @auth_root_socket=NULL;\n");
         for (String name : SCRIPTS) {
-            Path script = binaries.script(name).orElse(null);
+            Path script = binaries.findScript(name).orElse(null);
             if (script == null) {
                 continue; // 10.x has fewer scripts; if an essential one is missing, the next one fails
             }
@@ -94,7 +94,7 @@ final class SystemTables {
         out.write("DELETE FROM mysql.proxies_priv;\n");
     }
 
-    private static EngineException failed(String what, Path logFile) {
-        return new EngineException("cannot create the system tables: " + what + "; " + EngineLog.tail(logFile));
+    private static EngineException failure(String reason, Path logFile) {
+        return new EngineException("cannot create the system tables: " + reason + "; " + EngineLog.tail(logFile));
     }
 }

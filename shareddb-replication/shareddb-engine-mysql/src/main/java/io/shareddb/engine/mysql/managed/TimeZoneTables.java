@@ -32,8 +32,8 @@ final class TimeZoneTables {
         for (String name : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
             if (!name.startsWith("SystemV/")) {
                 int next = ids.size() + 1;
-                Integer known = ids.putIfAbsent(ZoneId.of(name).getRules(), next);
-                names.add("('" + name + "'," + (known == null ? next : known) + ")");
+                Integer assigned = ids.putIfAbsent(ZoneId.of(name).getRules(), next);
+                names.add("('" + name + "'," + (assigned == null ? next : assigned) + ")");
             }
         }
         List<String> zones = new ArrayList<>();
@@ -52,25 +52,25 @@ final class TimeZoneTables {
     /**
      * A transition type.
      *
-     * @param offset the seconds east of UTC
-     * @param summer whether daylight saving time applies; only determines the type that is used before the first
+     * @param offsetSeconds the seconds east of UTC
+     * @param daylightSaving whether daylight saving time applies; only determines the type that is used before the first
      *     transition
      */
-    private record Type(int offset, boolean summer) {}
+    private record TransitionType(int offsetSeconds, boolean daylightSaving) {}
 
     private static void addRules(ZoneRules rules, int id, List<String> types, List<String> transitions) {
-        Map<Type, Integer> known = new LinkedHashMap<>();
-        known.put(new Type(rules.getOffset(Instant.EPOCH).getTotalSeconds(), false), 0);
+        Map<TransitionType, Integer> assigned = new LinkedHashMap<>();
+        assigned.put(new TransitionType(rules.getOffset(Instant.EPOCH).getTotalSeconds(), false), 0);
         for (ZoneOffsetTransition transition : transitions(rules)) {
-            Type type = new Type(
+            TransitionType type = new TransitionType(
                     transition.getOffsetAfter().getTotalSeconds(), rules.isDaylightSavings(transition.getInstant()));
-            int next = known.size();
-            Integer number = known.putIfAbsent(type, next);
+            int next = assigned.size();
+            Integer number = assigned.putIfAbsent(type, next);
             transitions.add("(" + id + "," + transition.toEpochSecond() + "," + (number == null ? next : number) + ")");
         }
-        known.forEach((type, number) -> types.add("(" + id + "," + number + "," + type.offset() + ","
+        assigned.forEach((type, number) -> types.add("(" + id + "," + number + "," + type.offsetSeconds() + ","
                 // abbreviations are never displayed, and limited to 50 bytes per zone
-                + (type.summer() ? 1 : 0) + ",'')"));
+                + (type.daylightSaving() ? 1 : 0) + ",'')"));
     }
 
     private static List<ZoneOffsetTransition> transitions(ZoneRules rules) {
@@ -89,11 +89,11 @@ final class TimeZoneTables {
         return all;
     }
 
-    private static void insert(Appendable sql, String into, List<String> rows) throws IOException {
+    private static void insert(Appendable sql, String tableAndColumns, List<String> rows) throws IOException {
         for (int from = 0; from < rows.size(); from += ROWS_PER_INSERT) {
-            List<String> part = rows.subList(from, Math.min(rows.size(), from + ROWS_PER_INSERT));
-            sql.append("INSERT INTO mysql.").append(into).append(" VALUES ");
-            sql.append(String.join(",", part)).append(";\n");
+            List<String> batch = rows.subList(from, Math.min(rows.size(), from + ROWS_PER_INSERT));
+            sql.append("INSERT INTO mysql.").append(tableAndColumns).append(" VALUES ");
+            sql.append(String.join(",", batch)).append(";\n");
         }
     }
 }

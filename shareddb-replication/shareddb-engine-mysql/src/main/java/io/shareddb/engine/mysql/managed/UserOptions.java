@@ -42,10 +42,10 @@ public final class UserOptions {
         int end = 0;
         while (option.find()) {
             String name = option.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
-            String bare = MODIFIER.matcher(name).replaceFirst("");
+            String baseName = MODIFIER.matcher(name).replaceFirst("");
             // MariaDB accepts any unambiguous prefix of an option.
-            if (RESERVED_GROUPS.matcher(bare).matches()
-                    || RESERVED.stream().anyMatch(reserved -> reserved.startsWith(bare))) {
+            if (RESERVED_GROUPS.matcher(baseName).matches()
+                    || RESERVED.stream().anyMatch(reserved -> reserved.startsWith(baseName))) {
                 throw new IllegalArgumentException("no --" + name + ", because Shared DB sets that option itself");
             }
             Optional<String> value = IntStream.rangeClosed(2, 4)

@@ -32,17 +32,17 @@ import java.util.zip.CRC32C;
  */
 final class OriginFile {
     /** The number of sequence numbers that one file covers. */
-    static final int SPAN = 1 << 14;
+    static final int SEQS_PER_FILE = 1 << 14;
 
-    private static final int HEAD_BYTES = 8;
-    private static final int FULL_FRAME_BYTES = 64 << 10;
+    private static final int HEADER_BYTES = 8;
+    private static final int TARGET_FRAME_BYTES = 64 << 10;
     private static final int MAX_FRAME_BYTES = 1 << 20;
 
     private OriginFile() {}
 
     /** Returns the lowest sequence number of the file that contains {@code seq}. */
-    static long base(long seq) {
-        return seq - seq % SPAN;
+    static long baseSeq(long seq) {
+        return seq - seq % SEQS_PER_FILE;
     }
 
     /**
@@ -54,15 +54,15 @@ final class OriginFile {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
             out.setLength(intactBytes);
             out.seek(intactBytes);
-            Iterator<Map.Entry<Origin, List<Long>>> rest = groups.entrySet().iterator();
-            while (rest.hasNext()) {
+            Iterator<Map.Entry<Origin, List<Long>>> iterator = groups.entrySet().iterator();
+            while (iterator.hasNext()) {
                 ByteArrayOutputStream frame = new ByteArrayOutputStream();
-                while (rest.hasNext() && frame.size() < FULL_FRAME_BYTES) {
-                    Map.Entry<Origin, List<Long>> group = rest.next();
+                while (iterator.hasNext() && frame.size() < TARGET_FRAME_BYTES) {
+                    Map.Entry<Origin, List<Long>> group = iterator.next();
                     writeGroup(new DataOutputStream(frame), group.getKey(), group.getValue());
                 }
                 byte[] body = frame.toByteArray();
-                out.write(ByteBuffer.allocate(HEAD_BYTES + body.length)
+                out.write(ByteBuffer.allocate(HEADER_BYTES + body.length)
                         .putInt(body.length)
                         .putInt(checksum(body))
                         .put(body)
@@ -82,52 +82,52 @@ final class OriginFile {
         }
         out.writeShort(seqs.size());
         for (long seq : seqs) {
-            out.writeShort((int) (seq % SPAN));
+            out.writeShort((int) (seq % SEQS_PER_FILE));
         }
     }
 
     /**
-     * Passes each transaction whose origin matches {@code wanted} to {@code found}, in no particular order.
+     * Passes each transaction whose origin matches {@code filter} to {@code consumer}, in no particular order.
      *
      * @return the length of the intact part of the file, in bytes
      */
-    static long read(Path file, long base, Predicate<Origin> wanted, BiConsumer<Long, Origin> found)
+    static long read(Path file, long base, Predicate<Origin> filter, BiConsumer<Long, Origin> consumer)
             throws IOException {
-        long intact = 0;
+        long intactBytes = 0;
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             for (int length = in.readInt(); length > 0 && length <= MAX_FRAME_BYTES; length = in.readInt()) {
-                int expected = in.readInt();
+                int expectedChecksum = in.readInt();
                 byte[] body = in.readNBytes(length);
-                if (body.length < length || checksum(body) != expected) {
+                if (body.length < length || checksum(body) != expectedChecksum) {
                     break;
                 }
                 DataInputStream groups = new DataInputStream(new ByteArrayInputStream(body));
                 while (groups.available() > 0) {
-                    readGroup(groups, base, wanted, found);
+                    readGroup(groups, base, filter, consumer);
                 }
-                intact += HEAD_BYTES + length;
+                intactBytes += HEADER_BYTES + length;
             }
-            return intact;
+            return intactBytes;
         } catch (EOFException | NoSuchFileException end) {
-            return intact;
+            return intactBytes;
         }
     }
 
     private static void readGroup(
-            DataInputStream in, long base, Predicate<Origin> wanted, BiConsumer<Long, Origin> found)
+            DataInputStream in, long base, Predicate<Origin> filter, BiConsumer<Long, Origin> consumer)
             throws IOException {
         String account = in.readUTF();
         String address = in.readUTF();
         String program = in.readUTF();
         List<String> statements = new ArrayList<>();
-        for (int left = in.readUnsignedByte(); left > 0; left--) {
+        for (int remaining = in.readUnsignedByte(); remaining > 0; remaining--) {
             statements.add(in.readUTF());
         }
         Origin origin = new Origin(account, address, program, statements);
         ByteBuffer offsets = ByteBuffer.wrap(in.readNBytes(in.readUnsignedShort() * Short.BYTES));
-        if (wanted.test(origin)) {
+        if (filter.test(origin)) {
             while (offsets.hasRemaining()) {
-                found.accept(base + offsets.getShort(), origin);
+                consumer.accept(base + offsets.getShort(), origin);
             }
         }
     }

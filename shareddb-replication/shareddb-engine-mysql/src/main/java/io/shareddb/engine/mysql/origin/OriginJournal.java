@@ -24,25 +24,25 @@ import java.util.stream.Stream;
  * block.
  */
 public final class OriginJournal {
-    private static final long MAX_WAITING_BYTES = 4 << 20;
-    private static final int ENTRY_BYTES = 64;
-    private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.origins");
+    private static final long MAX_PENDING_BYTES = 4 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 64;
+    private static final Pattern FILE_NAME = Pattern.compile("(\\d{1,18})\\.origins");
 
     private final Path directory;
-    private final Queue<Entry> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final Queue<Entry> pending = new ConcurrentLinkedQueue<>();
+    private final AtomicLong pendingBytes = new AtomicLong();
 
     /**
      * The intact length of each file in bytes, by base sequence number. The value is negative until the file has been
      * read.
      */
-    private final NavigableMap<Long, Long> files = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, Long> fileLengths = new ConcurrentSkipListMap<>();
 
     private record Entry(long seq, Origin origin) {
         long bytes() {
-            long bytes = ENTRY_BYTES;
+            long bytes = ENTRY_OVERHEAD_BYTES;
             for (String statement : origin.statements()) {
-                bytes += ENTRY_BYTES + statement.length();
+                bytes += ENTRY_OVERHEAD_BYTES + statement.length();
             }
             return bytes;
         }
@@ -60,10 +60,10 @@ public final class OriginJournal {
     public OriginJournal(Path directory) throws IOException {
         this.directory = directory;
         if (Files.isDirectory(directory)) {
-            try (Stream<Path> listed = Files.list(directory)) {
-                listed.map(file -> NAME.matcher(file.getFileName().toString()))
+            try (Stream<Path> paths = Files.list(directory)) {
+                paths.map(file -> FILE_NAME.matcher(file.getFileName().toString()))
                         .filter(Matcher::matches)
-                        .forEach(name -> files.put(Long.parseLong(name.group(1)), -1L));
+                        .forEach(name -> fileLengths.put(Long.parseLong(name.group(1)), -1L));
             }
         }
     }
@@ -73,10 +73,10 @@ public final class OriginJournal {
      * disk.
      */
     public void record(long seq, Origin origin) {
-        if (waitingBytes.get() < MAX_WAITING_BYTES) {
+        if (pendingBytes.get() < MAX_PENDING_BYTES) {
             Entry entry = new Entry(seq, origin);
-            waitingBytes.addAndGet(entry.bytes());
-            waiting.add(entry);
+            pendingBytes.addAndGet(entry.bytes());
+            pending.add(entry);
         }
     }
 
@@ -84,29 +84,29 @@ public final class OriginJournal {
     public synchronized void flush() throws IOException {
         Map<Long, Map<Origin, List<Long>>> byFile = new HashMap<>();
         long bytes = 0;
-        for (Entry entry = waiting.poll(); entry != null; entry = waiting.poll()) {
+        for (Entry entry = pending.poll(); entry != null; entry = pending.poll()) {
             bytes += entry.bytes();
-            byFile.computeIfAbsent(OriginFile.base(entry.seq()), base -> new HashMap<>())
+            byFile.computeIfAbsent(OriginFile.baseSeq(entry.seq()), base -> new HashMap<>())
                     .computeIfAbsent(entry.origin(), origin -> new ArrayList<>())
                     .add(entry.seq());
         }
-        waitingBytes.addAndGet(-bytes);
+        pendingBytes.addAndGet(-bytes);
         for (Map.Entry<Long, Map<Origin, List<Long>>> part : byFile.entrySet()) {
             long base = part.getKey();
-            long intact = files.getOrDefault(base, -1L);
-            if (intact < 0) {
+            long intactBytes = fileLengths.getOrDefault(base, -1L);
+            if (intactBytes < 0) {
                 Files.createDirectories(directory);
-                intact = OriginFile.read(file(base), base, origin -> false, (seq, origin) -> {});
+                intactBytes = OriginFile.read(file(base), base, origin -> false, (seq, origin) -> {});
             }
-            files.put(base, OriginFile.append(file(base), intact, part.getValue()));
+            fileLengths.put(base, OriginFile.append(file(base), intactBytes, part.getValue()));
         }
     }
 
     /** Deletes the files that contain only transactions older than {@code seq}. */
-    public synchronized void dropBefore(long seq) throws IOException {
-        for (long base : files.headMap(OriginFile.base(seq)).keySet()) {
+    public synchronized void deleteBefore(long seq) throws IOException {
+        for (long base : fileLengths.headMap(OriginFile.baseSeq(seq)).keySet()) {
             Files.deleteIfExists(file(base));
-            files.remove(base);
+            fileLengths.remove(base);
         }
     }
 
@@ -117,9 +117,9 @@ public final class OriginJournal {
         flush();
         Map<Long, Origin> found = new HashMap<>();
         for (long base : seqs.stream()
-                .map(OriginFile::base)
+                .map(OriginFile::baseSeq)
                 .distinct()
-                .filter(files::containsKey)
+                .filter(fileLengths::containsKey)
                 .toList()) {
             OriginFile.read(file(base), base, origin -> true, (seq, origin) -> {
                 if (seqs.contains(seq)) {
@@ -138,11 +138,11 @@ public final class OriginJournal {
      * Returns the newest transactions of {@code account} that are older than {@code before}. Returns a partial result
      * if the timeout expires.
      */
-    public Matches madeBy(String account, long before, int limit, Duration patience) throws IOException {
+    public Matches findByAccount(String account, long before, int limit, Duration timeout) throws IOException {
         flush();
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         List<Long> found = new ArrayList<>();
-        for (long base : files.headMap(before, false).descendingKeySet()) {
+        for (long base : fileLengths.headMap(before, false).descendingKeySet()) {
             OriginFile.read(file(base), base, origin -> origin.account().equals(account), (seq, origin) -> {
                 if (seq < before) {
                     found.add(seq);

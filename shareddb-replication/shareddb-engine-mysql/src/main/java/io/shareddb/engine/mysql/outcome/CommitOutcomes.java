@@ -24,18 +24,18 @@ import org.slf4j.LoggerFactory;
  * Issues commit tokens on the leader, and resolves the tokens of any leader. Thread-safe and non-blocking.
  *
  * <p>A transaction is committed if the log contains its {@link CommitMarker}. It is rolled back if the marker is
- * missing and can no longer reach the log. This applies to transactions of an earlier {@link Opening}, transactions
+ * missing and can no longer reach the log. This applies to transactions of an earlier {@link EpochGeneration}, transactions
  * ended by their local session, and transactions revoked before {@code COMMIT}. These conditions are evaluated before
  * the log is searched.
  */
 public final class CommitOutcomes {
     private static final Logger log = LoggerFactory.getLogger(CommitOutcomes.class);
     private static final int MARKER_BYTES = 16;
-    private static final int MOST_TRACKED = 20_000;
-    private static final int MOST_SEARCHES = 1_000;
-    private static final int BARRIER_SECONDS = 2;
+    private static final int MAX_TRACKED = 20_000;
+    private static final int MAX_SEARCHES = 1_000;
+    private static final int BARRIER_TIMEOUT_SECONDS = 2;
 
-    private final NodeId own;
+    private final NodeId localNode;
     private final LogArchive archive;
     private final TransactionHistory history;
     private final Leader leader;
@@ -44,7 +44,7 @@ public final class CommitOutcomes {
     private final Map<TransactionToken, TrackedTransaction> tracked = new ConcurrentHashMap<>();
 
     /** The sequence number at which each timed-out search resumes. */
-    private final Map<TransactionToken, Long> searches = new ConcurrentHashMap<>();
+    private final Map<TransactionToken, Long> resumeSeqs = new ConcurrentHashMap<>();
 
     /**
      * The leader state of this node. Neither supplier blocks.
@@ -55,8 +55,9 @@ public final class CommitOutcomes {
     public record Leader(LongSupplier writableEpoch, Supplier<CompletionStage<Long>> readBarrier) {}
 
     /** Creates an instance. The threads of {@code readers} read the log, and must not be interrupted. */
-    public CommitOutcomes(NodeId own, LogArchive archive, TransactionHistory history, Leader leader, Executor readers) {
-        this.own = own;
+    public CommitOutcomes(
+            NodeId localNode, LogArchive archive, TransactionHistory history, Leader leader, Executor readers) {
+        this.localNode = localNode;
         this.archive = archive;
         this.history = history;
         this.leader = leader;
@@ -71,24 +72,29 @@ public final class CommitOutcomes {
      * @return the tracked transaction, or empty if too many transactions are undecided
      */
     public Optional<TrackedTransaction> track(long epoch, Consumer<TrackedTransaction> rollBack) {
-        if (tracked.size() >= MOST_TRACKED) {
-            writable().ifPresent(opening -> tracked.values().forEach(transaction -> transaction.expire(opening)));
+        if (tracked.size() >= MAX_TRACKED) {
+            writableGeneration()
+                    .ifPresent(generation -> tracked.values().forEach(transaction -> transaction.expire(generation)));
             return Optional.empty();
         }
         byte[] id = new byte[MARKER_BYTES];
         random.nextBytes(id);
         TransactionToken token = TransactionToken.of(
-                own, epoch, history.last(), new CommitMarker(HexFormat.of().formatHex(id)));
+                localNode,
+                epoch,
+                history.lastSeq(),
+                new CommitMarker(HexFormat.of().formatHex(id)));
         TrackedTransaction transaction = new TrackedTransaction(token, archive, rollBack, () -> tracked.remove(token));
         tracked.put(token, transaction);
         return Optional.of(transaction);
     }
 
-    private Optional<Opening> writable() {
-        Opening opening = Opening.now(archive); // read first: writes stop before the next generation starts
-        return Optional.of(opening)
-                .filter(open -> open.epoch() > 0
-                        && open.epoch() == leader.writableEpoch().getAsLong());
+    private Optional<EpochGeneration> writableGeneration() {
+        EpochGeneration generation =
+                EpochGeneration.current(archive); // read first: writes stop before the next generation starts
+        return Optional.of(generation)
+                .filter(current -> current.epoch() > 0
+                        && current.epoch() == leader.writableEpoch().getAsLong());
     }
 
     /**
@@ -98,36 +104,36 @@ public final class CommitOutcomes {
      * @return a stage that never fails, and that completes on any thread
      */
     public CompletionStage<CommitOutcome> resolve(TransactionToken token) {
-        Opening opening = writable().orElse(null);
-        if (opening == null) {
+        EpochGeneration generation = writableGeneration().orElse(null);
+        if (generation == null) {
             return CompletableFuture.completedFuture(CommitOutcome.pending("the leader is changing"));
         }
         TrackedTransaction transaction = tracked.get(token);
         if (transaction != null) {
-            transaction.expire(opening);
+            transaction.expire(generation);
         }
-        boolean decided = token.epoch() <= opening.epoch() && (transaction == null || transaction.revoke());
+        boolean decided = token.epoch() <= generation.epoch() && (transaction == null || transaction.revoke());
         return leader.readBarrier()
                 .get()
                 .toCompletableFuture()
-                .orTimeout(BARRIER_SECONDS, TimeUnit.SECONDS)
-                .thenApplyAsync(end -> search(token, end, decided), readers)
+                .orTimeout(BARRIER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApplyAsync(lastSeq -> search(token, lastSeq, decided), readers)
                 .exceptionally(failure -> {
                     log.debug("no outcome of a transaction after {}: {}", token.afterSeq(), failure.toString());
                     return CommitOutcome.pending("the leader is busy, has no quorum, or cannot read its Raft log");
                 });
     }
 
-    private CommitOutcome search(TransactionToken token, long end, boolean decided) {
-        if (archive.leaderOf(token.epoch()).filter(token::isFrom).isEmpty() || token.afterSeq() > end) {
+    private CommitOutcome search(TransactionToken token, long lastSeq, boolean decided) {
+        if (archive.leaderOf(token.epoch()).filter(token::isIssuedBy).isEmpty() || token.afterSeq() > lastSeq) {
             return CommitOutcome.unknown(
                     "the commit token is damaged, belongs to another cluster, or is older than the Raft log");
         }
-        long oldest = history.first();
-        long from = Math.max(oldest, Objects.requireNonNullElse(searches.remove(token), token.afterSeq() + 1));
+        long oldestSeq = history.firstSeq();
+        long from = Math.max(oldestSeq, Objects.requireNonNullElse(resumeSeqs.remove(token), token.afterSeq() + 1));
         TransactionHistory.MarkerSearch search;
         try {
-            search = history.findMarker(token.marker(), from, end);
+            search = history.findMarker(token.marker(), from, lastSeq);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CommitOutcome.pending("the leader is stopping");
@@ -135,17 +141,17 @@ public final class CommitOutcomes {
         if (search.found()) {
             return CommitOutcome.committed(search.seq());
         }
-        if (search.seq() <= end) {
-            if (searches.size() >= MOST_SEARCHES) {
-                searches.clear();
+        if (search.seq() <= lastSeq) {
+            if (resumeSeqs.size() >= MAX_SEARCHES) {
+                resumeSeqs.clear();
             }
-            searches.put(token, search.seq());
+            resumeSeqs.put(token, search.seq());
             return CommitOutcome.pending(
-                    "the Raft log has been searched up to transaction " + search.seq() + " of " + end);
+                    "the Raft log has been searched up to transaction " + search.seq() + " of " + lastSeq);
         }
-        if (token.afterSeq() + 1 < oldest) {
+        if (token.afterSeq() + 1 < oldestSeq) {
             return CommitOutcome.unknown(
-                    "the commit token is older than the Raft log, which starts at transaction " + oldest);
+                    "the commit token is older than the Raft log, which starts at transaction " + oldestSeq);
         }
         return decided ? CommitOutcome.ROLLED_BACK : CommitOutcome.pending("the engine has not answered the COMMIT");
     }

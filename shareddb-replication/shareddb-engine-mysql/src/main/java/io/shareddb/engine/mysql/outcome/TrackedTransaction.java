@@ -12,16 +12,16 @@ public final class TrackedTransaction {
     private final TransactionToken token;
     private final LogArchive archive;
     private final Consumer<TrackedTransaction> rollBack;
-    private final Runnable forget;
+    private final Runnable untrack;
     private boolean ended;
-    private @Nullable Opening committingIn;
+    private @Nullable EpochGeneration commitGeneration;
 
     TrackedTransaction(
-            TransactionToken token, LogArchive archive, Consumer<TrackedTransaction> rollBack, Runnable forget) {
+            TransactionToken token, LogArchive archive, Consumer<TrackedTransaction> rollBack, Runnable untrack) {
         this.token = token;
         this.archive = archive;
         this.rollBack = rollBack;
-        this.forget = forget;
+        this.untrack = untrack;
     }
 
     public TransactionToken token() {
@@ -34,21 +34,21 @@ public final class TrackedTransaction {
      */
     public synchronized boolean beginCommit() {
         if (!ended) {
-            committingIn = Opening.now(archive);
+            commitGeneration = EpochGeneration.current(archive);
         }
         return !ended;
     }
 
     /** Returns whether {@code COMMIT} was sent and its result is still unknown. */
     public synchronized boolean isCommitting() {
-        return committingIn != null;
+        return commitGeneration != null;
     }
 
     /**
      * Records that the engine has rejected the {@code COMMIT}, or that the log contains everything that it committed.
      */
-    public synchronized void commitAnswered() {
-        committingIn = null;
+    public synchronized void onCommitResponse() {
+        commitGeneration = null;
     }
 
     /**
@@ -56,15 +56,15 @@ public final class TrackedTransaction {
      * stays undecided.
      */
     public synchronized void release() {
-        if (committingIn == null) {
+        if (commitGeneration == null) {
             ended = true;
-            forget.run();
+            untrack.run();
         }
     }
 
     /** Prevents the transaction from reaching the log from now on. Returns false if its {@code COMMIT} is in flight. */
     synchronized boolean revoke() {
-        if (committingIn == null && !ended) {
+        if (commitGeneration == null && !ended) {
             release();
             rollBack.accept(this);
         }
@@ -75,9 +75,11 @@ public final class TrackedTransaction {
      * Ends the transaction if its {@code COMMIT} was sent before the generation {@code writable}, provided that this
      * generation accepts writes and is still the latest.
      */
-    synchronized void expire(Opening writable) {
-        if (committingIn != null && !committingIn.equals(writable) && writable.equals(Opening.now(archive))) {
-            committingIn = null;
+    synchronized void expire(EpochGeneration writable) {
+        if (commitGeneration != null
+                && !commitGeneration.equals(writable)
+                && writable.equals(EpochGeneration.current(archive))) {
+            commitGeneration = null;
             release();
         }
     }

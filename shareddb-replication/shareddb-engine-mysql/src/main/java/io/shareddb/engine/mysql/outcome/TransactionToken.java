@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  *     reported as rolled back
  */
 public record TransactionToken(long epoch, long afterSeq, CommitMarker marker, int checksum) {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,18})-(\\d{1,18})-([0-9a-f]{32})-([0-9a-f]{8})");
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,18})-(\\d{1,18})-([0-9a-f]{32})-([0-9a-f]{8})");
 
     static TransactionToken of(NodeId leader, long epoch, long afterSeq, CommitMarker marker) {
         CRC32C checksum = new CRC32C();
@@ -30,18 +30,18 @@ public record TransactionToken(long epoch, long afterSeq, CommitMarker marker, i
 
     /** Parses a token. Returns empty if {@code text} is malformed. */
     public static Optional<TransactionToken> parse(String text) {
-        Matcher parts = FORM.matcher(text);
-        if (!parts.matches()) {
+        Matcher matcher = FORMAT.matcher(text);
+        if (!matcher.matches()) {
             return Optional.empty();
         }
         return Optional.of(new TransactionToken(
-                Long.parseLong(parts.group(1)),
-                Long.parseLong(parts.group(2)),
-                new CommitMarker(parts.group(3)),
-                HexFormat.fromHexDigits(parts.group(4))));
+                Long.parseLong(matcher.group(1)),
+                Long.parseLong(matcher.group(2)),
+                new CommitMarker(matcher.group(3)),
+                HexFormat.fromHexDigits(matcher.group(4))));
     }
 
-    boolean isFrom(NodeId leader) {
+    boolean isIssuedBy(NodeId leader) {
         return equals(of(leader, epoch, afterSeq, marker));
     }
 

@@ -6,8 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.log.archive.Committed;
-import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -36,49 +36,49 @@ import org.slf4j.LoggerFactory;
 final class BinlogDumpSession implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BinlogDumpSession.class);
     private static final int ERROR_MASTER_FATAL = 1236;
-    private static final Duration CHECK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final TransactionArchive archive;
-    private final AppliedWait applied;
+    private final ReplicaProgress progress;
     private final RelayDialect dialect;
     private final RelayConfig config;
     private final Channel channel;
-    private final EnginePosition from;
-    private final Duration silence;
+    private final EnginePosition startPosition;
+    private final Duration heartbeatInterval;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile long served;
+    private volatile long lastSentSeq;
     private final ByteBuf head = Unpooled.buffer(RelayDialect.HEAD_BYTES);
-    private EnginePosition sent;
-    private @Nullable EnginePosition afterDefinition; // null when all DDL that was sent is durable
-    private long variables; // the latest change of global variables that the appliers use
-    private long lastWrite = System.nanoTime();
+    private EnginePosition sentPosition;
+    private @Nullable EnginePosition unsyncedDdlPosition; // null when all DDL that was sent is durable
+    private long variablesVersion; // the latest change of global variables that the appliers use
+    private long lastWriteNanos = System.nanoTime();
     private long epoch;
     private boolean started;
 
     /**
      * Creates a session.
      *
-     * @param from the engine's current position
+     * @param startPosition the engine's current position
      * @param heartbeat the longest time that the engine tolerates without events; zero for no limit
      */
     BinlogDumpSession(
             TransactionArchive archive,
-            AppliedWait applied,
+            ReplicaProgress progress,
             RelayDialect dialect,
             RelayConfig config,
             Channel channel,
-            EnginePosition from,
+            EnginePosition startPosition,
             Duration heartbeat) {
         this.archive = archive;
-        this.applied = applied;
+        this.progress = progress;
         this.dialect = dialect;
         this.config = config;
         this.channel = channel;
-        this.from = from;
-        this.sent = from;
-        this.afterDefinition = from; // an earlier connection may have ended with DDL
+        this.startPosition = startPosition;
+        this.sentPosition = startPosition;
+        this.unsyncedDdlPosition = startPosition; // an earlier connection may have ended with DDL
 
-        this.silence = heartbeat.isZero() ? Duration.ofSeconds(30) : heartbeat.dividedBy(2);
+        this.heartbeatInterval = heartbeat.isZero() ? Duration.ofSeconds(30) : heartbeat.dividedBy(2);
     }
 
     /** Closes the session and its connection without waiting. May be called on any thread. */
@@ -90,8 +90,8 @@ final class BinlogDumpSession implements Runnable {
     /**
      * Returns the sequence number of the last transaction that was written to the connection, or 0 if there is none.
      */
-    long served() {
-        return served;
+    long lastSentSeq() {
+        return lastSentSeq;
     }
 
     private boolean isOpen() {
@@ -101,19 +101,22 @@ final class BinlogDumpSession implements Runnable {
     @Override
     public void run() {
         try (PacketStream out = new PacketStream(new WriteWindow(channel, config.maxUnsentBytes()), channel.alloc())) {
-            Resolution place = place();
-            if (place == null) {
+            PositionResolution resolution = resolveStart();
+            if (resolution == null) {
                 return;
             }
-            log.info("streaming the binlog to the engine: position='{}' from seq={}", from.text(), place.nextSeq());
-            try (TransactionCursor cursor = archive.read(place.nextSeq())) {
-                feed(cursor, new EventStream(out, dialect), out);
+            log.info(
+                    "streaming the binlog to the engine: position='{}' from seq={}",
+                    startPosition.text(),
+                    resolution.nextSeq());
+            try (TransactionCursor cursor = archive.read(resolution.nextSeq())) {
+                stream(cursor, new EventStream(out, dialect), out);
             }
         } catch (IOException | InterruptedException e) {
             log.debug("the engine's connection ended", e);
         } catch (RuntimeException e) {
             if (isOpen()) {
-                log.error("cannot stream the binlog to the engine from position '{}'", from.text(), e);
+                log.error("cannot stream the binlog to the engine from position '{}'", startPosition.text(), e);
             }
         } finally {
             channel.close();
@@ -121,43 +124,43 @@ final class BinlogDumpSession implements Runnable {
     }
 
     /** Resolves the engine's position in the history. Returns null if the engine was rejected or has disconnected. */
-    private @Nullable Resolution place() throws InterruptedException {
+    private @Nullable PositionResolution resolveStart() throws InterruptedException {
         long deadline = System.nanoTime() + config.maxWait().toNanos();
         while (isOpen()) {
-            Committed end = archive.committed();
-            Resolution place = archive.resolve(from);
-            boolean maybeAhead = place.diverged() && place.nextSeq() > end.seq();
-            if (!place.diverged() && !place.dropped()) {
-                return place;
+            CommitPoint committed = archive.committed();
+            PositionResolution resolution = archive.resolve(startPosition);
+            boolean maybeAhead = resolution.diverged() && resolution.nextSeq() > committed.seq();
+            if (!resolution.diverged() && !resolution.dropped()) {
+                return resolution;
             }
-            boolean begun = end.epoch() != 0; // until then, the engine's data may become the initial state
-            if (!maybeAhead || (begun && System.nanoTime() > deadline)) {
-                refuse(place, end);
+            boolean hasEpoch = committed.epoch() != 0; // until then, the engine's data may become the initial state
+            if (!maybeAhead || (hasEpoch && System.nanoTime() > deadline)) {
+                reject(resolution, committed);
                 return null;
             }
-            awaitMore(end.seq());
+            awaitNextCommit(committed.seq());
         }
         return null;
     }
 
-    private void awaitMore(long seq) throws InterruptedException {
-        CompletableFuture<Void> more = archive.whenSeq(seq + 1).toCompletableFuture();
+    private void awaitNextCommit(long seq) throws InterruptedException {
+        CompletableFuture<Void> nextCommit = archive.whenSeq(seq + 1).toCompletableFuture();
         try {
-            more.get(CHECK.toMillis(), TimeUnit.MILLISECONDS);
+            nextCommit.get(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            more.cancel(false);
-            log.debug("the engine waits for the history to reach its position '{}'", from.text());
+            nextCommit.cancel(false);
+            log.debug("the engine waits for the history to reach its position '{}'", startPosition.text());
         } catch (ExecutionException e) {
             throw new IllegalStateException("cannot wait for the transaction history", e.getCause());
         }
     }
 
-    private void refuse(Resolution place, Committed end) {
-        String reason = place.dropped()
+    private void reject(PositionResolution resolution, CommitPoint committed) {
+        String reason = resolution.dropped()
                 ? "transactions that this engine lacks were dropped; it must be reseeded"
                 : "this engine holds a transaction that the cluster does not have; it must be reseeded";
-        String message = "Position '" + from.text() + "' is not in the Raft log, which ends at '"
-                + end.position().text() + "': " + reason;
+        String message = "Position '" + startPosition.text() + "' is not in the Raft log, which ends at '"
+                + committed.position().text() + "': " + reason;
         log.warn("refusing to stream the binlog to the engine: {}", message);
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(1);
@@ -166,30 +169,30 @@ final class BinlogDumpSession implements Runnable {
         channel.writeAndFlush(packet).addListener(ChannelFutureListener.CLOSE);
     }
 
-    private void feed(TransactionCursor cursor, EventStream events, PacketStream out)
+    private void stream(TransactionCursor cursor, EventStream events, PacketStream out)
             throws IOException, InterruptedException {
         while (isOpen()) {
             TransactionRecord next = cursor.next(Duration.ZERO);
             if (next == null) {
                 startWithoutTransaction(events);
                 out.flush();
-                reportAppliedDefinitions();
+                reportAppliedDdl();
                 next = awaitNext(cursor);
             }
             if (next != null) {
                 beforeTransaction(next.epoch(), events);
-                boolean definition = dialect.isDefinition(headOf(next));
-                if (definition) {
-                    awaitEarlier(events, out);
+                boolean isDdl = dialect.isDdl(headOf(next));
+                if (isDdl) {
+                    awaitReadyForDdl(events, out);
                 }
                 awaitAdmission(next.seq(), events, out);
-                events.transaction(next);
-                sent = sent.plus(next.gtid());
-                afterDefinition = definition ? sent : afterDefinition;
-                served = next.seq();
-                lastWrite = System.nanoTime();
+                events.writeTransaction(next);
+                sentPosition = sentPosition.plus(next.gtid());
+                unsyncedDdlPosition = isDdl ? sentPosition : unsyncedDdlPosition;
+                lastSentSeq = next.seq();
+                lastWriteNanos = System.nanoTime();
             } else if (started) {
-                heartbeatWhenDue(events);
+                sendHeartbeatIfDue(events);
             }
         }
     }
@@ -198,22 +201,22 @@ final class BinlogDumpSession implements Runnable {
      * Waits briefly for the last DDL to be applied. This does not delay later transactions, which queue behind it
      * anyway.
      */
-    private void reportAppliedDefinitions() {
-        EnginePosition awaited = afterDefinition;
+    private void reportAppliedDdl() {
+        EnginePosition awaited = unsyncedDdlPosition;
         try {
-            if (awaited != null && (!applied.hasUnsyncedDefinitions() || applied.await(awaited, CHECK))) {
-                applied.definitionsApplied();
-                afterDefinition = null;
+            if (awaited != null && (!progress.hasUnsyncedDdl() || progress.awaitApplied(awaited, POLL_INTERVAL))) {
+                progress.onDdlApplied();
+                unsyncedDdlPosition = null;
             }
         } catch (EngineException e) {
             log.debug("cannot make the applied definitions durable: {}", e.toString());
         }
     }
 
-    private void heartbeatWhenDue(EventStream events) throws IOException {
-        if (System.nanoTime() - lastWrite >= silence.toNanos()) {
-            events.heartbeat();
-            lastWrite = System.nanoTime();
+    private void sendHeartbeatIfDue(EventStream events) throws IOException {
+        if (System.nanoTime() - lastWriteNanos >= heartbeatInterval.toNanos()) {
+            events.writeHeartbeat();
+            lastWriteNanos = System.nanoTime();
         }
     }
 
@@ -221,52 +224,52 @@ final class BinlogDumpSession implements Runnable {
         head.clear();
         Iterator<ByteBuffer> events = transaction.events();
         while (head.isWritable() && events.hasNext()) {
-            ByteBuffer piece = events.next();
-            head.writeBytes(piece.slice(piece.position(), Math.min(piece.remaining(), head.writableBytes())));
+            ByteBuffer chunk = events.next();
+            head.writeBytes(chunk.slice(chunk.position(), Math.min(chunk.remaining(), head.writableBytes())));
         }
         return head;
     }
 
-    private void awaitEarlier(EventStream events, PacketStream out) throws IOException, InterruptedException {
+    private void awaitReadyForDdl(EventStream events, PacketStream out) throws IOException, InterruptedException {
         do {
-            heartbeatWhenDue(events);
+            sendHeartbeatIfDue(events);
             out.flush();
             if (!isOpen()) {
                 throw new IOException("the engine closed the connection");
             }
-        } while (!isReadyForDefinition());
+        } while (!tryPrepareForDdl());
     }
 
     private void awaitAdmission(long seq, EventStream events, PacketStream out)
             throws IOException, InterruptedException {
-        for (Duration wait = Duration.ZERO; !applied.admits(seq, wait); wait = CHECK) {
+        for (Duration wait = Duration.ZERO; !progress.awaitAdmission(seq, wait); wait = POLL_INTERVAL) {
             if (!isOpen()) {
                 throw new IOException("the engine closed the connection");
             }
-            heartbeatWhenDue(events);
+            sendHeartbeatIfDue(events);
             out.flush();
         }
     }
 
-    private boolean isReadyForDefinition() throws InterruptedException {
+    private boolean tryPrepareForDdl() throws InterruptedException {
         try {
-            if (!sent.equals(from) && !applied.await(sent, CHECK)) {
+            if (!sentPosition.equals(startPosition) && !progress.awaitApplied(sentPosition, POLL_INTERVAL)) {
                 return false;
             }
-            variables = applied.prepareForDefinition(variables);
+            variablesVersion = progress.prepareForDdl(variablesVersion);
             return true;
         } catch (EngineException e) {
             log.debug("cannot ask the engine what it has applied: {}", e.toString());
-            boolean unused = closed.await(CHECK.toMillis(), TimeUnit.MILLISECONDS);
+            boolean unused = closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             return false;
         }
     }
 
     private @Nullable TransactionRecord awaitNext(TransactionCursor cursor) throws IOException, InterruptedException {
-        Duration timeout = CHECK.compareTo(silence) < 0 ? CHECK : silence;
-        long begin = System.nanoTime();
+        Duration timeout = POLL_INTERVAL.compareTo(heartbeatInterval) < 0 ? POLL_INTERVAL : heartbeatInterval;
+        long startNanos = System.nanoTime();
         TransactionRecord next = cursor.next(timeout);
-        if (next == null && System.nanoTime() - begin < timeout.toNanos() / 2) {
+        if (next == null && System.nanoTime() - startNanos < timeout.toNanos() / 2) {
             throw new IOException("the Raft log was closed"); // avoids a busy loop
         }
         return next;
@@ -274,9 +277,9 @@ final class BinlogDumpSession implements Runnable {
 
     /** Sends the initial events even if there is no transaction to send yet, so that the engine learns its position. */
     private void startWithoutTransaction(EventStream events) throws IOException {
-        long open = archive.committed().epoch();
-        if (!started && open != 0) {
-            beforeTransaction(open, events);
+        long currentEpoch = archive.committed().epoch();
+        if (!started && currentEpoch != 0) {
+            beforeTransaction(currentEpoch, events);
         }
     }
 
@@ -287,7 +290,7 @@ final class BinlogDumpSession implements Runnable {
         }
         if (!started) {
             started = true;
-            events.opening(from);
+            events.writeStartPosition(startPosition);
         }
     }
 }

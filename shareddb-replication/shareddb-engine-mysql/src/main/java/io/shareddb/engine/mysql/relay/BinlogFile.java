@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
  */
 public final class BinlogFile {
     /** The position of a file's first transaction. */
-    public static final int START = 4;
+    public static final int START_POSITION = 4;
 
-    private static final Pattern NAME = Pattern.compile("shareddb\\.(\\d{1,18})");
+    private static final Pattern NAME_PATTERN = Pattern.compile("shareddb\\.(\\d{1,18})");
 
     private BinlogFile() {}
 
@@ -25,7 +25,7 @@ public final class BinlogFile {
 
     /** Returns the sequence number of a file's first transaction, or empty if the name is not in this format. */
     static OptionalLong firstSeq(String name) {
-        Matcher matcher = NAME.matcher(name);
+        Matcher matcher = NAME_PATTERN.matcher(name);
         return matcher.matches() ? OptionalLong.of(Long.parseLong(matcher.group(1))) : OptionalLong.empty();
     }
 }

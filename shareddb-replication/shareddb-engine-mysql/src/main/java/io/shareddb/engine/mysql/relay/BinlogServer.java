@@ -46,41 +46,41 @@ public final class BinlogServer implements AutoCloseable {
     private final RelayConfig config;
     private final RelayDialect dialect;
     private final TransactionArchive archive;
-    private final AppliedWait applied;
+    private final ReplicaProgress progress;
     private final SecureRandom random;
     private final Credentials account;
     private final AuthWorker authWorker = new AuthWorker(Runnable::run); // only methods without a key are used
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel server;
-    private final AtomicLong connections = new AtomicLong();
+    private final AtomicLong connectionIds = new AtomicLong();
 
     /** Guarded by this object's lock, because connections arrive on different event loops. */
     private @Nullable BinlogDumpSession current;
 
-    private long servedBefore;
+    private long previousSentSeq;
 
     /**
      * Binds the server, and blocks until it is listening.
      *
-     * @param applied the apply progress of the engine that will connect
+     * @param progress the apply progress of the engine that will connect
      * @param group the event loops
      * @param random generates the account, which is valid for this instance only
      * @throws IOException if the address cannot be bound
      */
     public BinlogServer(
             RelayConfig config,
-            MySqlFlavor family,
+            MySqlFlavor flavor,
             TransactionArchive archive,
-            AppliedWait applied,
+            ReplicaProgress progress,
             EventLoopGroup group,
             SecureRandom random)
             throws IOException {
         this.config = config;
-        this.dialect = family.relay();
+        this.dialect = flavor.relay();
         this.archive = archive;
-        this.applied = applied;
+        this.progress = progress;
         this.random = random;
-        this.account = new Credentials("relay-" + secret(4), secret(SECRET_BYTES));
+        this.account = new Credentials("relay-" + randomHex(4), randomHex(SECRET_BYTES));
         var bind = new ServerBootstrap()
                 .group(group)
                 .channel(EventLoops.serverChannel(group))
@@ -100,7 +100,7 @@ public final class BinlogServer implements AutoCloseable {
         this.server = bind.channel();
     }
 
-    private String secret(int bytes) {
+    private String randomHex(int bytes) {
         byte[] content = new byte[bytes];
         random.nextBytes(content);
         return Bytes.of(content).toHex();
@@ -113,21 +113,21 @@ public final class BinlogServer implements AutoCloseable {
     }
 
     /** Returns the sequence number of the last transaction that was sent to the engine, or 0 if there is none. */
-    public synchronized long served() {
-        return current == null ? servedBefore : current.served();
+    public synchronized long lastSentSeq() {
+        return current == null ? previousSentSeq : current.lastSentSeq();
     }
 
     /** Returns whether the binlog is being streamed to an engine. */
-    public synchronized boolean isFeeding() {
+    public synchronized boolean isStreaming() {
         return current != null;
     }
 
     private void accept(Channel channel) {
         channels.add(channel);
-        ServerLoginConfig login = ServerLoginConfig.of(dialect.greetingVersion(), connections.incrementAndGet());
+        ServerLoginConfig login = ServerLoginConfig.of(dialect.greetingVersion(), connectionIds.incrementAndGet());
         login = login.withDefaultMethod(dialect.authMethod())
                 .withCapabilities(login.capabilities().without(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK));
-        ServerLogin.addTo(channel.pipeline(), login, new OneAccount(), authWorker, random)
+        ServerLogin.addTo(channel.pipeline(), login, new SingleAccountAuthenticator(), authWorker, random)
                 .session()
                 .whenComplete((attempt, failure) -> {
                     if (failure == null) {
@@ -135,39 +135,42 @@ public final class BinlogServer implements AutoCloseable {
                         decoder.setMaxPayloadBytes(MAX_COMMAND_BYTES);
                         channel.pipeline()
                                 .addLast(new ReplicaConnection(
-                                        dialect.session(), decoder.sequence(), attempt.capabilities(), this::feed));
+                                        dialect.newSession(),
+                                        decoder.sequence(),
+                                        attempt.capabilities(),
+                                        this::startDump));
                     }
                 });
     }
 
-    private void feed(ChannelHandlerContext ctx, EnginePosition from, Duration heartbeat) {
-        BinlogDumpSession feed =
-                new BinlogDumpSession(archive, applied, dialect, config, ctx.channel(), from, heartbeat);
-        BinlogDumpSession former;
+    private void startDump(ChannelHandlerContext ctx, EnginePosition from, Duration heartbeat) {
+        BinlogDumpSession session =
+                new BinlogDumpSession(archive, progress, dialect, config, ctx.channel(), from, heartbeat);
+        BinlogDumpSession previous;
         synchronized (this) {
-            former = current;
-            current = feed;
+            previous = current;
+            current = session;
         }
-        if (former != null) {
-            former.close();
+        if (previous != null) {
+            previous.close();
         }
-        Thread thread = new Thread(() -> run(feed), "relay-" + address().port());
+        Thread thread = new Thread(() -> run(session), "relay-" + address().port());
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void run(BinlogDumpSession feed) {
-        feed.run();
+    private void run(BinlogDumpSession session) {
+        session.run();
         synchronized (this) {
-            if (current == feed) {
-                servedBefore = feed.served();
+            if (current == session) {
+                previousSentSeq = session.lastSentSeq();
                 current = null;
             }
         }
     }
 
     /** Accepts only the account of {@link #address}. */
-    private final class OneAccount implements Authenticator {
+    private final class SingleAccountAuthenticator implements Authenticator {
         @Override
         public CompletionStage<Optional<Credential>> credential(LoginAttempt attempt) {
             return CompletableFuture.completedFuture(
@@ -182,12 +185,12 @@ public final class BinlogServer implements AutoCloseable {
     public void close() {
         server.close().awaitUninterruptibly();
         channels.close().awaitUninterruptibly();
-        BinlogDumpSession feed;
+        BinlogDumpSession session;
         synchronized (this) {
-            feed = current;
+            session = current;
         }
-        if (feed != null) {
-            feed.close();
+        if (session != null) {
+            session.close();
         }
     }
 }

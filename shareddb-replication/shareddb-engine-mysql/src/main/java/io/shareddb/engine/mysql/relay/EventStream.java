@@ -26,14 +26,14 @@ import java.util.zip.CRC32;
  */
 final class EventStream {
     private static final int CHECKSUM_BYTES = 4;
-    private static final int FIRST_EVENT = 4;
+    private static final int START_POSITION = 4;
 
     private final PacketStream out;
     private final RelayDialect dialect;
     private final CRC32 checksum = new CRC32();
-    private final ByteBuf small = Unpooled.buffer(256);
-    private int file;
-    private long position = FIRST_EVENT;
+    private final ByteBuf scratch = Unpooled.buffer(256);
+    private int fileNumber;
+    private long position = START_POSITION;
 
     EventStream(PacketStream out, RelayDialect dialect) {
         this.out = out;
@@ -47,15 +47,16 @@ final class EventStream {
 
     /** Starts the next virtual file. */
     void rotate(ByteBuffer formatDescription) throws IOException {
-        file++;
-        position = FIRST_EVENT;
-        new RotateEvent(FIRST_EVENT, fileName()).writeArtificial(small.clear(), dialect.serverId(), Checksum.CRC32);
-        whole(small);
-        whole(detachedFormat(formatDescription, dialect));
+        fileNumber++;
+        position = START_POSITION;
+        new RotateEvent(START_POSITION, fileName())
+                .writeArtificial(scratch.clear(), dialect.serverId(), Checksum.CRC32);
+        writeEvent(scratch);
+        writeEvent(detachedFormat(formatDescription, dialect));
     }
 
     private String fileName() {
-        return String.format(Locale.ROOT, "raft.%06d", file);
+        return String.format(Locale.ROOT, "raft.%06d", fileNumber);
     }
 
     /**
@@ -73,55 +74,55 @@ final class EventStream {
     }
 
     /** Writes the event that announces the start position of the stream, if the dialect has one. */
-    void opening(EnginePosition from) throws IOException {
-        dialect.writeOpening(from, small.clear());
-        if (small.isReadable()) {
-            whole(small);
+    void writeStartPosition(EnginePosition from) throws IOException {
+        dialect.writeStartEvent(from, scratch.clear());
+        if (scratch.isReadable()) {
+            writeEvent(scratch);
         }
     }
 
-    void heartbeat() throws IOException {
-        new HeartbeatEvent(position, fileName()).write(small.clear(), dialect.serverId(), Checksum.CRC32);
-        whole(small);
+    void writeHeartbeat() throws IOException {
+        new HeartbeatEvent(position, fileName()).write(scratch.clear(), dialect.serverId(), Checksum.CRC32);
+        writeEvent(scratch);
     }
 
-    private void whole(ByteBuf event) throws IOException {
-        begin(event.readableBytes());
+    private void writeEvent(ByteBuf event) throws IOException {
+        beginEvent(event.readableBytes());
         out.write(event);
     }
 
-    private void begin(long eventBytes) throws IOException {
-        out.begin(1 + eventBytes);
+    private void beginEvent(long eventBytes) throws IOException {
+        out.beginPayload(1 + eventBytes);
         out.write(ByteBuffer.allocate(1));
     }
 
     /** Writes all events of a transaction. */
-    void transaction(TransactionRecord transaction) throws IOException {
-        EventCursor cursor = new EventCursor(transaction, small);
+    void writeTransaction(TransactionRecord transaction) throws IOException {
+        EventCursor cursor = new EventCursor(transaction, scratch);
         while (cursor.next()) {
-            event(cursor);
+            copyEvent(cursor);
         }
     }
 
-    /** Writes the current event of {@code cursor}, whose header is in {@link #small}. */
-    private void event(EventCursor cursor) throws IOException {
+    /** Writes the current event of {@code cursor}, whose header is in {@link #scratch}. */
+    private void copyEvent(EventCursor cursor) throws IOException {
         position += cursor.length();
-        begin(cursor.length());
-        EventHeader.setNextPosition(small, position);
+        beginEvent(cursor.length());
+        EventHeader.setNextPosition(scratch, position);
         if (dialect.rewritesServerId()) {
-            EventHeader.setServerId(small, dialect.serverId());
+            EventHeader.setServerId(scratch, dialect.serverId());
         }
         checksum.reset();
-        checksum.update(small.nioBuffer());
-        out.write(small);
+        checksum.update(scratch.nioBuffer());
+        out.write(scratch);
         long remaining = cursor.length() - EventHeader.BYTES - CHECKSUM_BYTES;
         while (remaining > 0) {
-            ByteBuffer piece = cursor.take(remaining);
-            remaining -= piece.remaining();
-            checksum.update(piece.duplicate());
-            out.write(piece);
+            ByteBuffer chunk = cursor.readChunk(remaining);
+            remaining -= chunk.remaining();
+            checksum.update(chunk.duplicate());
+            out.write(chunk);
         }
         cursor.skipRest(); // the old checksum
-        out.write(small.clear().writeIntLE((int) checksum.getValue()));
+        out.write(scratch.clear().writeIntLE((int) checksum.getValue()));
     }
 }

@@ -19,7 +19,7 @@ final class PacketStream implements AutoCloseable {
     private int sequence = 1; // the stream is the response to a command
     private long payloadRemaining;
     private int packetRemaining;
-    private boolean full; // a packet of maximum length needs a successor, even an empty one
+    private boolean maxLengthPacket; // a packet of maximum length needs a successor, even an empty one
 
     PacketStream(WriteWindow window, ByteBufAllocator allocator) {
         this.window = window;
@@ -28,7 +28,7 @@ final class PacketStream implements AutoCloseable {
     }
 
     /** Starts a payload of {@code length} bytes. */
-    void begin(long length) throws IOException {
+    void beginPayload(long length) throws IOException {
         payloadRemaining = length;
         nextPacket();
     }
@@ -38,7 +38,7 @@ final class PacketStream implements AutoCloseable {
             flush();
         }
         packetRemaining = (int) Math.min(payloadRemaining, Packets.MAX_BODY_BYTES);
-        full = packetRemaining == Packets.MAX_BODY_BYTES;
+        maxLengthPacket = packetRemaining == Packets.MAX_BODY_BYTES;
         payloadRemaining -= packetRemaining;
         Packets.writeHeader(chunk, packetRemaining, sequence++ & 0xff);
     }
@@ -46,30 +46,30 @@ final class PacketStream implements AutoCloseable {
     /** Appends {@code bytes} to the current payload. The buffer is consumed, but the caller keeps its ownership. */
     void write(ByteBuf bytes) throws IOException {
         while (bytes.isReadable()) {
-            int length = step(bytes.readableBytes());
+            int length = writableLength(bytes.readableBytes());
             chunk.writeBytes(bytes, length);
-            stepped(length);
+            advance(length);
         }
     }
 
     /** Appends {@code bytes} to the current payload, and consumes the buffer. */
     void write(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
-            int length = step(bytes.remaining());
-            ByteBuffer piece = bytes.slice(bytes.position(), length);
-            chunk.writeBytes(piece);
+            int length = writableLength(bytes.remaining());
+            ByteBuffer slice = bytes.slice(bytes.position(), length);
+            chunk.writeBytes(slice);
             bytes.position(bytes.position() + length);
-            stepped(length);
+            advance(length);
         }
     }
 
-    private int step(int wanted) {
-        return Math.min(Math.min(wanted, packetRemaining), CHUNK_BYTES);
+    private int writableLength(int available) {
+        return Math.min(Math.min(available, packetRemaining), CHUNK_BYTES);
     }
 
-    private void stepped(int length) throws IOException {
+    private void advance(int length) throws IOException {
         packetRemaining -= length;
-        if (packetRemaining == 0 && full) {
+        if (packetRemaining == 0 && maxLengthPacket) {
             nextPacket();
         } else if (chunk.readableBytes() >= CHUNK_BYTES) {
             flush();
@@ -79,9 +79,9 @@ final class PacketStream implements AutoCloseable {
     /** Sends the buffered packets. */
     void flush() throws IOException {
         if (chunk.isReadable()) {
-            ByteBuf collected = chunk;
+            ByteBuf buffered = chunk;
             chunk = allocator.ioBuffer(CHUNK_BYTES);
-            window.send(collected);
+            window.send(buffered);
         }
     }
 

@@ -31,34 +31,34 @@ public final class ReaderDump implements Runnable {
     private final RelayDialect dialect;
     private final Channel channel;
     private final ReaderRequest request;
-    private final boolean accounts;
+    private final boolean includeAccounts;
 
     /**
      * Creates a dump of an archive that has at least one epoch.
      *
      * @param channel accepts framed packets; this dump must be its only writer from now on
-     * @param accounts whether the reader may see account statements, which contain passwords
+     * @param includeAccounts whether the reader may see account statements, which contain passwords
      */
     public ReaderDump(
-            LogArchive archive, RelayDialect dialect, Channel channel, ReaderRequest request, boolean accounts) {
+            LogArchive archive, RelayDialect dialect, Channel channel, ReaderRequest request, boolean includeAccounts) {
         this.archive = archive;
         this.dialect = dialect;
         this.channel = channel;
         this.request = request;
-        this.accounts = accounts;
+        this.includeAccounts = includeAccounts;
     }
 
     @Override
     public void run() {
         try (PacketStream out = new PacketStream(new WriteWindow(channel, MAX_UNSENT_BYTES), channel.alloc())) {
             ByteBuf last = Unpooled.buffer();
-            answer(out).write(last);
-            out.begin(last.readableBytes());
+            respond(out).write(last);
+            out.beginPayload(last.readableBytes());
             out.write(last);
             out.flush();
         } catch (IOException | InterruptedException e) {
             log.debug("binlog reader {} is gone", channel.remoteAddress(), e);
-        // For example, retention has deleted the next transaction. The reader gets the reason when it reconnects.
+            // For example, retention has deleted the next transaction. The reader gets the reason when it reconnects.
         } catch (RuntimeException e) {
             log.warn("disconnecting binlog reader {}: {}", channel.remoteAddress(), FailureText.of(e));
         } finally {
@@ -67,42 +67,42 @@ public final class ReaderDump implements Runnable {
     }
 
     /** Streams the events, and returns the payload that ends the stream. */
-    private Payload answer(PacketStream out) throws IOException, InterruptedException {
+    private Payload respond(PacketStream out) throws IOException, InterruptedException {
         try {
             stream(ReaderStart.of(request, archive, dialect), out);
             return new EofPacket(0, ServerStatus.AUTOCOMMIT);
         } catch (SqlException e) {
             return e.error();
         } catch (MalformedPacketException e) {
-            return ReaderStart.fatal("the next transaction cannot be sent: " + e.getMessage())
+            return ReaderStart.fatalError("the next transaction cannot be sent: " + e.getMessage())
                     .error();
         }
     }
 
     private void stream(ReaderStart start, PacketStream out) throws IOException, InterruptedException {
-        ReaderEvents events = new ReaderEvents(out, archive, dialect, request, start, accounts);
+        ReaderEventWriter events = new ReaderEventWriter(out, archive, dialect, request, start, includeAccounts);
         long last = request.follow() ? Long.MAX_VALUE : archive.committed().seq();
         long seq = start.seq() - 1;
-        long beganNanos = System.nanoTime();
-        long sentNanos = beganNanos;
+        long startNanos = System.nanoTime();
+        long lastSentNanos = startNanos;
         try (ArchiveTail tail = new ArchiveTail(archive, start.seq())) {
             events.open();
             while (channel.isActive() && (seq < last || events.isSeeking())) {
                 TransactionRecord next = tail.next(out::flush);
                 long now = System.nanoTime();
                 if (next != null) {
-                    events.transaction(next);
+                    events.writeTransaction(next);
                     seq = next.seq();
-                    sentNanos = now;
+                    lastSentNanos = now;
                 } else if (!request.heartbeat().isZero()
-                        && now - sentNanos >= request.heartbeat().toNanos() / 2) {
-                    events.heartbeat();
-                    sentNanos = now;
+                        && now - lastSentNanos >= request.heartbeat().toNanos() / 2) {
+                    events.writeHeartbeat();
+                    lastSentNanos = now;
                 }
                 if (events.isSeeking()
                         && seq >= archive.committed().seq()
-                        && now - beganNanos > ReaderStart.CATCH_UP.toNanos()) {
-                    throw ReaderStart.ahead(archive);
+                        && now - startNanos > ReaderStart.CATCH_UP_TIMEOUT.toNanos()) {
+                    throw ReaderStart.aheadError(archive);
                 }
             }
         }

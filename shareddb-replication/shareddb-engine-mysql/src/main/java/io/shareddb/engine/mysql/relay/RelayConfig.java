@@ -28,7 +28,7 @@ public record RelayConfig(String host, int port, long maxFileBytes, int maxUnsen
     }
 
     /** Returns a copy that listens on another address. */
-    public RelayConfig withHost(String other) {
-        return new RelayConfig(other, port, maxFileBytes, maxUnsentBytes, maxWait);
+    public RelayConfig withHost(String newHost) {
+        return new RelayConfig(newHost, port, maxFileBytes, maxUnsentBytes, maxWait);
     }
 }

@@ -12,7 +12,7 @@ public final class RelayGate {
     private static final long OPEN = Long.MAX_VALUE;
 
     private final LongSupplier nanoTime;
-    private long limit = OPEN; // guarded by this
+    private long limitSeq = OPEN; // guarded by this
     private long deadlineNanos; // guarded by this
 
     public RelayGate(LongSupplier nanoTime) {
@@ -21,7 +21,7 @@ public final class RelayGate {
 
     /** Blocks all further transactions for the duration of {@code lease}. */
     public synchronized void hold(Duration lease) {
-        limit = 0;
+        limitSeq = 0;
         deadlineNanos = nanoTime.getAsLong() + lease.toNanos();
     }
 
@@ -31,30 +31,30 @@ public final class RelayGate {
      * @return false if the gate has opened since {@link #hold}, in which case it stays open
      */
     public synchronized boolean advance(long seq, Duration lease) {
-        if (passes(OPEN)) {
+        if (admits(OPEN)) {
             return false;
         }
         hold(lease);
-        limit = seq;
+        limitSeq = seq;
         notifyAll();
         return true;
     }
 
     /** Admits all transactions. */
     public synchronized void open() {
-        limit = OPEN;
+        limitSeq = OPEN;
         notifyAll();
     }
 
     /** Waits up to {@code timeout}, which may be zero, and returns whether transaction {@code seq} is admitted. */
     public synchronized boolean await(long seq, Duration timeout) throws InterruptedException {
-        if (!passes(seq)) {
+        if (!admits(seq)) {
             TimeUnit.NANOSECONDS.timedWait(this, timeout.toNanos());
         }
-        return passes(seq);
+        return admits(seq);
     }
 
-    private boolean passes(long seq) {
-        return seq <= limit || nanoTime.getAsLong() - deadlineNanos >= 0;
+    private boolean admits(long seq) {
+        return seq <= limitSeq || nanoTime.getAsLong() - deadlineNanos >= 0;
     }
 }

@@ -36,12 +36,12 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
     private final ReplicaSession session;
     private final SequenceCounter sequence;
     private final Capabilities capabilities;
-    private final Starter starter;
-    private boolean fed;
+    private final DumpStarter starter;
+    private boolean streaming;
 
     /** Starts the stream. */
-    interface Starter {
-        void feed(ChannelHandlerContext ctx, EnginePosition from, Duration heartbeat);
+    interface DumpStarter {
+        void start(ChannelHandlerContext ctx, EnginePosition from, Duration heartbeat);
     }
 
     /**
@@ -50,7 +50,8 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
      * @param sequence the counter that is shared with the encoder
      * @param capabilities the capabilities of the connection
      */
-    ReplicaConnection(ReplicaSession session, SequenceCounter sequence, Capabilities capabilities, Starter starter) {
+    ReplicaConnection(
+            ReplicaSession session, SequenceCounter sequence, Capabilities capabilities, DumpStarter starter) {
         this.session = session;
         this.sequence = sequence;
         this.capabilities = capabilities;
@@ -61,19 +62,19 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf payload = (ByteBuf) message;
         try {
-            if (fed) {
+            if (streaming) {
                 ctx.close(); // only COM_QUIT is expected now
-            } else if (session.isDump(payload)) {
-                dump(ctx, payload);
+            } else if (session.isDumpCommand(payload)) {
+                startDump(ctx, payload);
             } else {
-                answer(ctx, payload);
+                handleCommand(ctx, payload);
             }
         } finally {
             ReferenceCountUtil.release(message);
         }
     }
 
-    private void dump(ChannelHandlerContext ctx, ByteBuf payload) {
+    private void startDump(ChannelHandlerContext ctx, ByteBuf payload) {
         EnginePosition from;
         try {
             from = session.position(payload);
@@ -81,19 +82,19 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
             ctx.writeAndFlush(new ErrPacket(1236, "HY000", String.valueOf(e.getMessage())));
             return;
         }
-        fed = true;
+        streaming = true;
         sequence.reset(); // for a final COM_QUIT
         ctx.pipeline().remove(PayloadEncoder.class);
-        starter.feed(ctx, from, session.heartbeat());
+        starter.start(ctx, from, session.heartbeat());
     }
 
-    private void answer(ChannelHandlerContext ctx, ByteBuf payload) {
+    private void handleCommand(ChannelHandlerContext ctx, ByteBuf payload) {
         int command = payload.isReadable() ? payload.getUnsignedByte(payload.readerIndex()) : -1;
         switch (command) {
             case COM_QUIT -> ctx.close();
             case COM_QUERY -> {
                 int start = payload.readerIndex() + 1;
-                query(ctx, payload.toString(start, payload.writerIndex() - start, StandardCharsets.UTF_8));
+                handleQuery(ctx, payload.toString(start, payload.writerIndex() - start, StandardCharsets.UTF_8));
             }
             case COM_PING, COM_REGISTER_SLAVE -> ctx.writeAndFlush(OkPacket.of(ServerStatus.AUTOCOMMIT));
             default -> ctx.writeAndFlush(new ErrPacket(1047, "08S01", "This is a binlog server: unknown command"));
@@ -101,7 +102,7 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
         sequence.reset();
     }
 
-    private void query(ChannelHandlerContext ctx, String sql) {
+    private void handleQuery(ChannelHandlerContext ctx, String sql) {
         ReplicaSession.Reply reply = session.query(sql);
         if (reply instanceof ReplicaSession.Row row) {
             List<ColumnDefinition> columns =

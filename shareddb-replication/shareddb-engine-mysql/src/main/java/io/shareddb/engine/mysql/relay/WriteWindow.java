@@ -10,13 +10,13 @@ import java.io.IOException;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which send() detects
 final class WriteWindow {
-    private static final long CHECK_MILLIS = 200;
+    private static final long POLL_MILLIS = 200;
 
     private final Channel channel;
     private final int maxUnsentBytes;
 
     /** Guarded by this object's lock. The writer increments it, and the event loop decrements it. */
-    private long unsent;
+    private long unsentBytes;
 
     WriteWindow(Channel channel, int maxUnsentBytes) {
         this.channel = channel;
@@ -31,21 +31,21 @@ final class WriteWindow {
     void send(ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
         synchronized (this) {
-            unsent += length;
+            unsentBytes += length;
         }
-        channel.writeAndFlush(bytes).addListener(done -> sent(length));
-        awaitRoom();
+        channel.writeAndFlush(bytes).addListener(future -> onSent(length));
+        awaitCapacity();
     }
 
-    private synchronized void sent(int length) {
-        unsent -= length;
+    private synchronized void onSent(int length) {
+        unsentBytes -= length;
         notifyAll();
     }
 
-    private synchronized void awaitRoom() throws IOException {
-        while (unsent > maxUnsentBytes && channel.isActive()) {
+    private synchronized void awaitCapacity() throws IOException {
+        while (unsentBytes > maxUnsentBytes && channel.isActive()) {
             try {
-                wait(CHECK_MILLIS);
+                wait(POLL_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);

@@ -4,7 +4,7 @@ import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.history.TransactionOverview;
 import io.shareddb.protocol.auth.Digests;
@@ -34,29 +34,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     /** Statements that do not affect anything that a restore changes. */
-    private static final Pattern HARMLESS = Pattern.compile(
+    private static final Pattern IGNORED_STATEMENTS = Pattern.compile(
             "(?i)(?:(?:CREATE|ALTER|DROP|RENAME) (?:USER|ROLE)|GRANT|REVOKE|SET PASSWORD|FLUSH|ANALYZE|OPTIMIZE)\\s"
                     + "|CREATE (?:DATABASE IF NOT EXISTS shareddb$|TABLE IF NOT EXISTS shareddb\\.)");
 
     private final RestorePlan plan;
-    private final Workspace workspace;
-    private final Cascades cascades;
+    private final TaskContext workspace;
+    private final CascadeDetector cascades;
     private final Spool images; // i32 slot | i32 length | values
     private final ChangedKeys keys = new ChangedKeys();
-    private final Map<List<String>, Source> sources = new LinkedHashMap<>();
+    private final Map<List<String>, LoggedTable> loggedTables = new LinkedHashMap<>();
     private final MessageDigest digest;
 
     /** A table that occurs in the log. {@code restored} is empty if the table is outside the restore scope. */
-    private record Source(Predicate<RowsEvent.Change> cascades, Optional<Restored> restored) {}
+    private record LoggedTable(Predicate<RowsEvent.Change> cascades, Optional<RestoredTable> restored) {}
 
-    private record Restored(
+    private record RestoredTable(
             SchemaObject table, int number, PrimaryKey key, LoggedColumns columns, LongStream.Builder offsets) {}
 
-    LogInverse(RestorePlan plan, Workspace workspace) {
+    LogInverse(RestorePlan plan, TaskContext workspace) {
         this.plan = plan;
         this.workspace = workspace;
-        this.cascades = new Cascades(plan.live());
-        this.images = workspace.spool();
+        this.cascades = new CascadeDetector(plan.live());
+        this.images = workspace.newSpool();
         this.digest = Digests.newSha256();
     }
 
@@ -66,45 +66,46 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     }
 
     @Override
-    public void statement(TransactionOverview.LoggedStatement statement) {
-        if (!HARMLESS.matcher(statement.text()).lookingAt()) {
+    public void onStatement(TransactionOverview.LoggedStatement statement) {
+        if (!IGNORED_STATEMENTS.matcher(statement.text()).lookingAt()) {
             throw new NotInvertibleException("the schema has changed, or logged rows were rolled back");
         }
     }
 
     @Override
-    public void row(TableMapEvent table, RowsEvent.Change change) {
-        Source source = sources.computeIfAbsent(List.of(table.database(), table.table()), name -> source(table));
-        if (source.cascades().test(change)) {
+    public void onRow(TableMapEvent table, RowsEvent.Change change) {
+        LoggedTable loggedTable =
+                loggedTables.computeIfAbsent(List.of(table.database(), table.table()), name -> loggedTable(table));
+        if (loggedTable.cascades().test(change)) {
             throw new NotInvertibleException("a change of " + table.name() + " may have cascaded");
         }
-        source.restored().ifPresent(restored -> {
+        loggedTable.restored().ifPresent(restored -> {
             add(restored, change.before(), true);
             add(restored, change.after(), false);
         });
     }
 
-    private Source source(TableMapEvent logged) {
-        return new Source(
-                cascades.of(logged),
+    private LoggedTable loggedTable(TableMapEvent logged) {
+        return new LoggedTable(
+                cascades.forTable(logged),
                 plan.affectedTables().stream()
                         .filter(table -> table.database().equals(logged.database())
                                 && table.name().equals(logged.table()))
                         .findFirst()
                         .map(table -> {
-                            PrimaryKey key = PrimaryKey.of(table, plan.live().rows(table))
+                            PrimaryKey key = PrimaryKey.of(table, plan.live().tableCopy(table))
                                     .orElseThrow(() ->
                                             new NotInvertibleException("the " + table.label() + " cannot be patched"));
-                            return new Restored(
+                            return new RestoredTable(
                                     table,
-                                    sources.size(),
+                                    loggedTables.size(),
                                     key,
                                     LoggedColumns.of(table, key.table().columns(), logged),
                                     LongStream.builder());
                         }));
     }
 
-    private void add(Restored table, @Nullable List<@Nullable Object> image, boolean before) {
+    private void add(RestoredTable table, @Nullable List<@Nullable Object> image, boolean before) {
         if (image == null) {
             return;
         }
@@ -114,7 +115,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
         long rowHash = ByteBuffer.wrap(digest.digest(values)).getLong();
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, table.number()));
         byte[] keyHash = digest.digest(
-                columns.encode(image, table.key().positions().stream().mapToInt(at -> at)));
+                columns.encode(image, table.key().positions().stream().mapToInt(position -> position)));
         int slot = keys.add(ByteBuffer.wrap(keyHash), rowHash, before);
         if (slot >= 0) {
             table.offsets().add(images.size());
@@ -130,15 +131,15 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
         }
     }
 
-    private List<Restored> restored() {
-        return sources.values().stream()
-                .flatMap(source -> source.restored().stream())
+    private List<RestoredTable> restoredTables() {
+        return loggedTables.values().stream()
+                .flatMap(loggedTable -> loggedTable.restored().stream())
                 .toList();
     }
 
     /** Returns the triggers of the tables that have changed so far. */
     List<SchemaObject> triggers() {
-        return restored().stream()
+        return restoredTables().stream()
                 .flatMap(table -> plan.live().triggers(table.table()).stream())
                 .toList();
     }
@@ -149,19 +150,19 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
      */
     List<TableChange> addTo(RowPatch patch, BulkConnection live) throws IOException {
         List<TableChange> changes = new ArrayList<>();
-        for (Restored table : restored()) {
+        for (RestoredTable table : restoredTables()) {
             workspace.report("undoing the changes to the " + table.table().label());
-            try (RowPatch.Table rows = patch.add(table.key());
+            try (RowPatch.TablePatch rows = patch.add(table.key());
                     Row first = newRow(table);
-                    Row present = newRow(table)) {
+                    Row current = newRow(table)) {
                 for (long offset : table.offsets().build().toArray()) {
                     InputStream in = images.read(offset);
-                    ByteBuffer head = ByteBuffer.wrap(in.readNBytes(Long.BYTES));
-                    int slot = head.getInt();
+                    ByteBuffer header = ByteBuffer.wrap(in.readNBytes(Long.BYTES));
+                    int slot = header.getInt();
                     if (keys.differs(slot)) {
-                        LoggedColumns.decode(in.readNBytes(head.getInt()), first);
-                        boolean found = rows.wantsExample() && lookUp(live, table.key(), first, present);
-                        rows.differ(keys.direction(slot), found ? present : first, first);
+                        LoggedColumns.decode(in.readNBytes(header.getInt()), first);
+                        boolean found = rows.needsExample() && lookUp(live, table.key(), first, current);
+                        rows.addDifference(keys.direction(slot), found ? current : first, first);
                     }
                 }
                 changes.add(rows.finish());
@@ -170,12 +171,12 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
         return changes.stream().filter(change -> change.rows() > 0).toList();
     }
 
-    private Row newRow(Restored table) {
-        return new Row(table.key().table().columns(), workspace.spool());
+    private Row newRow(RestoredTable table) {
+        return new Row(table.key().table().columns(), workspace.newSpool());
     }
 
-    private static boolean lookUp(BulkConnection live, PrimaryKey key, Row wanted, Row into) throws IOException {
-        BulkConnection.Cursor rows = live.query(key.select(wanted));
+    private static boolean lookUp(BulkConnection live, PrimaryKey key, Row keyRow, Row into) throws IOException {
+        BulkConnection.Cursor rows = live.query(key.selectSql(keyRow));
         return rows.next(into) && !rows.next(into);
     }
 

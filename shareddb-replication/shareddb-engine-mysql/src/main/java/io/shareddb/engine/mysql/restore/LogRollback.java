@@ -5,7 +5,7 @@ import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
@@ -25,24 +25,24 @@ import java.util.concurrent.CompletionException;
  */
 public final class LogRollback {
     private static final long MAX_LOG_BYTES = 1 << 30;
-    private static final long REPORT_BYTES = 4 << 20;
-    private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+    private static final long BATCH_BYTES = 4 << 20;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final RestoreTarget target;
     private final TransactionArchive archive;
-    private final Workspace workspace;
+    private final TaskContext workspace;
     private final RestorePlan plan;
     private long readSeq;
     private long readBytes;
 
     /** Creates a rollback to the state after transaction {@code seq}. */
     public LogRollback(
-            RestoreTarget target, TransactionArchive archive, long seq, RestoreScope scope, Workspace workspace) {
+            RestoreTarget target, TransactionArchive archive, long seq, RestoreScope scope, TaskContext workspace) {
         this.target = target;
         this.archive = archive;
         this.workspace = workspace;
         this.readSeq = seq;
-        Schema schema = Schema.read(target.engine().administration(), scope::hasDatabase);
+        Schema schema = Schema.read(target.engine().administration(), scope::includesDatabase);
         this.plan = new RestorePlan(schema, schema, scope);
     }
 
@@ -51,22 +51,22 @@ public final class LogRollback {
         try (LogInverse inverse = new LogInverse(plan, workspace);
                 RowPatch patch = new RowPatch(workspace, false);
                 BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()))) {
-            readToTheEnd(inverse);
+            readToEnd(inverse);
             return new RestorePreview(
                     inverse.addTo(patch, live), List.of(), inverse.triggers().isEmpty(), checks(inverse));
         }
     }
 
     /** Performs the rollback; see {@link Restore#apply}. */
-    public RestoreResult apply(Workspace.Listener lastChance) throws IOException {
+    public RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException {
         try (LogInverse inverse = new LogInverse(plan, workspace);
                 RowPatch patch = new RowPatch(workspace, true)) {
-            readToTheEnd(inverse); // reads most of the log while clients can still write
+            readToEnd(inverse); // reads most of the log while clients can still write
             return RestoreTransaction.run(
-                    target, workspace, lastChance, transaction -> applyIn(transaction, inverse, patch));
+                    target, workspace, beforeCommit, transaction -> applyIn(transaction, inverse, patch));
         } catch (RestoreException e) {
-            if (e.getCause() instanceof NotInvertibleException doubt) {
-                throw doubt;
+            if (e.getCause() instanceof NotInvertibleException notInvertible) {
+                throw notInvertible;
             }
             throw e;
         }
@@ -80,8 +80,8 @@ public final class LogRollback {
             transaction.closeFence();
         }
         transaction.lock(plan);
-        readToTheEnd(inverse);
-        checks(inverse).require();
+        readToEnd(inverse);
+        checks(inverse).throwIfBlocked();
         List<SchemaObject> triggers = inverse.triggers();
         if (hasTriggers) {
             transaction.dropTriggers(triggers);
@@ -97,20 +97,20 @@ public final class LogRollback {
 
     private RestoreChecks checks(LogInverse inverse) {
         return RestoreChecks.of(
-                plan, inverse.triggers(), Account.all(target.engine().administration()), target.policy());
+                plan, inverse.triggers(), Account.listAll(target.engine().administration()), target.policy());
     }
 
     /**
      * Reads the log to its end. Uses separate threads that are never interrupted, because an interrupt would close the
      * log's files for other readers too.
      */
-    private void readToTheEnd(LogInverse inverse) throws IOException {
-        long end = archive.committed().seq();
-        while (readSeq < end) {
+    private void readToEnd(LogInverse inverse) throws IOException {
+        long endSeq = archive.committed().seq();
+        while (readSeq < endSeq) {
             workspace.report("reading the transaction history");
             try {
                 CompletableFuture.runAsync(
-                                () -> readSome(inverse, end), task -> new Thread(task, "log-inverse").start())
+                                () -> readBatch(inverse, endSeq), task -> new Thread(task, "log-inverse").start())
                         .join();
             } catch (CompletionException e) {
                 throw new NotInvertibleException(Objects.requireNonNullElse(e.getCause(), e));
@@ -118,10 +118,10 @@ public final class LogRollback {
         }
     }
 
-    private void readSome(LogInverse inverse, long end) {
+    private void readBatch(LogInverse inverse, long endSeq) {
         try (TransactionCursor cursor = archive.read(readSeq + 1)) {
-            for (long stop = readBytes + REPORT_BYTES; readSeq < end && readBytes < stop; readSeq++) {
-                TransactionRecord next = cursor.next(READ_LIMIT);
+            for (long stopBytes = readBytes + BATCH_BYTES; readSeq < endSeq && readBytes < stopBytes; readSeq++) {
+                TransactionRecord next = cursor.next(READ_TIMEOUT);
                 if (next == null || next.seq() != readSeq + 1) {
                     throw new NotInvertibleException("the transaction history lacks transaction " + (readSeq + 1));
                 }

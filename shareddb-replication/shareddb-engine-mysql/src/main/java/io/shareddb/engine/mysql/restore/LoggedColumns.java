@@ -28,15 +28,17 @@ import org.jspecify.annotations.Nullable;
  */
 record LoggedColumns(Columns columns, List<Integer> positions) {
     /** The types whose logged representation is known to be exact. */
-    private static final Pattern EXACT =
+    private static final Pattern EXACT_TYPES =
             Pattern.compile(".*(int|char|text|binary|blob|linestring|polygon)|geom.*|decimal|float|double|bit|enum|set"
                     + "|json|year|date|time|datetime|timestamp");
 
     static LoggedColumns of(SchemaObject table, Columns columns, TableMapEvent logged) {
         List<Integer> positions =
                 columns.names().stream().map(quotedNames(logged)::indexOf).toList();
-        boolean special = table.sql().contains("mariadb-5.3") || table.sql().contains(" COMPRESSED*/");
-        if (special || positions.contains(-1) || !columns.types().stream().allMatch(EXACT.asMatchPredicate())) {
+        boolean unsupported = table.sql().contains("mariadb-5.3") || table.sql().contains(" COMPRESSED*/");
+        if (unsupported
+                || positions.contains(-1)
+                || !columns.types().stream().allMatch(EXACT_TYPES.asMatchPredicate())) {
             throw new NotInvertibleException("the " + table.label() + " has columns of a special type");
         }
         return new LoggedColumns(columns, positions);
@@ -44,7 +46,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
 
     static List<String> quotedNames(TableMapEvent logged) {
         return logged.columns().stream()
-                .map(column -> Quoting.name(column.name()))
+                .map(column -> Quoting.identifier(column.name()))
                 .toList();
     }
 
@@ -58,13 +60,13 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
         return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
     }
 
-    /** Encodes each of the {@code wanted} columns as {@code i32 length | bytes}, with a length of -1 for NULL. */
-    byte[] encode(List<@Nullable Object> image, IntStream wanted) {
+    /** Encodes each of the {@code selected} columns as {@code i32 length | bytes}, with a length of -1 for NULL. */
+    byte[] encode(List<@Nullable Object> image, IntStream selected) {
         ByteBuf out = Unpooled.buffer();
-        wanted.forEach(column -> {
+        selected.forEach(column -> {
             Object value = image.get(positions.get(column));
             byte[] bytes =
-                    value == null ? new byte[0] : bytes(value, columns.types().get(column));
+                    value == null ? new byte[0] : toBytes(value, columns.types().get(column));
             out.writeInt(value == null ? -1 : bytes.length).writeBytes(bytes);
         });
         return ByteBufUtil.getBytes(out);
@@ -77,7 +79,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
             if (length < 0) {
                 row.nullValue();
             } else {
-                row.value(length);
+                row.beginValue(length);
                 row.bytes(encoded, in.position(), length);
                 in.position(in.position() + length);
             }
@@ -85,7 +87,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
         row.endRow();
     }
 
-    private static byte[] bytes(Object value, String type) {
+    private static byte[] toBytes(Object value, String type) {
         if (value.equals(RowValue.ABSENT)) {
             throw new NotInvertibleException("the transaction history has only part of a row");
         }

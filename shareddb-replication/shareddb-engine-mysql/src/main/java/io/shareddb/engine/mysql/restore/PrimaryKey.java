@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  * @param positions the indexes of the key columns in {@code table}
  */
 record PrimaryKey(TableCopy table, List<Integer> positions) {
-    private static final Pattern DEFINITION = Pattern.compile("(?m)^  PRIMARY KEY \\((`.*?`)(?: DESC)?\\)");
-    private static final Set<String> INEXACT = Set.of("float", "double", Columns.GENERATED);
+    private static final Pattern KEY_CLAUSE = Pattern.compile("(?m)^  PRIMARY KEY \\((`.*?`)(?: DESC)?\\)");
+    private static final Set<String> INEXACT_TYPES = Set.of("float", "double", Columns.GENERATED);
     private static final Set<String> ORDERED_BY_BYTES = Set.of("binary", "varbinary", "date", "datetime", "timestamp");
     private static final int MAX_BYTES = 4096;
 
@@ -37,10 +37,10 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
      * transaction.
      */
     static Optional<PrimaryKey> of(SchemaObject definition, TableCopy table) {
-        Matcher key = DEFINITION.matcher(definition.sql());
+        Matcher key = KEY_CLAUSE.matcher(definition.sql());
         if (!key.find()
-                || !table.table().transactional()
-                || table.table().versioned()
+                || !table.table().isTransactional()
+                || table.table().isVersioned()
                 || definition.sql().contains(" WITHOUT OVERLAPS")) {
             return Optional.empty();
         }
@@ -48,28 +48,28 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
                 .map(table.columns().names()::indexOf)
                 .toList();
         boolean exact = positions.stream()
-                .allMatch(at ->
-                        at >= 0 && !INEXACT.contains(table.columns().types().get(at)));
+                .allMatch(position -> position >= 0
+                        && !INEXACT_TYPES.contains(table.columns().types().get(position)));
         return exact ? Optional.of(new PrimaryKey(table, positions)) : Optional.empty();
     }
 
     /** Returns a view of the table that is read in the order of {@link #compare}. */
     TableCopy ordered() {
         String order = positions.stream()
-                .map(at -> Row.isNumber(type(at)) || ORDERED_BY_BYTES.contains(type(at))
-                        ? name(at)
-                        : "CAST(" + name(at) + " AS BINARY)")
+                .map(position -> Row.isNumber(type(position)) || ORDERED_BY_BYTES.contains(type(position))
+                        ? name(position)
+                        : "CAST(" + name(position) + " AS BINARY)")
                 .collect(Collectors.joining(", ", " ORDER BY ", ""));
         return new TableCopy(table.table(), table.size(), table.columns(), order);
     }
 
     int compare(Row one, Row other) throws IOException {
-        for (int at : positions) {
-            byte[] left = one.column(at, MAX_BYTES).orElseThrow();
-            byte[] right = other.column(at, MAX_BYTES).orElseThrow();
+        for (int position : positions) {
+            byte[] left = one.column(position, MAX_BYTES).orElseThrow();
+            byte[] right = other.column(position, MAX_BYTES).orElseThrow();
             if (!Arrays.equals(left, right)) {
-                return Row.isNumber(type(at))
-                        ? number(left).compareTo(number(right))
+                return Row.isNumber(type(position))
+                        ? parseNumber(left).compareTo(parseNumber(right))
                         : Arrays.compareUnsigned(left, right);
             }
         }
@@ -79,35 +79,35 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
     /** Writes the condition that selects {@code row}. */
     void writeCondition(Row row, Spool out) throws IOException {
         String separator = "";
-        for (int at : positions) {
-            out.write(separator + name(at) + "=");
-            out.write(row.literal(at));
+        for (int position : positions) {
+            out.write(separator + name(position) + "=");
+            out.write(row.literal(position));
             separator = " AND ";
         }
     }
 
     /** Returns the query for the current version of {@code row}. */
-    String select(Row row) throws IOException {
+    String selectSql(Row row) throws IOException {
         StringJoiner query = new StringJoiner(" AND ", table.query() + " WHERE ", " LIMIT 1");
-        for (int at : positions) {
-            byte[] value = row.column(at, MAX_BYTES).orElseThrow();
-            query.add(name(at) + "="
-                    + (Row.isNumber(type(at))
-                            ? number(value).toPlainString()
+        for (int position : positions) {
+            byte[] value = row.column(position, MAX_BYTES).orElseThrow();
+            query.add(name(position) + "="
+                    + (Row.isNumber(type(position))
+                            ? parseNumber(value).toPlainString()
                             : "_binary X'" + HexFormat.of().formatHex(value) + "'"));
         }
         return query.toString();
     }
 
-    private static BigDecimal number(byte[] digits) {
+    private static BigDecimal parseNumber(byte[] digits) {
         return new BigDecimal(new String(digits, StandardCharsets.US_ASCII));
     }
 
-    private String name(int at) {
-        return table.columns().names().get(at);
+    private String name(int position) {
+        return table.columns().names().get(position);
     }
 
-    private String type(int at) {
-        return table.columns().types().get(at);
+    private String type(int position) {
+        return table.columns().types().get(position);
     }
 }

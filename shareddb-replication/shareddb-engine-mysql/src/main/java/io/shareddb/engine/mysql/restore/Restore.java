@@ -5,7 +5,7 @@ import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
@@ -20,17 +20,17 @@ public final class Restore {
     private final RestoreTarget target;
     private final EngineAccess source;
     private final RestoreScope scope;
-    private final Workspace workspace;
+    private final TaskContext workspace;
     private final Schema sourceSchema;
     private final List<Account> accounts;
 
-    public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, Workspace workspace) {
+    public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, TaskContext workspace) {
         this.target = target;
         this.source = source.access();
         this.scope = scope;
-        this.accounts = Account.all(target.engine().administration());
+        this.accounts = Account.listAll(target.engine().administration());
         this.workspace = workspace;
-        this.sourceSchema = Schema.read(this.source.administration(), scope::hasDatabase);
+        this.sourceSchema = Schema.read(this.source.administration(), scope::includesDatabase);
     }
 
     /** Returns the changes that the restore would make, without changing or locking anything. */
@@ -38,28 +38,28 @@ public final class Restore {
         RestorePlan plan = plan();
         boolean onlyRows = plan.changesOnlyRows();
         try (BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()));
-                BulkConnection rows = RowScan.prepare(BulkConnection.open(source));
+                BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
                 RowPatch patch = new RowPatch(workspace, false)) {
-            plan.compareRows(live, rows, patch, workspace);
+            plan.compareRows(live, sourceRows, patch, workspace);
         }
-        return new RestorePreview(plan.tables(), plan.definitions(), onlyRows, checks(plan));
+        return new RestorePreview(plan.tables(), plan.schemaChanges(), onlyRows, checks(plan));
     }
 
     /**
      * Performs the restore. After a failure, the fence indicates whether {@link RestoreTarget#recover} is needed.
      *
-     * @param lastChance called before the commit point; the restore cannot be cancelled after that
+     * @param beforeCommit called before the commit point; the restore cannot be cancelled after that
      */
-    public RestoreResult apply(Workspace.Listener lastChance) throws RestoreException {
-        return RestoreTransaction.run(target, workspace, lastChance, transaction -> {
-            try (BulkConnection rows = RowScan.prepare(BulkConnection.open(source));
+    public RestoreResult apply(TaskContext.Listener beforeCommit) throws RestoreException {
+        return RestoreTransaction.run(target, workspace, beforeCommit, transaction -> {
+            try (BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
                     RowPatch patch = new RowPatch(workspace, true)) {
-                RestorePlan plan = require(plan());
+                RestorePlan plan = validate(plan());
                 if (!plan.changesOnlyRows()) {
-                    return applySteps(plan, transaction, rows, patch);
+                    return applySteps(plan, transaction, sourceRows, patch);
                 }
                 transaction.lock(plan);
-                plan.compareRows(transaction.session(), rows, patch, workspace);
+                plan.compareRows(transaction.session(), sourceRows, patch, workspace);
                 patch.apply(transaction.session());
                 return transaction.commit(List.of(), plan.tables(), List.of());
             }
@@ -67,27 +67,29 @@ public final class Restore {
     }
 
     private RestoreResult applySteps(
-            RestorePlan first, RestoreTransaction transaction, BulkConnection rows, RowPatch patch) throws IOException {
-        try (BulkConnection second = target.openStaging()) {
-            Staging staging = new Staging(second, rows, transaction.beginJournal(), workspace);
-            staging.stage(first); // the longest phase, so it runs while clients can still write
+            RestorePlan initialPlan, RestoreTransaction transaction, BulkConnection sourceRows, RowPatch patch)
+            throws IOException {
+        try (BulkConnection stagingSession = target.openStagingSession()) {
+            Staging staging = new Staging(stagingSession, sourceRows, transaction.beginJournal(), workspace);
+            staging.stage(initialPlan); // the longest phase, so it runs while clients can still write
             transaction.closeFence();
             RestorePlan plan = plan();
             transaction.lock(plan);
-            plan.compareRows(transaction.session(), rows, patch, workspace);
-            staging.stage(require(plan));
-            transaction.dropTriggers(plan.triggersInTheWay());
+            plan.compareRows(transaction.session(), sourceRows, patch, workspace);
+            staging.stage(validate(plan));
+            transaction.dropTriggers(plan.triggersToDrop());
             patch.apply(transaction.session());
-            return transaction.commit(plan.steps(staging, this::adapt), plan.tables(), plan.definitions());
+            return transaction.commit(plan.steps(staging, this::adapt), plan.tables(), plan.schemaChanges());
         }
     }
 
     private RestorePlan plan() {
-        return new RestorePlan(Schema.read(target.engine().administration(), scope::hasDatabase), sourceSchema, scope);
+        return new RestorePlan(
+                Schema.read(target.engine().administration(), scope::includesDatabase), sourceSchema, scope);
     }
 
-    private RestorePlan require(RestorePlan plan) {
-        checks(plan).require();
+    private RestorePlan validate(RestorePlan plan) {
+        checks(plan).throwIfBlocked();
         return plan;
     }
 
@@ -99,7 +101,7 @@ public final class Restore {
         SchemaObject owned = Account.definerOf(object.sql())
                 .filter(definer -> !scope.exact() && !accounts.contains(definer))
                 .map(definer -> object.withSql(object.sql()
-                        .replace(definer.quoted(), substitute(definer).quoted())))
+                        .replace(definer.quoted(), substituteDefiner(definer).quoted())))
                 .orElse(object);
         return owned.hasUnknownState() ? owned.withState(false) : owned;
     }
@@ -108,7 +110,7 @@ public final class Restore {
      * Returns the replacement for a missing definer. Most dumps name {@code root@localhost}, but creating that account
      * would shadow {@code root@%} for local clients.
      */
-    private Account substitute(Account missing) {
+    private Account substituteDefiner(Account missing) {
         return missing.equals(DumpLoader.defaultDefiner()) ? target.owner() : new Account(missing.user(), "%");
     }
 }

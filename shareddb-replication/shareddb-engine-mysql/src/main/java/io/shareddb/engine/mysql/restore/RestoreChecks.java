@@ -39,7 +39,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
             RestorePlan plan, List<SchemaObject> created, List<Account> accounts, StatementPolicy policy) {
         RestoreChecks checks = new RestoreChecks(new ArrayList<>(), new ArrayList<>());
         for (String name : plan.scope().only()) {
-            if (plan.source().objects().stream().noneMatch(object -> RestoreScope.names(name, object))) {
+            if (plan.source().objects().stream().noneMatch(object -> RestoreScope.matches(name, object))) {
                 checks.obstacles.add("The source has no database or table " + name + " that can be restored.");
             }
         }
@@ -62,7 +62,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 .filter(SchemaObject::hasUnknownState)
                 .forEach(event -> checks.warnings.add("The " + event.label() + " is restored in the disabled state."));
         plan.source().objects().stream()
-                .filter(view -> view.isInvalidView() && plan.scope().has(view))
+                .filter(view -> view.isInvalidView() && plan.scope().includes(view))
                 .forEach(view ->
                         checks.warnings.add("The " + view.label() + " is invalid in the source, and is not restored."));
         checks.checkForeignKeys(plan);
@@ -71,7 +71,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 checks.warnings.stream().distinct().toList());
     }
 
-    void require() {
+    void throwIfBlocked() {
         if (!obstacles.isEmpty()) {
             throw new EngineException(String.join(" ", obstacles));
         }
@@ -82,7 +82,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 .filter(definer -> object.kind() != Kind.TABLE && !accounts.contains(definer))
                 .ifPresent(definer -> obstacles.add("The definer " + definer.quoted()
                         + " does not exist. Create that account with its privileges first."));
-        policy.refuse(object.sql(), !object.settings().contains("NO_BACKSLASH_ESCAPES"))
+        policy.findRefusal(object.sql(), !object.settings().contains("NO_BACKSLASH_ESCAPES"))
                 .ifPresent(refusal -> obstacles.add(
                         "The " + object.label() + " uses " + refusal.statement() + ": " + refusal.reason() + "."));
     }
@@ -90,7 +90,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
     private void checkTrigger(SchemaObject trigger, RestorePlan plan) {
         plan.live()
                 .find(trigger)
-                .filter(present -> !plan.scope().has(present))
+                .filter(existing -> !plan.scope().includes(existing))
                 .ifPresent(present -> obstacles.add("The " + trigger.label() + " belongs to the table "
                         + present.table() + " now. Drop it there first."));
         SchemaObject table = new SchemaObject(Kind.TABLE, trigger.database(), trigger.table(), "", "", "");
@@ -100,7 +100,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 .matcher(withoutStringsAndComments(
                         trigger.sql(), !trigger.settings().contains("NO_BACKSLASH_ESCAPES")))
                 .results()
-                .map(column -> Quoting.name(Objects.requireNonNullElse(column.group(1), column.group(2))))
+                .map(column -> Quoting.identifier(Objects.requireNonNullElse(column.group(1), column.group(2))))
                 .filter(column -> !columns.contains(column.toLowerCase(Locale.ROOT)))
                 .forEach(column -> obstacles.add(
                         "The " + trigger.label() + " cannot be created: its table has no column " + column + "."));
@@ -142,12 +142,13 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 .filter(table -> !inside.contains(table))
                 .toList();
         for (SchemaObject table : inside) {
-            boolean redefined = plan.source().find(table).filter(table::sameAs).isEmpty();
+            boolean redefined =
+                    plan.source().find(table).filter(table::hasSameDdl).isEmpty();
             for (SchemaObject other : outside) {
-                if (redefined && refers(other, table)) {
+                if (redefined && references(other, table)) {
                     obstacles.add("The definition of the " + table.label() + " changes, and the " + other.label()
                             + " refers to it. Restore both, or drop that foreign key.");
-                } else if (refers(other, table) || refers(table, other)) {
+                } else if (references(other, table) || references(table, other)) {
                     warnings.add("A foreign key joins the " + table.label() + " and the " + other.label()
                             + ", which is not restored. Child rows may lose their parent rows.");
                 }
@@ -155,8 +156,8 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
         }
     }
 
-    private static boolean refers(SchemaObject child, SchemaObject parent) {
-        String name = child.database().equals(parent.database()) ? Quoting.name(parent.name()) : parent.quoted();
+    private static boolean references(SchemaObject child, SchemaObject parent) {
+        String name = child.database().equals(parent.database()) ? Quoting.identifier(parent.name()) : parent.quoted();
         return child.sql().contains(" REFERENCES " + name + " (");
     }
 }

@@ -27,11 +27,11 @@ public final class RestoreFence {
         }
     }
 
-    void applying(boolean now) {
-        applying = now;
+    void setApplying(boolean value) {
+        applying = value;
     }
 
-    void unfinished(boolean now) {
-        unfinished = now;
+    void setUnfinished(boolean value) {
+        unfinished = value;
     }
 }

@@ -33,31 +33,31 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     static final String TABLE = RestoreDatabases.JOURNAL + ".restore_steps";
 
     private static final Logger log = LoggerFactory.getLogger(RestoreJournal.class);
-    private static final int PATIENCE_SECONDS = 15;
-    static final int LOCK_WAIT_TIMEOUT = 1205;
-    private static final Set<Integer> MISSING = Set.of(1049, 1146);
+    private static final int LOCK_WAIT_SECONDS = 15;
+    static final int ER_LOCK_WAIT_TIMEOUT = 1205;
+    private static final Set<Integer> MISSING_TABLE_ERRORS = Set.of(1049, 1146);
 
     /**
      * Errors after which the step is retried later: a full disk, a shutdown, a lost leader, a lock conflict or a killed
      * statement.
      */
-    private static final Set<Integer> TRANSIENT =
+    private static final Set<Integer> TRANSIENT_ERRORS =
             Set.of(0, 3, 1021, 1030, 1037, 1041, 1047, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927, 2013);
 
     /** Errors of a step that has already run: its object exists, or the table that it renames no longer does. */
-    private static final Set<Integer> ALREADY_DONE =
+    private static final Set<Integer> ALREADY_DONE_ERRORS =
             Set.of(1005, 1007, 1022, 1049, 1050, 1061, 1146, 1304, 1359, 1537, 1826);
 
     static boolean hasSteps(EngineAccess engine) {
-        return count(engine) > 0;
+        return countSteps(engine) > 0;
     }
 
     /** Returns the number of steps, or -1 if the table does not exist. */
-    private static long count(EngineAccess engine) {
-        try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE_OF_LEADER)) {
-            return Long.parseLong(direct.value("SELECT COUNT(*) FROM " + TABLE));
+    private static long countSteps(EngineAccess engine) {
+        try (AdminSession admin = AdminSession.open(engine.administration(), Engine.LEADER_READ_TIMEOUT)) {
+            return Long.parseLong(admin.value("SELECT COUNT(*) FROM " + TABLE));
         } catch (EngineException e) {
-            if (MISSING.contains(EngineErrors.code(e))) {
+            if (MISSING_TABLE_ERRORS.contains(EngineErrors.code(e))) {
                 return -1;
             }
             throw e;
@@ -65,7 +65,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     }
 
     void create() throws IOException {
-        if (count(engine) < 0) {
+        if (countSteps(engine) < 0) {
             session.execute("CREATE DATABASE IF NOT EXISTS " + RestoreDatabases.JOURNAL);
             session.execute("CREATE TABLE IF NOT EXISTS " + TABLE + " (number BIGINT AUTO_INCREMENT PRIMARY KEY,"
                     + " db BLOB NOT NULL, settings BLOB NOT NULL, statement LONGBLOB NOT NULL) ENGINE=InnoDB");
@@ -101,7 +101,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     List<String> execute(boolean resumed) throws IOException {
         List<String> failures = new ArrayList<>();
         boolean repeated = resumed;
-        session.execute("SET lock_wait_timeout=" + PATIENCE_SECONDS);
+        session.execute("SET lock_wait_timeout=" + LOCK_WAIT_SECONDS);
         for (List<@Nullable String> row : session.rows("SELECT * FROM " + TABLE + " ORDER BY number FOR UPDATE")) {
             String sql = String.valueOf(row.get(3));
             if (!failures.isEmpty() && sql.startsWith(RestoreDatabases.DROP_STAGING)) {
@@ -110,13 +110,13 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
                 continue;
             }
             try {
-                insist(new RestoreStep(String.valueOf(row.get(1)), String.valueOf(row.get(2)), sql));
+                executeEvictingClients(new RestoreStep(String.valueOf(row.get(1)), String.valueOf(row.get(2)), sql));
             } catch (EngineException e) {
                 if (isTransient(e)) {
                     throw e;
                 }
                 log.warn("skipping a restore step: repeated={} error={}", repeated, EngineErrors.code(e));
-                if (!repeated || !ALREADY_DONE.contains(EngineErrors.code(e))) {
+                if (!repeated || !ALREADY_DONE_ERRORS.contains(EngineErrors.code(e))) {
                     failures.add(String.valueOf(e.getMessage()));
                     // A staged table may be the only copy now, so no leader may drop it.
                     session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + RestoreDatabases.DROP_STAGING
@@ -135,24 +135,24 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
      * Executes a step. After a lock wait timeout, closes all client connections and retries, because engines do not
      * report the lock holder. Writes are blocked until all steps are done, so an idle reader must not delay them.
      */
-    private void insist(RestoreStep step) throws IOException {
+    private void executeEvictingClients(RestoreStep step) throws IOException {
         try {
             step.execute(session);
         } catch (EngineException e) {
-            if (EngineErrors.code(e) != LOCK_WAIT_TIMEOUT) {
+            if (EngineErrors.code(e) != ER_LOCK_WAIT_TIMEOUT) {
                 throw e;
             }
             log.warn("a client is blocking a restore; closing all client connections to the engine");
-            try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE)) {
-                Sessions.end(direct, Sessions.CLIENTS);
+            try (AdminSession admin = AdminSession.open(engine.administration(), Engine.READ_TIMEOUT)) {
+                Sessions.kill(admin, Sessions.CLIENTS);
             }
             step.execute(session);
         }
     }
 
     private static boolean isTransient(EngineException e) {
-        return TRANSIENT.contains(EngineErrors.code(e))
-                || (e.getCause() instanceof SQLException refusal
-                        && String.valueOf(refusal.getSQLState()).startsWith("08"));
+        return TRANSIENT_ERRORS.contains(EngineErrors.code(e))
+                || (e.getCause() instanceof SQLException cause
+                        && String.valueOf(cause.getSQLState()).startsWith("08"));
     }
 }

@@ -6,7 +6,7 @@ import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * are added later. Not thread-safe.
  */
 final class RestorePlan {
-    private static final Set<Kind> TABLE_NAMES = Set.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
+    private static final Set<Kind> TABLE_NAMESPACE = Set.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
 
     private final Schema live;
     private final Schema source;
@@ -40,16 +40,16 @@ final class RestorePlan {
         this.source = source;
         this.scope = scope;
         for (SchemaObject object : source.objects()) {
-            Optional<SchemaObject> present = live.find(object);
+            Optional<SchemaObject> existing = live.find(object);
             boolean kept = object.isInvalidView()
-                    || present.filter(object::sameAs).isPresent()
-                    || (object.kind() == Kind.DATABASE && present.isPresent() && !scope.exact());
-            if (scope.has(object) && !kept) {
+                    || existing.filter(object::hasSameDdl).isPresent()
+                    || (object.kind() == Kind.DATABASE && existing.isPresent() && !scope.exact());
+            if (scope.includes(object) && !kept) {
                 replace(object);
             }
         }
         for (SchemaObject object : live.objects()) {
-            if (scope.has(object) && source.find(object).isEmpty() && (scope.exact() || isInTheWay(object))) {
+            if (scope.includes(object) && source.find(object).isEmpty() && (scope.exact() || hasNameConflict(object))) {
                 dropped.add(object.id());
             }
         }
@@ -59,15 +59,15 @@ final class RestorePlan {
                         && live.find(database).isEmpty())
                 .forEach(this::replace);
         for (SchemaObject table : inScope(source, Kind.TABLE)) {
-            if (created.contains(table.id()) || !texts(live.triggers(table)).equals(texts(source.triggers(table)))) {
+            if (created.contains(table.id()) || !sqlOf(live.triggers(table)).equals(sqlOf(source.triggers(table)))) {
                 replaceTriggers(table);
             }
         }
     }
 
-    private boolean isInTheWay(SchemaObject object) {
-        return TABLE_NAMES.contains(object.kind())
-                && TABLE_NAMES.stream().anyMatch(kind -> created.contains(kind.keyword() + " " + object.quoted()));
+    private boolean hasNameConflict(SchemaObject object) {
+        return TABLE_NAMESPACE.contains(object.kind())
+                && TABLE_NAMESPACE.stream().anyMatch(kind -> created.contains(kind.keyword() + " " + object.quoted()));
     }
 
     private void replace(SchemaObject object) {
@@ -86,12 +86,12 @@ final class RestorePlan {
         source.triggers(table).forEach(this::replace);
     }
 
-    private static List<String> texts(List<SchemaObject> objects) {
+    private static List<String> sqlOf(List<SchemaObject> objects) {
         return objects.stream().map(SchemaObject::sql).toList();
     }
 
     private List<SchemaObject> inScope(Schema schema, Kind kind) {
-        return schema.objects(kind).stream().filter(scope::has).toList();
+        return schema.objects(kind).stream().filter(scope::includes).toList();
     }
 
     Schema live() {
@@ -131,22 +131,22 @@ final class RestorePlan {
     boolean changesOnlyRows() {
         return created().isEmpty()
                 && dropped().isEmpty()
-                && sequenceValues().isEmpty()
-                && counters().isEmpty()
+                && sequenceSteps().isEmpty()
+                && autoIncrementSteps().isEmpty()
                 && affectedTables().stream()
-                        .allMatch(
-                                table -> PrimaryKey.of(table, live.rows(table)).isPresent()
+                        .allMatch(table ->
+                                PrimaryKey.of(table, live.tableCopy(table)).isPresent()
                                         && live.triggers(table).isEmpty());
     }
 
     /** Reads both sides, and adds the differences that can be repaired row by row to {@code patch}. */
-    void compareRows(BulkConnection liveRows, BulkConnection sourceRows, RowPatch patch, Workspace workspace)
+    void compareRows(BulkConnection liveRows, BulkConnection sourceRows, RowPatch patch, TaskContext workspace)
             throws IOException {
         for (SchemaObject table : inScope(source, Kind.TABLE)) {
-            TableCopy copy = source.rows(table);
+            TableCopy copy = source.tableCopy(table);
             Optional<PrimaryKey> key = PrimaryKey.of(table, copy);
             if (live.find(table).isEmpty()) {
-                tables.add(TableChange.whole(table, "create", count(sourceRows, table), 0));
+                tables.add(TableChange.ofWholeTable(table, "create", countRows(sourceRows, table), 0));
             } else if (!created.contains(table.id()) && key.isPresent()) {
                 TableChange change = patch.add(key.get(), liveRows, sourceRows);
                 if (change.rows() > 0) {
@@ -156,19 +156,20 @@ final class RestorePlan {
             } else if (created.contains(table.id())
                     || !RowScan.checksum(liveRows, copy, workspace)
                             .matches(RowScan.checksum(sourceRows, copy, workspace))) {
-                tables.add(TableChange.whole(table, "reload", count(sourceRows, table), count(liveRows, table)));
+                tables.add(TableChange.ofWholeTable(
+                        table, "reload", countRows(sourceRows, table), countRows(liveRows, table)));
                 replace(table);
                 replaceTriggers(table);
             }
         }
         for (SchemaObject table : affectedTables()) {
             if (source.find(table).isEmpty()) {
-                tables.add(TableChange.whole(table, "drop", 0, count(liveRows, table)));
+                tables.add(TableChange.ofWholeTable(table, "drop", 0, countRows(liveRows, table)));
             }
         }
     }
 
-    private static long count(BulkConnection engine, SchemaObject table) throws IOException {
+    private static long countRows(BulkConnection engine, SchemaObject table) throws IOException {
         return Long.parseLong(
                 engine.rows("SELECT COUNT(*) FROM " + table.quoted()).get(0).get(0));
     }
@@ -196,11 +197,11 @@ final class RestorePlan {
     }
 
     boolean isStaged(SchemaObject object) {
-        return object.kind() == Kind.TABLE && source.rows(object).table().storesRows();
+        return object.kind() == Kind.TABLE && source.tableCopy(object).table().storesRows();
     }
 
     /** Returns the live triggers that would fire for restored rows. */
-    List<SchemaObject> triggersInTheWay() {
+    List<SchemaObject> triggersToDrop() {
         return affectedTables().stream()
                 .filter(table -> !dropped.contains(table.id()))
                 .flatMap(table -> live.triggers(table).stream())
@@ -209,14 +210,15 @@ final class RestorePlan {
     }
 
     /** Returns readable descriptions of the schema changes. */
-    List<String> definitions() {
+    List<String> schemaChanges() {
         return Stream.concat(
                         dropped().stream()
                                 .filter(object -> source.find(object).isEmpty())
                                 .map(object -> "drop " + object.label()),
                         created().stream()
-                                .filter(object ->
-                                        live.find(object).filter(object::sameAs).isEmpty())
+                                .filter(object -> live.find(object)
+                                        .filter(object::hasSameDdl)
+                                        .isEmpty())
                                 .map(object -> (live.find(object).isEmpty() ? "create " : "replace ") + object.label()))
                 .toList();
     }
@@ -231,17 +233,17 @@ final class RestorePlan {
         Collections.reverse(steps);
         for (SchemaObject object : created()) {
             if (isStaged(object)) {
-                steps.add(staging.rename(object));
+                steps.add(staging.renameStep(object));
             } else if (object.kind() == Kind.DATABASE && live.find(object).isPresent()) {
                 steps.add(RestoreStep.of(object.sql().replaceFirst("CREATE", "ALTER")));
             } else {
                 steps.add(RestoreStep.create(adapt.apply(object)));
             }
         }
-        created(Kind.TABLE).stream().flatMap(Staging::addForeignKeys).forEach(steps::add);
-        steps.addAll(sequenceValues());
-        steps.addAll(counters());
-        steps.addAll(staging.cleanUp());
+        created(Kind.TABLE).stream().flatMap(Staging::foreignKeySteps).forEach(steps::add);
+        steps.addAll(sequenceSteps());
+        steps.addAll(autoIncrementSteps());
+        steps.addAll(staging.cleanupSteps());
         return steps;
     }
 
@@ -249,14 +251,14 @@ final class RestorePlan {
      * Returns the steps that set sequence values. A retained sequence never moves backwards, because its values may be
      * in use outside the database.
      */
-    private List<RestoreStep> sequenceValues() {
+    private List<RestoreStep> sequenceSteps() {
         return inScope(source, Kind.SEQUENCE).stream()
                 .filter(sequence -> created.contains(sequence.id())
-                        || source.value(sequence)
+                        || source.sequenceValue(sequence)
                                         .progress()
-                                        .compareTo(live.value(sequence).progress())
+                                        .compareTo(live.sequenceValue(sequence).progress())
                                 > 0)
-                .map(sequence -> RestoreStep.of(source.value(sequence).sql()))
+                .map(sequence -> RestoreStep.of(source.sequenceValue(sequence).sql()))
                 .toList();
     }
 
@@ -264,13 +266,15 @@ final class RestorePlan {
      * Returns the steps that raise the auto-increment counters of retained tables, because the source may have used ids
      * for rows that it has deleted.
      */
-    private List<RestoreStep> counters() {
+    private List<RestoreStep> autoIncrementSteps() {
         return inScope(source, Kind.TABLE).stream()
                 .filter(table -> !created.contains(table.id())
                         && live.find(table)
-                                .filter(present -> present.nextId().compareTo(table.nextId()) < 0)
+                                .filter(existing ->
+                                        existing.nextAutoIncrement().compareTo(table.nextAutoIncrement()) < 0)
                                 .isPresent())
-                .map(table -> RestoreStep.of("ALTER TABLE " + table.quoted() + " AUTO_INCREMENT=" + table.nextId()))
+                .map(table -> RestoreStep.of(
+                        "ALTER TABLE " + table.quoted() + " AUTO_INCREMENT=" + table.nextAutoIncrement()))
                 .toList();
     }
 }

@@ -10,15 +10,15 @@ import java.util.List;
  * @param exact whether objects that the source lacks are dropped; a third-party dump may contain just a single table
  */
 public record RestoreScope(List<String> only, boolean exact) {
-    boolean hasDatabase(String database) {
+    boolean includesDatabase(String database) {
         return !RestoreDatabases.contains(database);
     }
 
-    boolean has(SchemaObject object) {
-        return only.isEmpty() || only.stream().anyMatch(name -> names(name, object));
+    boolean includes(SchemaObject object) {
+        return only.isEmpty() || only.stream().anyMatch(name -> matches(name, object));
     }
 
-    static boolean names(String name, SchemaObject object) {
+    static boolean matches(String name, SchemaObject object) {
         return name.equals(object.database())
                 || (!object.table().isEmpty() && name.equals(object.database() + "." + object.table()));
     }

@@ -20,8 +20,9 @@ record RestoreStep(String database, String settings, String sql) {
     }
 
     static RestoreStep drop(SchemaObject object) {
-        boolean oracle = object.kind().keyword().startsWith("PACKAGE");
-        return new RestoreStep(RestoreDatabases.JOURNAL, oracle ? object.settings() : Schema.SETTINGS, object.drop());
+        boolean oracleMode = object.kind().keyword().startsWith("PACKAGE");
+        return new RestoreStep(
+                RestoreDatabases.JOURNAL, oracleMode ? object.settings() : Schema.SETTINGS, object.dropStatement());
     }
 
     static RestoreStep create(SchemaObject object) {
@@ -32,7 +33,7 @@ record RestoreStep(String database, String settings, String sql) {
 
     void execute(BulkConnection session) throws IOException {
         session.execute(Schema.SETTINGS);
-        session.execute("USE " + Quoting.name(database));
+        session.execute("USE " + Quoting.identifier(database));
         session.execute(settings);
         byte[] bytes = ProgramCharsets.encode(settings, sql);
         session.execute(new ByteArrayInputStream(bytes), bytes.length, sql.substring(0, Math.min(sql.length(), 100)));

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 public record RestoreTarget(
         EngineAccess engine,
         StatementPolicy policy,
-        Sessions sessions,
+        SessionFactory sessions,
         RestoreFence fence,
         LongSupplier committedSeq,
         Account owner) {
@@ -33,7 +33,7 @@ public record RestoreTarget(
 
     /** Opens sessions through the leader's proxy. */
     @FunctionalInterface
-    public interface Sessions {
+    public interface SessionFactory {
         BulkConnection open() throws IOException;
     }
 
@@ -44,31 +44,31 @@ public record RestoreTarget(
      * @return the errors of the steps that the engine rejected permanently
      */
     public List<String> recover() throws IOException {
-        try (BulkConnection session = openMain()) {
+        try (BulkConnection session = openMainSession()) {
             List<String> failures =
                     RestoreJournal.hasSteps(engine) ? new RestoreJournal(session, engine).execute(true) : List.of();
-            fence.unfinished(false);
+            fence.setUnfinished(false);
             return failures;
         }
     }
 
-    BulkConnection openMain() throws IOException {
+    BulkConnection openMainSession() throws IOException {
         return open("restore " + LOCK_SUFFIX, false);
     }
 
-    BulkConnection openStaging() throws IOException {
+    BulkConnection openStagingSession() throws IOException {
         return open("staging " + LOCK_SUFFIX, true);
     }
 
     /**
-     * Opens a session that holds the named lock {@code lock}. The lock excludes other restores, and causes the session
+     * Opens a session that holds the named lock {@code lockName}. The lock excludes other restores, and causes the session
      * to be closed if the leader changes.
      */
-    private BulkConnection open(String lock, boolean autocommit) throws IOException {
+    private BulkConnection open(String lockName, boolean autocommit) throws IOException {
         BulkConnection session = RowScan.prepare(sessions.open());
         try {
             if (!"1"
-                    .equals(session.rows("SELECT GET_LOCK('" + lock + "', " + LOCK_WAIT_SECONDS + ")")
+                    .equals(session.rows("SELECT GET_LOCK('" + lockName + "', " + LOCK_WAIT_SECONDS + ")")
                             .get(0)
                             .get(0))) {
                 throw new EngineException("the session of an earlier restore has not ended yet");

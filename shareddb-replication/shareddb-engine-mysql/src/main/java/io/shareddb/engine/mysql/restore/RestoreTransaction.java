@@ -4,7 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.restore.RestoreException.Outcome;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The session that applies a restore, together with its locks, its journal and its outcome so far. Not thread-safe. */
 final class RestoreTransaction {
-    private static final int ATTEMPT_SECONDS = 5;
-    private static final int ATTEMPTS = 6;
+    private static final int LOCK_TIMEOUT_SECONDS = 5;
+    private static final int MAX_LOCK_ATTEMPTS = 6;
 
     private final RestoreTarget target;
-    private final Workspace workspace;
-    private final Workspace.Listener lastChance;
+    private final TaskContext workspace;
+    private final TaskContext.Listener beforeCommit;
     private @Nullable BulkConnection session;
     private Outcome outcome = Outcome.NOT_APPLIED;
     private boolean journaled;
@@ -33,16 +33,16 @@ final class RestoreTransaction {
         RestoreResult run(RestoreTransaction transaction) throws IOException;
     }
 
-    private RestoreTransaction(RestoreTarget target, Workspace workspace, Workspace.Listener lastChance) {
+    private RestoreTransaction(RestoreTarget target, TaskContext workspace, TaskContext.Listener beforeCommit) {
         this.target = target;
         this.workspace = workspace;
-        this.lastChance = lastChance;
+        this.beforeCommit = beforeCommit;
     }
 
-    static RestoreResult run(RestoreTarget target, Workspace workspace, Workspace.Listener lastChance, Body body)
+    static RestoreResult run(RestoreTarget target, TaskContext workspace, TaskContext.Listener beforeCommit, Body body)
             throws RestoreException {
-        RestoreTransaction transaction = new RestoreTransaction(target, workspace, lastChance);
-        try (BulkConnection main = target.openMain()) {
+        RestoreTransaction transaction = new RestoreTransaction(target, workspace, beforeCommit);
+        try (BulkConnection main = target.openMainSession()) {
             if (RestoreJournal.hasSteps(target.engine())) {
                 throw new EngineException("an earlier restore is not finished yet");
             }
@@ -50,11 +50,11 @@ final class RestoreTransaction {
             return body.run(transaction);
         } catch (IOException | RuntimeException e) {
             if (transaction.journaled) {
-                target.fence().unfinished(true);
+                target.fence().setUnfinished(true);
             }
             throw new RestoreException(transaction.outcome, e);
         } finally {
-            target.fence().applying(false);
+            target.fence().setApplying(false);
         }
     }
 
@@ -74,7 +74,7 @@ final class RestoreTransaction {
     }
 
     void closeFence() {
-        target.fence().applying(true);
+        target.fence().setApplying(true);
     }
 
     /** Locks the tables of {@code plan}, which waits for open transactions, and checks that the schema is unchanged. */
@@ -95,7 +95,7 @@ final class RestoreTransaction {
 
     /** Acquires the locks in several short attempts, so that a cancelled restore stops waiting promptly. */
     private void awaitLocks(byte[] sql) throws IOException {
-        session().execute("SET lock_wait_timeout=" + ATTEMPT_SECONDS);
+        session().execute("SET lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
         for (int attempt = 1; ; attempt++) {
             workspace.report("waiting for open transactions");
             try {
@@ -106,7 +106,7 @@ final class RestoreTransaction {
                                 "LOCK TABLES, which waits for open transactions");
                 return;
             } catch (EngineException e) {
-                if (EngineErrors.code(e) != RestoreJournal.LOCK_WAIT_TIMEOUT || attempt == ATTEMPTS) {
+                if (EngineErrors.code(e) != RestoreJournal.ER_LOCK_WAIT_TIMEOUT || attempt == MAX_LOCK_ATTEMPTS) {
                     throw e;
                 }
             }
@@ -127,12 +127,12 @@ final class RestoreTransaction {
      * Commits the changed rows and the journal entries for {@code steps} in one transaction, and then executes the
      * steps.
      */
-    RestoreResult commit(List<RestoreStep> steps, List<TableChange> tables, List<String> definitions)
+    RestoreResult commit(List<RestoreStep> steps, List<TableChange> tables, List<String> schemaChanges)
             throws IOException {
         if (journaled) {
             journal().replace(steps);
         }
-        lastChance.at("commits");
+        beforeCommit.onProgress("commits");
         outcome = Outcome.UNKNOWN;
         session().execute("COMMIT");
         outcome = Outcome.APPLIED;
@@ -145,6 +145,6 @@ final class RestoreTransaction {
                         String.join("; ", failures) + "; to undo the restore, restore to transaction " + undoSeq);
             }
         }
-        return new RestoreResult(undoSeq, target.committedSeq().getAsLong(), tables, definitions);
+        return new RestoreResult(undoSeq, target.committedSeq().getAsLong(), tables, schemaChanges);
     }
 }

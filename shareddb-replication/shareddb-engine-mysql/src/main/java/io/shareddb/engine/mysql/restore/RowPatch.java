@@ -10,7 +10,7 @@ import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.dump.StatementBatch;
 import io.shareddb.engine.mysql.dump.TableChecksum;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,48 +30,48 @@ import org.jspecify.annotations.Nullable;
 final class RowPatch implements AutoCloseable {
     private static final int EXAMPLES_PER_TABLE = 5;
     private static final int MAX_EXAMPLE_VALUES = 2000;
-    private static final int EXAMPLE_BYTES = 100;
+    private static final int MAX_EXAMPLE_VALUE_BYTES = 100;
 
-    private final Workspace workspace;
-    private final boolean recorded;
+    private final TaskContext workspace;
+    private final boolean recordStatements;
     private final Spool deletes;
     private final Spool replacements;
-    private final Map<TableCopy, TableChecksum> expected = new LinkedHashMap<>();
-    private int exampleValues;
+    private final Map<TableCopy, TableChecksum> expectedChecksums = new LinkedHashMap<>();
+    private int exampleValueCount;
 
     /**
      * Creates an empty patch.
      *
-     * @param recorded whether to record the statements; false for a preview, which only counts the changes
+     * @param recordStatements whether to record the statements; false for a preview, which only counts the changes
      */
-    RowPatch(Workspace workspace, boolean recorded) {
+    RowPatch(TaskContext workspace, boolean recordStatements) {
         this.workspace = workspace;
-        this.recorded = recorded;
-        this.deletes = workspace.spool();
-        this.replacements = workspace.spool();
+        this.recordStatements = recordStatements;
+        this.deletes = workspace.newSpool();
+        this.replacements = workspace.newSpool();
     }
 
     /** Compares one table with its source and adds the differences to this patch. */
     TableChange add(PrimaryKey key, BulkConnection live, BulkConnection source) throws IOException {
         try (RowScan before = new RowScan(live, key.ordered(), workspace);
                 RowScan after = new RowScan(source, key.ordered(), workspace);
-                Table table = new Table(key)) {
+                TablePatch table = new TablePatch(key)) {
             table.merge(before, after);
             TableChange change = table.finish();
             if (change.rows() > 0) {
-                expected.put(key.table(), after.checksum());
+                expectedChecksums.put(key.table(), after.checksum());
             }
             return change;
         }
     }
 
     /** Adds a table whose differences the caller already knows, so that no comparison is needed. */
-    Table add(PrimaryKey key) {
-        return new Table(key);
+    TablePatch add(PrimaryKey key) {
+        return new TablePatch(key);
     }
 
-    private StatementBatch.Target into(Spool script) {
-        return StatementBatch.Target.script(recorded ? script : OutputStream.nullOutputStream());
+    private StatementBatch.Target batchTarget(Spool script) {
+        return StatementBatch.Target.script(recordStatements ? script : OutputStream.nullOutputStream());
     }
 
     /**
@@ -82,7 +82,7 @@ final class RowPatch implements AutoCloseable {
     long apply(BulkConnection live) throws IOException {
         long warnings = 0;
         live.execute(Row.SETTINGS);
-        try (Spool statement = workspace.spool()) {
+        try (Spool statement = workspace.newSpool()) {
             for (Spool part : List.of(deletes, replacements)) {
                 SqlScript script = new SqlScript(part.read(0));
                 while (script.next(statement)) {
@@ -93,17 +93,17 @@ final class RowPatch implements AutoCloseable {
                 }
             }
         }
-        for (Map.Entry<TableCopy, TableChecksum> table : expected.entrySet()) {
+        for (Map.Entry<TableCopy, TableChecksum> table : expectedChecksums.entrySet()) {
             verify(live, table.getKey(), table.getValue(), workspace);
         }
         return warnings;
     }
 
-    static void verify(BulkConnection live, TableCopy table, TableChecksum wanted, Workspace workspace)
+    static void verify(BulkConnection live, TableCopy table, TableChecksum expected, TaskContext workspace)
             throws IOException {
-        TableChecksum found = RowScan.checksum(live, table, workspace);
-        if (!found.matches(wanted)) {
-            throw new EngineException("the restored rows are not exact: " + found + " (expected: " + wanted + ")");
+        TableChecksum actual = RowScan.checksum(live, table, workspace);
+        if (!actual.matches(expected)) {
+            throw new EngineException("the restored rows are not exact: " + actual + " (expected: " + expected + ")");
         }
     }
 
@@ -115,22 +115,22 @@ final class RowPatch implements AutoCloseable {
     }
 
     /** Collects the differences of one table. */
-    final class Table implements AutoCloseable {
+    final class TablePatch implements AutoCloseable {
         private final PrimaryKey key;
-        private final StatementBatch deleting;
-        private final StatementBatch replacing;
+        private final StatementBatch deleteBatch;
+        private final StatementBatch replaceBatch;
         private final List<String> columns;
         private final List<TableChange.Example> examples = new ArrayList<>();
         private long inserted;
         private long updated;
         private long deleted;
 
-        private Table(PrimaryKey key) {
+        private TablePatch(PrimaryKey key) {
             TableName table = key.table().table();
             this.key = key;
-            this.deleting = StatementBatch.ofDeletes(table, workspace, into(deletes));
-            this.replacing = StatementBatch.ofRows(
-                    "REPLACE INTO " + table.quoted(), key.table().columns(), workspace, into(replacements));
+            this.deleteBatch = StatementBatch.ofDeletes(table, workspace, batchTarget(deletes));
+            this.replaceBatch = StatementBatch.ofRows(
+                    "REPLACE INTO " + table.quoted(), key.table().columns(), workspace, batchTarget(replacements));
             this.columns = key.table().columns().names().stream()
                     .map(name -> name.substring(1, name.length() - 1).replace("``", "`"))
                     .toList();
@@ -141,9 +141,9 @@ final class RowPatch implements AutoCloseable {
             boolean hasAfter = after.next();
             while (hasBefore || hasAfter) {
                 int order = Boolean.compare(hasAfter, hasBefore);
-                if (order != 0 || !before.row().sameAs(after.row())) {
+                if (order != 0 || !before.row().contentEquals(after.row())) {
                     order = order == 0 ? key.compare(before.row(), after.row()) : order;
-                    differ(order, before.row(), after.row());
+                    addDifference(order, before.row(), after.row());
                 }
                 hasBefore = order <= 0 ? before.next() : hasBefore;
                 hasAfter = order >= 0 ? after.next() : hasAfter;
@@ -151,8 +151,8 @@ final class RowPatch implements AutoCloseable {
         }
 
         TableChange finish() throws IOException {
-            deleting.flush();
-            replacing.flush();
+            deleteBatch.flush();
+            replaceBatch.flush();
             TableName table = key.table().table();
             return new TableChange(
                     table.database() + "." + table.name(), "patch", inserted, updated, deleted, columns, examples);
@@ -163,38 +163,38 @@ final class RowPatch implements AutoCloseable {
          *
          * @param order negative to delete {@code before}, positive to insert {@code after}, or zero for an update
          */
-        void differ(int order, Row before, Row after) throws IOException {
+        void addDifference(int order, Row before, Row after) throws IOException {
             if (order < 0) {
                 deleted++;
-                key.writeCondition(before, deleting.next());
+                key.writeCondition(before, deleteBatch.nextItem());
             } else {
                 inserted += order > 0 ? 1 : 0;
                 updated += order == 0 ? 1 : 0;
-                after.text().writeTo(replacing.next());
+                after.text().writeTo(replaceBatch.nextItem());
             }
-            if (wantsExample()) {
-                exampleValues += columns.size();
-                examples.add(
-                        new TableChange.Example(order > 0 ? null : shown(before), order < 0 ? null : shown(after)));
+            if (needsExample()) {
+                exampleValueCount += columns.size();
+                examples.add(new TableChange.Example(
+                        order > 0 ? null : displayValues(before), order < 0 ? null : displayValues(after)));
             }
         }
 
-        boolean wantsExample() {
-            return !recorded && examples.size() < EXAMPLES_PER_TABLE && exampleValues < MAX_EXAMPLE_VALUES;
+        boolean needsExample() {
+            return !recordStatements && examples.size() < EXAMPLES_PER_TABLE && exampleValueCount < MAX_EXAMPLE_VALUES;
         }
 
         @Override
         public void close() throws IOException {
-            try (deleting) {
-                replacing.close();
+            try (deleteBatch) {
+                replaceBatch.close();
             }
         }
 
-        private List<@Nullable String> shown(Row row) throws IOException {
+        private List<@Nullable String> displayValues(Row row) throws IOException {
             List<@Nullable String> values = new ArrayList<>();
             for (int i = 0; i < columns.size(); i++) {
                 boolean binary = key.table().columns().types().get(i).matches(".*(binary|blob)|uuid|inet.");
-                values.add(row.column(i, EXAMPLE_BYTES)
+                values.add(row.column(i, MAX_EXAMPLE_VALUE_BYTES)
                         .map(bytes -> binary
                                 ? "0x" + HexFormat.of().formatHex(bytes)
                                 : new String(bytes, StandardCharsets.UTF_8))

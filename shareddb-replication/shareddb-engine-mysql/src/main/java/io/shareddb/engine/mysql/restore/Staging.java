@@ -9,7 +9,7 @@ import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.dump.StatementBatch;
 import io.shareddb.engine.mysql.dump.TableChecksum;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,16 +34,16 @@ final class Staging {
     private final BulkConnection session;
     private final BulkConnection source;
     private final RestoreJournal journal;
-    private final Workspace workspace;
-    private final Map<String, String> databases = new LinkedHashMap<>();
-    private final Set<String> created = new HashSet<>();
+    private final TaskContext workspace;
+    private final Map<String, String> stagingDatabases = new LinkedHashMap<>();
+    private final Set<String> createdIds = new HashSet<>();
 
     /**
      * Creates an empty staging area.
      *
      * @param session a cluster session in autocommit mode; must not be the session that locks the tables
      */
-    Staging(BulkConnection session, BulkConnection source, RestoreJournal journal, Workspace workspace) {
+    Staging(BulkConnection session, BulkConnection source, RestoreJournal journal, TaskContext workspace) {
         this.session = session;
         this.source = source;
         this.journal = journal;
@@ -53,9 +53,9 @@ final class Staging {
     /** Copies the tables that {@code plan} creates, skipping those that have already been copied. */
     void stage(RestorePlan plan) throws IOException {
         for (SchemaObject table : plan.created(Kind.TABLE)) {
-            if (plan.isStaged(table) && created.add(table.id())) {
+            if (plan.isStaged(table) && createdIds.add(table.id())) {
                 createSequences(table, plan);
-                copy(table, plan.source().rows(table));
+                copy(table, plan.source().tableCopy(table));
             }
         }
     }
@@ -65,12 +65,12 @@ final class Staging {
         for (SchemaObject sequence : plan.created(Kind.SEQUENCE)) {
             if (table.sql().contains(sequence.quoted())) {
                 Stream<SchemaObject> database = plan.created(Kind.DATABASE).stream()
-                        .filter(one -> one.database().equals(sequence.database()));
-                for (SchemaObject needed :
+                        .filter(candidate -> candidate.database().equals(sequence.database()));
+                for (SchemaObject dependency :
                         Stream.concat(database, Stream.of(sequence)).toList()) {
-                    if (plan.live().find(needed).isEmpty() && created.add(needed.id())) {
-                        journal.addUndo(List.of(RestoreStep.drop(needed)));
-                        RestoreStep.create(needed).execute(session);
+                    if (plan.live().find(dependency).isEmpty() && createdIds.add(dependency.id())) {
+                        journal.addUndo(List.of(RestoreStep.drop(dependency)));
+                        RestoreStep.create(dependency).execute(session);
                     }
                 }
             }
@@ -78,13 +78,13 @@ final class Staging {
     }
 
     private void copy(SchemaObject table, TableCopy rows) throws IOException {
-        String database = databases.get(table.database());
+        String database = stagingDatabases.get(table.database());
         if (database == null) {
             database = RestoreDatabases.STAGING_PREFIX
                     + UUID.randomUUID().toString().substring(0, 8);
-            journal.addUndo(List.of(drop(database)));
+            journal.addUndo(List.of(dropStep(database)));
             session.execute("CREATE DATABASE " + database);
-            databases.put(table.database(), database);
+            stagingDatabases.put(table.database(), database);
         }
         new RestoreStep(
                         database,
@@ -94,21 +94,25 @@ final class Staging {
         session.execute(Row.SETTINGS);
         TableName copy = new TableName(
                 database, table.name(), rows.table().type(), rows.table().engine());
-        TableChecksum sent = StatementBatch.copy(
+        TableChecksum sourceChecksum = StatementBatch.copy(
                 source,
                 rows,
                 copy.quoted(),
                 workspace,
                 statement -> session.execute(statement.read(0), statement.size(), "rows of " + table.label()));
-        RowPatch.verify(session, new TableCopy(copy, rows.size(), rows.columns(), rows.rest()), sent, workspace);
+        RowPatch.verify(
+                session,
+                new TableCopy(copy, rows.size(), rows.columns(), rows.querySuffix()),
+                sourceChecksum,
+                workspace);
     }
 
-    RestoreStep rename(SchemaObject table) {
-        return RestoreStep.of("RENAME TABLE " + databases.get(table.database()) + "." + Quoting.name(table.name())
-                + " TO " + table.quoted());
+    RestoreStep renameStep(SchemaObject table) {
+        return RestoreStep.of("RENAME TABLE " + stagingDatabases.get(table.database()) + "."
+                + Quoting.identifier(table.name()) + " TO " + table.quoted());
     }
 
-    static Stream<RestoreStep> addForeignKeys(SchemaObject table) {
+    static Stream<RestoreStep> foreignKeySteps(SchemaObject table) {
         return FOREIGN_KEY
                 .matcher(table.sql())
                 .results()
@@ -116,11 +120,11 @@ final class Staging {
                         RestoreStep.create(table.withSql("ALTER TABLE " + table.quoted() + " ADD " + key.group(1))));
     }
 
-    List<RestoreStep> cleanUp() {
-        return databases.values().stream().map(Staging::drop).toList();
+    List<RestoreStep> cleanupSteps() {
+        return stagingDatabases.values().stream().map(Staging::dropStep).toList();
     }
 
-    private static RestoreStep drop(String database) {
+    private static RestoreStep dropStep(String database) {
         return RestoreStep.of("DROP DATABASE IF EXISTS " + database);
     }
 }

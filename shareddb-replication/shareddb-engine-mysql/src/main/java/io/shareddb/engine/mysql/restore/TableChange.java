@@ -28,7 +28,7 @@ public record TableChange(
             @Nullable List<@Nullable String> before,
             @Nullable List<@Nullable String> after) {}
 
-    static TableChange whole(SchemaObject table, String action, long inserted, long deleted) {
+    static TableChange ofWholeTable(SchemaObject table, String action, long inserted, long deleted) {
         return new TableChange(
                 table.database() + "." + table.name(), action, inserted, 0, deleted, List.of(), List.of());
     }

@@ -20,7 +20,7 @@ import javax.sql.DataSource;
  */
 public record ClusterContext(Supplier<DataSource> engine) {
     /** The global variables that a client session inherits and that affect tables or values. */
-    private static final Set<String> INHERITED = Set.of(
+    private static final Set<String> INHERITED_VARIABLES = Set.of(
             "time_zone",
             "sql_mode",
             "collation_server",
@@ -37,10 +37,10 @@ public record ClusterContext(Supplier<DataSource> engine) {
             "character_set_collations");
 
     /** Returns the statement that gives a session the settings of a new client of the cluster. */
-    String sessionSettings() {
+    String sessionSettingsSql() {
         try (AdminSession session = AdminSession.open(engine.get())) {
             return session.rows("SHOW GLOBAL VARIABLES").stream()
-                    .filter(row -> INHERITED.contains(AdminSession.text(row, "variable_name")))
+                    .filter(row -> INHERITED_VARIABLES.contains(AdminSession.text(row, "variable_name")))
                     .map(row ->
                             AdminSession.text(row, "variable_name") + "=" + literal(AdminSession.text(row, "value")))
                     .collect(Collectors.joining(", ", "SET ", ""));
@@ -55,9 +55,9 @@ public record ClusterContext(Supplier<DataSource> engine) {
      * Returns the statement that creates {@code database}. If the database exists in the cluster, the statement uses
      * the same collation.
      */
-    String createDatabase(String database) {
+    String createDatabaseSql(String database) {
         try (AdminSession session = AdminSession.open(engine.get())) {
-            return "CREATE DATABASE IF NOT EXISTS " + Quoting.name(database)
+            return "CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database)
                     + session.row("SELECT default_collation_name AS c FROM information_schema.schemata"
                                     + " WHERE schema_name = " + Quoting.string(database))
                             .map(row -> " COLLATE " + AdminSession.text(row, "c"))
@@ -79,19 +79,19 @@ public record ClusterContext(Supplier<DataSource> engine) {
      * Returns the statement that creates a placeholder view with the columns of {@code table}. A restore never copies
      * such a view.
      */
-    Optional<String> standIn(TableName table) {
+    Optional<String> placeholderViewSql(TableName table) {
         try (AdminSession session = AdminSession.open(engine.get())) {
             String columns = session
                     .rows("SELECT column_name AS c FROM information_schema.columns WHERE table_schema = "
                             + Quoting.string(table.database()) + " AND table_name = " + Quoting.string(table.name())
                             + " ORDER BY ordinal_position")
                     .stream()
-                    .map(row -> "NULL AS " + Quoting.name(AdminSession.text(row, "c")))
+                    .map(row -> "NULL AS " + Quoting.identifier(AdminSession.text(row, "c")))
                     .collect(Collectors.joining(", "));
             return columns.isEmpty()
                     ? Optional.empty()
                     : Optional.of("CREATE SQL SECURITY INVOKER VIEW " + table.quoted() + " AS SELECT " + columns
-                            + " FROM (SELECT 1) AS " + Schema.STAND_IN);
+                            + " FROM (SELECT 1) AS " + Schema.PLACEHOLDER_MARKER);
         }
     }
 

@@ -10,7 +10,7 @@ import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.DumpException;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.StatusFlag;
@@ -34,30 +34,30 @@ import java.util.regex.Pattern;
 public final class DumpLoader {
     private static final String USER = "shareddb_loader";
     private static final int HEAD_BYTES = 512;
-    private static final int MAX_DEFINITION_BYTES = 2 << 20;
+    private static final int MAX_DDL_BYTES = 2 << 20;
     private static final int MAX_PREPARED_LENGTH = 128 << 10;
-    private static final Pattern NOT_ASCII = Pattern.compile("ucs2|utf16|utf32|swe7|filename");
+    private static final Pattern NON_ASCII_CHARSET = Pattern.compile("ucs2|utf16|utf32|swe7|filename");
     private static final Pattern PLAIN_TEXT = Pattern.compile("[\\s -~]*");
-    private static final int MAX_LINES_TOLD = 10;
+    private static final int MAX_REPORTED_LINES = 10;
     private static final int NO_DATABASE = 1046;
     private static final int UNKNOWN_DATABASE = 1049;
     private static final int TABLE_EXISTS = 1050;
     private static final int UNKNOWN_TABLE = 1146;
     private static final int UNKNOWN_COLUMN = 1054;
-    private static final int SYNTAX = 1064;
+    private static final int SYNTAX_ERROR = 1064;
 
     /**
      * Error codes that the dump is not responsible for, such as a full disk, a lack of memory or a killed statement.
      */
-    private static final Set<Integer> OF_THE_MACHINE = Set.of(3, 1021, 1030, 1037, 1041, 1053, 1114, 1317);
+    private static final Set<Integer> ENVIRONMENT_ERRORS = Set.of(3, 1021, 1030, 1037, 1041, 1053, 1114, 1317);
 
     private final ScratchEngine engine;
     private final boolean trusted;
     private final Optional<ClusterContext> cluster;
-    private final Map<TableName, String> standIns = new LinkedHashMap<>();
-    private final List<Long> passedOverLines = new ArrayList<>();
-    private long passedOver;
-    private boolean inSystem;
+    private final Map<TableName, String> placeholders = new LinkedHashMap<>();
+    private final List<Long> skippedLines = new ArrayList<>();
+    private long skippedCount;
+    private boolean inSystemDatabase;
 
     private DumpLoader(ScratchEngine engine, Optional<ClusterContext> cluster) {
         this.engine = engine;
@@ -89,33 +89,34 @@ public final class DumpLoader {
      * @return warnings for the administrator, for example about skipped statements
      * @throws DumpException if a statement fails; the message contains its line number
      */
-    public Optional<String> load(InputStream sql, String database, Workspace workspace) throws IOException {
+    public Optional<String> load(InputStream sql, String database, TaskContext workspace) throws IOException {
         SqlScript script = new SqlScript(sql);
         List<String> warnings = new ArrayList<>();
         try (BulkConnection connection = connect();
-                Spool statement = workspace.spool()) {
+                Spool statement = workspace.newSpool()) {
             connection.execute("SET NAMES utf8mb4");
             if (cluster.isPresent()) {
-                connection.execute(cluster.get().sessionSettings());
+                connection.execute(cluster.get().sessionSettingsSql());
             }
             while (script.next(statement)) {
                 workspace.report("loading the dump into a scratch engine");
                 try {
-                    if (admit(connection, statement, script.line())) {
+                    if (screenStatement(connection, statement, script.line())) {
                         execute(connection, statement, database)
                                 .ifPresent(ok ->
-                                        script.backslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
+                                        script.setBackslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
                         if (!trusted && DumpRules.mayChangeCharset(statement.head(HEAD_BYTES))) {
-                            script.charset(ClientCharset.of(value(connection, "@@character_set_client")));
+                            script.setCharset(ClientCharset.of(evaluate(connection, "@@character_set_client")));
                         }
                     }
                 } catch (EngineException e) {
                     if (!(trusted || script.isOwnDump())
                             || EngineErrors.code(e) != UNKNOWN_COLUMN
                             || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
-                        throw failure(e, script.line());
+                        throw toLoadException(e, script.line());
                     }
-                    passOver(script.line()); // The trigger uses a dropped column, so it was broken in the cluster too.
+                    recordSkipped(
+                            script.line()); // The trigger uses a dropped column, so it was broken in the cluster too.
                 }
             }
             if (isInTransaction(connection)) {
@@ -123,16 +124,16 @@ public final class DumpLoader {
                 warnings.add("The dump ends in an open transaction, which was rolled back.");
             }
         }
-        standIns.values().forEach(this::keepStandIn);
+        placeholders.values().forEach(this::restorePlaceholder);
         if (script.endedWithoutDelimiter()) {
             warnings.add("The last statement has no delimiter, so the file may be truncated.");
         }
-        if (passedOver > 0) {
-            warnings.add(passedOver
+        if (skippedCount > 0) {
+            warnings.add(skippedCount
                     + (trusted || script.isOwnDump()
                             ? " invalid triggers"
                             : " statements about accounts, settings or system tables")
-                    + " were skipped, the first of them on lines " + passedOverLines + ".");
+                    + " were skipped, the first of them on lines " + skippedLines + ".");
         }
         return warnings.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", warnings));
     }
@@ -146,9 +147,9 @@ public final class DumpLoader {
                 .has(StatusFlag.IN_TRANSACTION);
     }
 
-    private void passOver(long line) {
-        if (passedOver++ < MAX_LINES_TOLD) {
-            passedOverLines.add(line);
+    private void recordSkipped(long line) {
+        if (skippedCount++ < MAX_REPORTED_LINES) {
+            skippedLines.add(line);
         }
     }
 
@@ -158,40 +159,40 @@ public final class DumpLoader {
             return BulkConnection.open(access);
         }
         Credentials account = engine.addAccount(USER, "ALL");
-        String to = " ON *.* TO " + defaultDefiner().quoted();
+        String grantSuffix = " ON *.* TO " + defaultDefiner().quoted();
         try {
-            engine.execute("GRANT /*M!100502 SET USER */ /*!80200 SET_ANY_DEFINER */" + to);
+            engine.execute("GRANT /*M!100502 SET USER */ /*!80200 SET_ANY_DEFINER */" + grantSuffix);
         } catch (EngineException e) {
-            if (EngineErrors.code(e) != SYNTAX) {
+            if (EngineErrors.code(e) != SYNTAX_ERROR) {
                 throw e;
             }
-            engine.execute("GRANT SET_USER_ID" + to); // This is the name of the privilege before MySQL 8.2.
+            engine.execute("GRANT SET_USER_ID" + grantSuffix); // This is the name of the privilege before MySQL 8.2.
         }
         return BulkConnection.open(new InetSocketAddress(access.host(), access.port()), account, Map.of());
     }
 
-    private boolean admit(BulkConnection connection, Spool statement, long line) throws IOException {
+    private boolean screenStatement(BulkConnection connection, Spool statement, long line) throws IOException {
         String head = statement.head(HEAD_BYTES);
-        if (DumpRules.addsRows(head) && !inSystem) {
+        if (DumpRules.addsRows(head) && !inSystemDatabase) {
             return true;
         }
-        inSystem = !trusted && DumpRules.inSystem(head, inSystem);
-        if (!trusted && DumpRules.passesOver(head, inSystem)) {
-            passOver(line);
+        inSystemDatabase = !trusted && DumpRules.isInSystemDatabase(head, inSystemDatabase);
+        if (!trusted && DumpRules.shouldSkip(head, inSystemDatabase)) {
+            recordSkipped(line);
             return false;
         }
-        if (!trusted && statement.size() <= MAX_DEFINITION_BYTES && head.contains(EngineAccess.OPERATOR)) {
+        if (!trusted && statement.size() <= MAX_DDL_BYTES && head.contains(EngineAccess.OPERATOR)) {
             String bytes = new String(statement.read(0).readAllBytes(), StandardCharsets.ISO_8859_1);
             statement.clear();
             statement.write(DumpRules.withoutOperatorAsDefiner(bytes).getBytes(StandardCharsets.ISO_8859_1));
             head = statement.head(HEAD_BYTES);
         }
         Optional<String> variable = statement.size() < HEAD_BYTES ? DumpRules.preparedVariable(head) : Optional.empty();
-        Optional<String> refusal = statement.size() > MAX_DEFINITION_BYTES
+        Optional<String> refusal = statement.size() > MAX_DDL_BYTES
                 ? Optional.of("only INSERT and REPLACE may be longer than 2 MB")
                 : variable.isPresent()
-                        ? refusalOfPrepared(connection, variable.get())
-                        : DumpRules.refusal(statement.head(MAX_DEFINITION_BYTES));
+                        ? checkPreparedText(connection, variable.get())
+                        : DumpRules.refusal(statement.head(MAX_DDL_BYTES));
         if (!trusted && refusal.isPresent()) {
             throw new DumpException("line " + line + ": " + refusal.get());
         }
@@ -205,11 +206,12 @@ public final class DumpLoader {
      * Returns the reason to reject the statement text in {@code variable}, if any. Only plain ASCII is accepted,
      * because the engine could decode other bytes differently from {@link DumpRules}.
      */
-    private static Optional<String> refusalOfPrepared(BulkConnection connection, String variable) throws IOException {
-        String charsets = value(connection, "CONCAT(CHARSET(" + variable + "), @@character_set_connection)");
-        String hex = value(connection, "IFNULL(HEX(LEFT(" + variable + ", " + MAX_PREPARED_LENGTH + ")), '')");
+    private static Optional<String> checkPreparedText(BulkConnection connection, String variable) throws IOException {
+        String charsets = evaluate(connection, "CONCAT(CHARSET(" + variable + "), @@character_set_connection)");
+        String hex = evaluate(connection, "IFNULL(HEX(LEFT(" + variable + ", " + MAX_PREPARED_LENGTH + ")), '')");
         String text = new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1);
-        if (NOT_ASCII.matcher(charsets).find() || !PLAIN_TEXT.matcher(text).matches()) {
+        if (NON_ASCII_CHARSET.matcher(charsets).find()
+                || !PLAIN_TEXT.matcher(text).matches()) {
             return Optional.of("the prepared text is not plain ASCII");
         }
         return text.length() >= MAX_PREPARED_LENGTH
@@ -220,7 +222,7 @@ public final class DumpLoader {
     /**
      * Evaluates an expression and reads it as UTF-8, regardless of the result character set that the dump has chosen.
      */
-    private static String value(BulkConnection connection, String expression) throws IOException {
+    private static String evaluate(BulkConnection connection, String expression) throws IOException {
         return String.valueOf(connection
                 .rows("SELECT CAST(CONVERT(" + expression + " USING utf8mb4) AS BINARY) LIMIT 1")
                 .get(0)
@@ -236,9 +238,9 @@ public final class DumpLoader {
             return connection.execute(statement.read(0), statement.size(), "a statement of the dump");
         } catch (EngineException e) {
             if (EngineErrors.code(e) == NO_DATABASE && !database.isEmpty()) {
-                connection.execute(cluster.map(context -> context.createDatabase(database))
-                        .orElse("CREATE DATABASE IF NOT EXISTS " + Quoting.name(database)));
-                connection.execute("USE " + Quoting.name(database));
+                connection.execute(cluster.map(context -> context.createDatabaseSql(database))
+                        .orElse("CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database)));
+                connection.execute("USE " + Quoting.identifier(database));
                 return execute(connection, statement, "");
             }
             boolean missing = EngineErrors.code(e) == UNKNOWN_TABLE || EngineErrors.code(e) == UNKNOWN_DATABASE;
@@ -249,10 +251,10 @@ public final class DumpLoader {
                 String existing = cluster.filter(context -> EngineErrors.code(e) == UNKNOWN_DATABASE)
                         .flatMap(context -> context.databaseNamedIn(String.valueOf(e.getMessage())))
                         .orElseThrow(() -> e);
-                connection.execute(cluster.orElseThrow().createDatabase(existing));
+                connection.execute(cluster.orElseThrow().createDatabaseSql(existing));
                 return execute(connection, statement, database);
             }
-            tables.forEach(this::createStandIn);
+            tables.forEach(this::createPlaceholder);
             try {
                 return execute(connection, statement, database);
             } finally { // A placeholder has no real rows, so no other statement may read it.
@@ -261,18 +263,19 @@ public final class DumpLoader {
         }
     }
 
-    private void createStandIn(TableName table) {
+    private void createPlaceholder(TableName table) {
         ClusterContext context = cluster.orElseThrow();
-        String sql = context.standIn(table).orElseThrow(() -> new EngineException(table.quoted() + " has no columns"));
-        engine.execute(context.createDatabase(table.database()), sql);
-        standIns.put(table, sql);
+        String sql = context.placeholderViewSql(table)
+                .orElseThrow(() -> new EngineException(table.quoted() + " has no columns"));
+        engine.execute(context.createDatabaseSql(table.database()), sql);
+        placeholders.put(table, sql);
     }
 
     /**
      * Recreates a placeholder so that the dump's views stay valid, unless the dump has since created the table or
      * dropped its database.
      */
-    private void keepStandIn(String sql) {
+    private void restorePlaceholder(String sql) {
         try {
             engine.execute(sql);
         } catch (EngineException e) {
@@ -282,12 +285,12 @@ public final class DumpLoader {
         }
     }
 
-    private static IOException failure(EngineException refusal, long line) {
+    private static IOException toLoadException(EngineException refusal, long line) {
         int code = EngineErrors.code(refusal);
         String message = "line " + line + ": error " + code + ": "
                 + Objects.requireNonNullElse(refusal.getCause(), refusal).getMessage()
                 + (code == NO_DATABASE ? "; name a database when you upload the dump" : "");
-        return code == 0 || OF_THE_MACHINE.contains(code)
+        return code == 0 || ENVIRONMENT_ERRORS.contains(code)
                 ? new IOException(message, refusal)
                 : new DumpException(message, refusal);
     }

@@ -14,34 +14,36 @@ import java.util.regex.Pattern;
  * prevent a dump from naming a more privileged definer, and skip statements on objects that a restore never changes.
  */
 final class DumpRules {
-    private static final String SYSTEM = "[`\"]?(?:mysql|sys|performance_schema|information_schema)(?:[`\"\\s]|$)";
-    private static final Pattern USE = pattern("USE\\b\\s*(" + SYSTEM + ")?");
-    private static final Pattern DATABASE =
-            pattern("(?:CREATE|DROP|ALTER) (?:DATABASE|SCHEMA) (?:IF (?:NOT )?EXISTS )?(" + SYSTEM + ")?");
-    private static final Pattern SERVER = pattern("(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE|SERVER)\\b"
-            + "|(?:GRANT|REVOKE|FLUSH|INSTALL|UNINSTALL|CHANGE|RESET|PURGE|STOP|START SLAVE|START REPLICA)\\b"
-            + "|SET (?:@@)?(?:GLOBAL|PERSIST|PASSWORD|ROLE|DEFAULT ROLE|(?:SESSION[. ])?SQL_LOG_BIN)\\b");
-    private static final Pattern ROWS = pattern("(?:INSERT|REPLACE)\\s");
+    private static final String SYSTEM_DATABASE =
+            "[`\"]?(?:mysql|sys|performance_schema|information_schema)(?:[`\"\\s]|$)";
+    private static final Pattern USE = pattern("USE\\b\\s*(" + SYSTEM_DATABASE + ")?");
+    private static final Pattern DATABASE_STATEMENT =
+            pattern("(?:CREATE|DROP|ALTER) (?:DATABASE|SCHEMA) (?:IF (?:NOT )?EXISTS )?(" + SYSTEM_DATABASE + ")?");
+    private static final Pattern SERVER_STATEMENT =
+            pattern("(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE|SERVER)\\b"
+                    + "|(?:GRANT|REVOKE|FLUSH|INSTALL|UNINSTALL|CHANGE|RESET|PURGE|STOP|START SLAVE|START REPLICA)\\b"
+                    + "|SET (?:@@)?(?:GLOBAL|PERSIST|PASSWORD|ROLE|DEFAULT ROLE|(?:SESSION[. ])?SQL_LOG_BIN)\\b");
+    private static final Pattern ROW_INSERT = pattern("(?:INSERT|REPLACE)\\s");
 
     /**
      * Statements that cannot run dynamic SQL. The version comments matched here are old enough for every engine to
      * execute them.
      */
-    private static final Pattern STATIC =
+    private static final Pattern STATIC_SQL =
             pattern("(?:/\\*!50[01]\\d\\d )?(?:CREATE|ALTER|DROP|UPDATE|DELETE|TRUNCATE|RENAME|USE|LOCK|DO|SELECT)\\b"
                     + "|SET +@" + "|/\\*!40000 (?:ALTER|DROP)\\b");
 
-    private static final Pattern DYNAMIC = pattern("(?<![a-z_])(?:PREPARE|EXECUTE|CALL|END)(?!\\w)");
+    private static final Pattern DYNAMIC_SQL = pattern("(?<![a-z_])(?:PREPARE|EXECUTE|CALL|END)(?!\\w)");
 
     /**
      * Statements that use a prepared statement. They are safe because the loader checks the text of each
      * {@code PREPARE}.
      */
-    private static final Pattern OF_PREPARED = pattern("(?:EXECUTE|DEALLOCATE PREPARE) \\w+");
+    private static final Pattern USES_PREPARED = pattern("(?:EXECUTE|DEALLOCATE PREPARE) \\w+");
 
     private static final Pattern PREPARE = pattern("PREPARE \\w+ FROM (@\\w+)");
 
-    /** Allows any text between the keywords, because {@link #plain} can leave comments and markers there. */
+    /** Allows any text between the keywords, because {@link #normalize} can leave comments and markers there. */
     private static final Pattern CHARSET = pattern("SET .*(?:NAMES|CHARACTER.+SET|CHARSET)");
 
     private static final Pattern VIEW = pattern(
@@ -53,15 +55,16 @@ final class DumpRules {
      * The start of a {@code CREATE} statement as the engine prints it. The object's definer cannot appear after this
      * part.
      */
-    private static final Pattern SHOWN_HEAD =
+    private static final Pattern CANONICAL_HEADER =
             Pattern.compile("CREATE (?:ALGORITHM=\\w+ )?(?:DEFINER=(?:CURRENT_USER|`[\\w.-]*`@`[\\w.%:-]*`) )?"
                     + "(?:SQL SECURITY \\w+ )?(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT|TABLE) ");
 
     /** Statements that do not depend on the default database: transactions, settings, and qualified targets. */
-    private static final Pattern INDEPENDENT = pattern("(?:SET|BEGIN|START TRANSACTION|COMMIT|ROLLBACK|UNLOCK)\\b"
-            + "|(?:[\\w=@'`%-]+ ){1,8}?"
-            + "(?<= (?:TABLES?|INTO|FROM|EXISTS|VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT) |^UPDATE |^TRUNCATE )"
-            + "(?![`\"]?(?:mysql|sys|performance_schema|information_schema)[`\"]?\\.)(?:\\w+|`[^`]+`)\\.");
+    private static final Pattern DATABASE_INDEPENDENT =
+            pattern("(?:SET|BEGIN|START TRANSACTION|COMMIT|ROLLBACK|UNLOCK)\\b"
+                    + "|(?:[\\w=@'`%-]+ ){1,8}?"
+                    + "(?<= (?:TABLES?|INTO|FROM|EXISTS|VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT) |^UPDATE |^TRUNCATE )"
+                    + "(?![`\"]?(?:mysql|sys|performance_schema|information_schema)[`\"]?\\.)(?:\\w+|`[^`]+`)\\.");
 
     private DumpRules() {}
 
@@ -70,16 +73,16 @@ final class DumpRules {
      * Server.
      */
     static Optional<String> preparedVariable(String sql) {
-        Matcher prepare = PREPARE.matcher(plain(sql));
+        Matcher prepare = PREPARE.matcher(normalize(sql));
         return prepare.matches() ? Optional.of(prepare.group(1)) : Optional.empty();
     }
 
     static boolean mayChangeCharset(String head) {
-        return !addsRows(head) && CHARSET.matcher(plain(head)).lookingAt();
+        return !addsRows(head) && CHARSET.matcher(normalize(head)).lookingAt();
     }
 
     static boolean createsView(String head) {
-        return VIEW.matcher(plain(head)).lookingAt();
+        return VIEW.matcher(normalize(head)).lookingAt();
     }
 
     /**
@@ -96,24 +99,25 @@ final class DumpRules {
 
     /** Returns whether the statement only adds rows, in which case the rest of its text needs no inspection. */
     static boolean addsRows(String head) {
-        return ROWS.matcher(head).lookingAt();
+        return ROW_INSERT.matcher(head).lookingAt();
     }
 
     /** Returns whether the default database is a system database after this statement. */
-    static boolean inSystem(String head, boolean before) {
-        Matcher use = USE.matcher(plain(head));
-        return use.lookingAt() ? use.group(1) != null : before;
+    static boolean isInSystemDatabase(String head, boolean wasInSystemDatabase) {
+        Matcher use = USE.matcher(normalize(head));
+        return use.lookingAt() ? use.group(1) != null : wasInSystemDatabase;
     }
 
     /** Returns whether the statement must be skipped because it affects accounts, settings or system tables. */
-    static boolean passesOver(String head, boolean inSystem) {
-        String plain = plain(head);
-        Matcher database = DATABASE.matcher(plain);
+    static boolean shouldSkip(String head, boolean inSystemDatabase) {
+        String normalized = normalize(head);
+        Matcher database = DATABASE_STATEMENT.matcher(normalized);
         if (database.lookingAt()) {
             return database.group(1) != null;
         }
-        return SERVER.matcher(plain).lookingAt()
-                || (inSystem && !INDEPENDENT.matcher(plain).lookingAt());
+        return SERVER_STATEMENT.matcher(normalized).lookingAt()
+                || (inSystemDatabase
+                        && !DATABASE_INDEPENDENT.matcher(normalized).lookingAt());
     }
 
     /**
@@ -122,21 +126,21 @@ final class DumpRules {
      * @param sql the complete statement
      */
     static Optional<String> refusal(String sql) {
-        Matcher head = SHOWN_HEAD.matcher(sql);
-        String mayNameDefiner = head.lookingAt() ? head.group() : sql;
-        if (mayNameDefiner.replace("\\", "").toLowerCase(Locale.ROOT).contains(EngineAccess.OPERATOR)) {
+        Matcher head = CANONICAL_HEADER.matcher(sql);
+        String definerText = head.lookingAt() ? head.group() : sql;
+        if (definerText.replace("\\", "").toLowerCase(Locale.ROOT).contains(EngineAccess.OPERATOR)) {
             return Optional.of("a dump may not name the account " + EngineAccess.OPERATOR);
         }
-        return !STATIC.matcher(sql).lookingAt()
-                        && !OF_PREPARED.matcher(plain(sql)).matches()
-                        && DYNAMIC.matcher(sql).find()
+        return !STATIC_SQL.matcher(sql).lookingAt()
+                        && !USES_PREPARED.matcher(normalize(sql)).matches()
+                        && DYNAMIC_SQL.matcher(sql).find()
                 ? Optional.of(
                         "a dump may not use CALL, blocks, EXECUTE IMMEDIATE, or PREPARE other than from a variable")
                 : Optional.empty();
     }
 
     /** Replaces the markers of executable comments with spaces, and collapses white space. */
-    private static String plain(String head) {
+    private static String normalize(String head) {
         StringBuilder text = new StringBuilder(head.length());
         int copied = 0;
         SqlTokens tokens = new SqlTokens(head, true);

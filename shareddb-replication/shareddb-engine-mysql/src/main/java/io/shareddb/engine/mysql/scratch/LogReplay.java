@@ -7,12 +7,12 @@ import io.shareddb.engine.EngineState;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.engine.mysql.relay.AppliedWait;
 import io.shareddb.engine.mysql.relay.BinlogServer;
 import io.shareddb.engine.mysql.relay.RelayConfig;
+import io.shareddb.engine.mysql.relay.ReplicaProgress;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -36,32 +36,32 @@ import java.util.function.LongConsumer;
  * @param to the position after the transaction {@code toSeq}
  */
 public record LogReplay(TransactionArchive archive, String from, EnginePosition to, long toSeq) {
-    private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_RECORD_BYTES = 4096;
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
      * Replays the transactions and blocks until the engine has applied exactly those up to {@code toSeq}.
      *
-     * @param sent periodically receives the sequence number of the last transaction sent to the engine
+     * @param progress periodically receives the sequence number of the last transaction sent to the engine
      */
-    public void into(ScratchEngine scratch, Workspace workspace, LongConsumer sent) throws IOException {
-        MySqlFlavor family = scratch.family();
-        Engine engine = family.administer(scratch.access());
-        UpTo applier = new UpTo(engine, toSeq);
+    public void replayInto(ScratchEngine scratch, TaskContext workspace, LongConsumer progress) throws IOException {
+        MySqlFlavor flavor = scratch.flavor();
+        Engine engine = flavor.administer(scratch.access());
+        BoundedApplier applier = new BoundedApplier(engine, toSeq);
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay =
-                new BinlogServer(RelayConfig.onLoopback(), family, archive, applier, loop, new SecureRandom())) {
+                new BinlogServer(RelayConfig.onLoopback(), flavor, archive, applier, loop, new SecureRandom())) {
             Map<String, String> eventStates;
             try (AdminSession session = AdminSession.open(scratch.access().administration())) {
-                eventStates = EventStates.present(session);
+                eventStates = EventStates.currentStates(session);
             }
-            engine.assumePosition(family.position(from));
-            engine.follow(relay.address(), family.position(from));
+            engine.assumePosition(flavor.parsePosition(from));
+            engine.follow(relay.address(), flavor.parsePosition(from));
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
-            while (!engine.awaitApplied(to, LOOK)) {
+            while (!engine.awaitApplied(to, POLL_INTERVAL)) {
                 workspace.report("replaying the transaction history up to transaction " + toSeq);
-                sent.accept(relay.served());
+                progress.accept(relay.lastSentSeq());
                 EngineState state = applier.state();
                 if (!state.following()) {
                     throw new EngineException("cannot replay the transaction history after "
@@ -74,7 +74,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             try (AdminSession session = AdminSession.open(scratch.access().administration())) {
 
                 EventStates.restore(session, () -> CompletableFuture.supplyAsync(
-                                () -> replayEventStates(eventStates, family.position(from)), loop)
+                                () -> replayEventStates(eventStates, flavor.parsePosition(from)), loop)
                         .join());
             }
         } finally {
@@ -92,9 +92,9 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         long first = archive.resolve(start).nextSeq();
         try (TransactionCursor cursor = archive.read(first)) {
             for (long seq = first; seq <= last; seq++) {
-                TransactionRecord next = Objects.requireNonNull(cursor.next(READ_LIMIT), "a committed transaction");
+                TransactionRecord next = Objects.requireNonNull(cursor.next(READ_TIMEOUT), "a committed transaction");
                 TransactionDecoder.read(next, MAX_RECORD_BYTES, (table, change) -> {
-                    if (table.name().equals("mysql." + GlobalVariables.NAME)) {
+                    if (table.name().equals("mysql." + GlobalVariables.TABLE_NAME)) {
                         Optional.ofNullable(change.before())
                                 .ifPresent(row -> states.remove(String.valueOf(row.get(0))));
                         Optional.ofNullable(change.after())
@@ -110,15 +110,15 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
     }
 
     /** Stops the relay from sending any transaction after {@code lastSeq}. */
-    private record UpTo(Engine engine, long lastSeq) implements AppliedWait {
+    private record BoundedApplier(Engine engine, long lastSeq) implements ReplicaProgress {
         @Override
-        public boolean await(EnginePosition position, Duration timeout) {
+        public boolean awaitApplied(EnginePosition position, Duration timeout) {
             return engine.awaitApplied(position, timeout);
         }
 
         @Override
-        public synchronized long prepareForDefinition(long known) {
-            return engine.prepareForDefinition(known);
+        public synchronized long prepareForDdl(long known) {
+            return engine.prepareForDdl(known);
         }
 
         /**
@@ -129,7 +129,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         }
 
         @Override
-        public boolean admits(long seq, Duration timeout) throws InterruptedException {
+        public boolean awaitAdmission(long seq, Duration timeout) throws InterruptedException {
             if (seq > lastSeq) {
                 TimeUnit.NANOSECONDS.sleep(timeout.toNanos()); // Wait as if the history ended here.
             }

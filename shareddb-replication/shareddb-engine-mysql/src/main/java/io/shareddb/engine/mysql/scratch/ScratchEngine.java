@@ -10,14 +10,14 @@ import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.TableChecksum;
-import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
-import io.shareddb.engine.mysql.managed.LeftoverProcess;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
+import io.shareddb.engine.mysql.managed.OrphanedProcesses;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public final class ScratchEngine implements AutoCloseable {
      *
      * @param cache the directory that holds the template of an empty data directory
      */
-    public record Program(EngineBinaries binaries, Path cache, DataSourceFactory connections) {}
+    public record LaunchConfig(EngineBinaries binaries, Path cache, DataSourceFactory connections) {}
 
     private ScratchEngine(Path directory, ManagedEngine engine) {
         this.directory = directory;
@@ -74,20 +74,15 @@ public final class ScratchEngine implements AutoCloseable {
     }
 
     /** Starts an empty, writable engine in a new subdirectory of {@code parent}. */
-    public static ScratchEngine start(Program program, Path parent) throws IOException, InterruptedException {
-        Path directory = Files.createDirectories(parent.resolve(secret().substring(0, 8)));
+    public static ScratchEngine start(LaunchConfig config, Path parent) throws IOException, InterruptedException {
+        Path directory = Files.createDirectories(parent.resolve(randomHex().substring(0, 8)));
         List<String> options = new ArrayList<>(OPTIONS);
         options.add("--secure-file-priv=" + Files.createDirectory(directory.resolve("files")));
-        Credentials unused = new Credentials("unused", secret());
+        Credentials unused = new Credentials("unused", randomHex());
         ScratchEngine scratch = new ScratchEngine(
                 directory,
                 new ManagedEngine(ManagedEngineConfig.of(
-                                directory,
-                                program.cache(),
-                                program.binaries(),
-                                freePort(),
-                                unused,
-                                program.connections())
+                                directory, config.cache(), config.binaries(), freePort(), unused, config.connections())
                         .withOptions(options)));
         try {
             scratch.engine.start();
@@ -104,7 +99,7 @@ public final class ScratchEngine implements AutoCloseable {
         if (Files.isDirectory(parent)) {
             try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
                 for (Path folder : folders) {
-                    LeftoverProcess.end(folder.resolve("data"));
+                    OrphanedProcesses.kill(folder.resolve("data"));
                     Folders.delete(folder);
                 }
             }
@@ -117,7 +112,7 @@ public final class ScratchEngine implements AutoCloseable {
         }
     }
 
-    private static String secret() {
+    private static String randomHex() {
         byte[] bytes = new byte[16];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
@@ -127,17 +122,17 @@ public final class ScratchEngine implements AutoCloseable {
         return engine.access();
     }
 
-    public boolean alive() {
-        return engine.alive();
+    public boolean isAlive() {
+        return engine.isAlive();
     }
 
-    MySqlFlavor family() {
+    MySqlFlavor flavor() {
         return engine.family();
     }
 
     /** Creates an account with a random password and grants it {@code privileges} on all non-system databases. */
     public Credentials addAccount(String user, String privileges) {
-        Credentials credentials = new Credentials(user, secret());
+        Credentials credentials = new Credentials(user, randomHex());
         Account account = new Account(user, LOOPBACK);
         execute(
                 "DROP USER IF EXISTS " + account.quoted(),
@@ -179,13 +174,13 @@ public final class ScratchEngine implements AutoCloseable {
     }
 
     /** Computes the checksums of all tables by reading every row. */
-    public List<TableChecksum> checksums(Workspace workspace) throws IOException {
+    public List<TableChecksum> checksums(TaskContext workspace) throws IOException {
         Schema schema = Schema.read(access().administration(), database -> true);
         List<TableChecksum> checksums = new ArrayList<>();
         try (BulkConnection connection = RowScan.prepare(BulkConnection.open(access()))) {
             for (SchemaObject table : schema.objects(SchemaObject.Kind.TABLE)) {
-                checksums.add(RowScan.checksum(connection, schema.rows(table), workspace)
-                        .with(RowScan.engineDigest(connection, schema.rows(table))));
+                checksums.add(RowScan.checksum(connection, schema.tableCopy(table), workspace)
+                        .withEngineDigest(RowScan.engineDigest(connection, schema.tableCopy(table))));
             }
         }
         return checksums;

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
  * @param table the table name as written, including the database if the statement names one
  * @param database the unquoted database name; empty for the session's default database
  * @param name the unquoted table name
- * @param ignores whether the statement has {@code IGNORE}, which keeps only the first of duplicate rows
- * @param waiting the {@code WAIT n} or {@code NOWAIT} clause; empty if there is none
+ * @param hasIgnore whether the statement has {@code IGNORE}, which keeps only the first of duplicate rows
+ * @param waitClause the {@code WAIT n} or {@code NOWAIT} clause; empty if there is none
  * @param items the comma-separated changes; each column of {@code ADD (…)} is a separate item
  * @param partitioning the partitioning clause after the items; empty if there is none
  */
@@ -23,12 +23,13 @@ public record AlterTable(
         String table,
         String database,
         String name,
-        boolean ignores,
-        String waiting,
+        boolean hasIgnore,
+        String waitClause,
         List<Item> items,
         String partitioning) {
-    private static final Pattern NO_COLUMN = Pattern.compile("(?i)(INDEX|KEY|CONSTRAINT|PRIMARY|UNIQUE|FULLTEXT|SPATIAL"
-            + "|FOREIGN|CHECK|PARTITION|VECTOR (INDEX|KEY|[(])|PERIOD (FOR|IF)|SYSTEM VERSIONING)( .*)?");
+    private static final Pattern NON_COLUMN_ITEM =
+            Pattern.compile("(?i)(INDEX|KEY|CONSTRAINT|PRIMARY|UNIQUE|FULLTEXT|SPATIAL"
+                    + "|FOREIGN|CHECK|PARTITION|VECTOR (INDEX|KEY|[(])|PERIOD (FOR|IF)|SYSTEM VERSIONING)( .*)?");
 
     /** A table has at most 8,192 partitions, and fewer columns. */
     private static final int MAX_ITEMS = 8_200;
@@ -41,12 +42,12 @@ public record AlterTable(
      * One change in the statement.
      *
      * @param text the text of the change, without comments
-     * @param numbered the column that the change makes {@code AUTO_INCREMENT}, as written; empty if there is none
+     * @param autoIncrementColumn the column that the change makes {@code AUTO_INCREMENT}, as written; empty if there is none
      * @param column the column that the change adds, if any
      */
-    public record Item(String text, String numbered, Optional<NewColumn> column) {
-        public boolean numbers() {
-            return !numbered.isEmpty();
+    public record Item(String text, String autoIncrementColumn, Optional<NewColumn> column) {
+        public boolean setsAutoIncrement() {
+            return !autoIncrementColumn.isEmpty();
         }
     }
 
@@ -55,37 +56,39 @@ public record AlterTable(
     }
 
     /** Returns whether the statement adds an {@code AUTO_INCREMENT} column. */
-    public boolean addsNumbers() {
-        return items.stream().anyMatch(item -> item.numbers() && item.column().isPresent());
+    public boolean addsAutoIncrement() {
+        return items.stream()
+                .anyMatch(item -> item.setsAutoIncrement() && item.column().isPresent());
     }
 
     /** Returns whether the result may depend on the order in which the engine reads the rows. */
-    public boolean dependsOnOrder() {
-        return ignores || items.stream().anyMatch(Item::numbers);
+    public boolean dependsOnRowOrder() {
+        return hasIgnore || items.stream().anyMatch(Item::setsAutoIncrement);
     }
 
     /**
      * Returns whether engines that execute the statement text could produce different results.
      *
-     * @param ordered whether all engines read the rows in the same order and start numbering at the same value
+     * @param sameRowOrder whether all engines read the rows in the same order and start numbering at the same value
      */
-    public boolean leavesOpen(boolean ordered) {
+    public boolean isNondeterministic(boolean sameRowOrder) {
         return !items.isEmpty()
-                && ((dependsOnOrder() && !ordered)
-                        || columns().stream().anyMatch(column -> column.value().isOpen()));
+                && ((dependsOnRowOrder() && !sameRowOrder)
+                        || columns().stream()
+                                .anyMatch(column -> column.defaultValue().isNondeterministic()));
     }
 
-    /** Parses the statement that begins at token {@code at}, or returns empty if it is not an {@code ALTER TABLE}. */
-    static Optional<AlterTable> parse(StatementTokens tokens, int at, boolean settings) {
-        int keyword = skip(tokens, at + 1, "ONLINE", "IGNORE");
+    /** Parses the statement that begins at token {@code index}, or returns empty if it is not an {@code ALTER TABLE}. */
+    static Optional<AlterTable> parse(StatementTokens tokens, int index, boolean settingsMayDiffer) {
+        int keyword = skipKeywords(tokens, index + 1, "ONLINE", "IGNORE");
         if (!tokens.is(keyword, "TABLE")) {
             return Optional.empty();
         }
-        int name = skip(tokens, keyword + 1, "IF", "EXISTS");
+        int name = skipKeywords(tokens, keyword + 1, "IF", "EXISTS");
         name += tokens.isSymbol(name, '.') ? 1 : 0;
         int nameEnd = tokens.isSymbol(name + 1, '.') ? name + 3 : name + 1;
         int first = nameEnd + (tokens.is(nameEnd, "WAIT") ? 2 : tokens.is(nameEnd, "NOWAIT") ? 1 : 0);
-        int end = tokens.endOfStatement(at);
+        int end = tokens.endOfStatement(index);
         int partitioning = IntStream.range(first, end)
                 .filter(i -> (tokens.is(i, "PARTITION") && tokens.is(i + 1, "BY"))
                         || (tokens.is(i, "REMOVE") && tokens.is(i + 1, "PARTITIONING")))
@@ -93,41 +96,46 @@ public record AlterTable(
                 .orElse(end);
         List<Item> items = new ArrayList<>();
         for (int next = first; next < partitioning; next = tokens.endOfItem(next) + 1) {
-            readItem(tokens, next, Math.min(tokens.endOfItem(next), partitioning), settings, items);
+            readItem(tokens, next, Math.min(tokens.endOfItem(next), partitioning), settingsMayDiffer, items);
             TextTooLargeException.check(items.size(), MAX_ITEMS, "changes in one statement");
         }
         return Optional.of(new AlterTable(
                 tokens.withoutComments(name, nameEnd),
                 nameEnd == name + 3 ? tokens.get(name).text() : "",
                 tokens.get(nameEnd - 1).text(),
-                tokens.contains(at, keyword, "IGNORE"),
+                tokens.contains(index, keyword, "IGNORE"),
                 tokens.withoutComments(nameEnd, first),
                 items,
                 tokens.withoutComments(partitioning, end)));
     }
 
-    private static void readItem(StatementTokens tokens, int from, int to, boolean settings, List<Item> items) {
-        int name = skip(tokens, from + 1, "COLUMN", "IF", "NOT", "EXISTS");
+    private static void readItem(
+            StatementTokens tokens, int from, int to, boolean settingsMayDiffer, List<Item> items) {
+        int name = skipKeywords(tokens, from + 1, "COLUMN", "IF", "NOT", "EXISTS");
         boolean conditional = tokens.contains(from, name, "IF");
         if (tokens.is(from, "ADD") && tokens.isSymbol(name, '(')) {
             for (int next = name + 1; next < to; next = tokens.endOfItem(next) + 1) {
-                items.add(added(tokens, next, Math.min(tokens.endOfItem(next), to), conditional, settings));
+                items.add(parseAddition(
+                        tokens, next, Math.min(tokens.endOfItem(next), to), conditional, settingsMayDiffer));
                 TextTooLargeException.check(items.size(), MAX_ITEMS, "changes in one statement");
             }
         } else if (tokens.is(from, "ADD")) {
-            items.add(added(tokens, name, to, conditional, settings));
+            items.add(parseAddition(tokens, name, to, conditional, settingsMayDiffer));
         } else {
             boolean redefines = tokens.is(from, "MODIFY") || tokens.is(from, "CHANGE");
             boolean renames = tokens.is(from, "CHANGE") // A rename can only affect a column that already exists.
                     && !tokens.get(name).upper().equals(tokens.get(name + 1).upper());
             if ((redefines && !renames) || tokens.is(from, "ALTER")) {
-                DefaultExpression value = NewColumn.defaultIn(tokens, name, to, settings);
+                DefaultExpression value = NewColumn.parseDefault(tokens, name, to, settingsMayDiffer);
                 String column = tokens.get(name).text();
                 items.replaceAll(item -> withDefault(item, column, value));
             }
-            boolean numbers = redefines && numbers(tokens, name + (tokens.is(from, "CHANGE") ? 2 : 1), to);
+            boolean autoIncrement =
+                    redefines && hasAutoIncrement(tokens, name + (tokens.is(from, "CHANGE") ? 2 : 1), to);
             items.add(new Item(
-                    tokens.withoutComments(from, to), numbers ? tokens.text(name, name + 1) : "", Optional.empty()));
+                    tokens.withoutComments(from, to),
+                    autoIncrement ? tokens.text(name, name + 1) : "",
+                    Optional.empty()));
         }
     }
 
@@ -137,37 +145,39 @@ public record AlterTable(
      */
     private static Item withDefault(Item item, String name, DefaultExpression value) {
         return item.column()
-                .filter(column -> column.isCalled(name))
-                .map(column -> new Item(item.text(), item.numbered(), Optional.of(column.withDefault(value))))
+                .filter(column -> column.hasName(name))
+                .map(column ->
+                        new Item(item.text(), item.autoIncrementColumn(), Optional.of(column.withDefault(value))))
                 .orElse(item);
     }
 
-    private static Item added(StatementTokens tokens, int from, int to, boolean conditional, boolean settings) {
+    private static Item parseAddition(
+            StatementTokens tokens, int from, int to, boolean conditional, boolean settingsMayDiffer) {
         String text = tokens.withoutComments(from, to);
-        if (NO_COLUMN.matcher(tokens.code(from, from + 2)).matches()) {
+        if (NON_COLUMN_ITEM.matcher(tokens.normalizedText(from, from + 2)).matches()) {
             return new Item("ADD " + text, "", Optional.empty());
         }
         return new Item(
                 "ADD COLUMN " + (conditional ? "IF NOT EXISTS " : "") + text,
-                numbers(tokens, from + 1, to) ? tokens.text(from, from + 1) : "",
-                Optional.of(NewColumn.parse(tokens, from, to, conditional, settings)));
+                hasAutoIncrement(tokens, from + 1, to) ? tokens.text(from, from + 1) : "",
+                Optional.of(NewColumn.parse(tokens, from, to, conditional, settingsMayDiffer)));
     }
 
     /**
      * Returns whether a column definition has {@code AUTO_INCREMENT}, which the type {@code SERIAL} and the attribute
      * {@code SERIAL DEFAULT VALUE} also imply.
      */
-    private static boolean numbers(StatementTokens tokens, int type, int to) {
+    private static boolean hasAutoIncrement(StatementTokens tokens, int type, int to) {
         int found = tokens.find(type, to, Set.of("AUTO_INCREMENT", "SERIAL"));
         return found < to && !tokens.is(found - 1, "AFTER");
     }
 
-    private static int skip(StatementTokens tokens, int from, String... keywords) {
-        int at = from;
-        while (List.of(keywords).contains(tokens.get(at).upper())
-                && tokens.get(at).kind() == SqlTokens.Kind.WORD) {
-            at++;
+    private static int skipKeywords(StatementTokens tokens, int from, String... keywords) {
+        int index = from;
+        while (List.of(keywords).contains(tokens.get(index).upper())
+                && tokens.get(index).kind() == SqlTokens.Kind.WORD) {
+            index++;
         }
-        return at;
+        return index;
     }
 }

@@ -18,13 +18,13 @@ public enum ClientCharset {
     GB18030;
 
     /** The offset that moves a trailing byte out of the ASCII range. */
-    private static final int HIDDEN = 0x80;
+    private static final int HIDE_OFFSET = 0x80;
 
     /**
      * The offset that moves a trailing byte into the Unicode private use area, where it cannot be confused with an
      * unmarked byte.
      */
-    private static final int MARKED = 0xf700;
+    private static final int MARK_OFFSET = 0xf700;
 
     /**
      * Returns the character set of a session.
@@ -62,7 +62,7 @@ public enum ClientCharset {
      * @param sql the text, with one character for each byte
      */
     public String hideTrailingBytes(String sql) {
-        return withTrailingBytes(sql, HIDDEN);
+        return shiftTrailingBytes(sql, HIDE_OFFSET);
     }
 
     /**
@@ -73,11 +73,11 @@ public enum ClientCharset {
             return sql;
         }
         BitSet trailing = new BitSet(sql.length());
-        int at = 0;
-        while (at < sql.length()) {
-            int length = lengthAt(sql, at);
-            trailing.set(at + 1, at + length);
-            at += length;
+        int position = 0;
+        while (position < sql.length()) {
+            int length = lengthAt(sql, position);
+            trailing.set(position + 1, position + length);
+            position += length;
         }
         return new HidingView(sql, trailing, 0, sql.length());
     }
@@ -86,7 +86,7 @@ public enum ClientCharset {
         @Override
         public char charAt(int index) {
             char c = sql.charAt(offset + index);
-            return trailing.get(offset + index) ? (char) (c | HIDDEN) : c;
+            return trailing.get(offset + index) ? (char) (c | HIDE_OFFSET) : c;
         }
 
         @Override
@@ -105,57 +105,57 @@ public enum ClientCharset {
      * original characters.
      */
     public String markTrailingBytes(String sql) {
-        return withTrailingBytes(sql, MARKED);
+        return shiftTrailingBytes(sql, MARK_OFFSET);
     }
 
     /** Reverses {@link #markTrailingBytes} in a marked text or in any text derived from it. */
     public static String unmarkTrailingBytes(String sql) {
         StringBuilder bytes = null;
         for (int i = 0; i < sql.length(); i++) {
-            if (sql.charAt(i) >= MARKED && sql.charAt(i) < MARKED + 128) {
+            if (sql.charAt(i) >= MARK_OFFSET && sql.charAt(i) < MARK_OFFSET + 128) {
                 bytes = bytes == null ? new StringBuilder(sql) : bytes;
-                bytes.setCharAt(i, (char) (sql.charAt(i) - MARKED));
+                bytes.setCharAt(i, (char) (sql.charAt(i) - MARK_OFFSET));
             }
         }
         return bytes == null ? sql : bytes.toString();
     }
 
-    private String withTrailingBytes(String sql, int added) {
+    private String shiftTrailingBytes(String sql, int shift) {
         if (this == PLAIN) {
             return sql;
         }
         StringBuilder hidden = null;
-        int at = 0;
-        while (at < sql.length()) {
-            int length = lengthAt(sql, at);
-            for (int i = at + 1; i < at + length; i++) {
+        int position = 0;
+        while (position < sql.length()) {
+            int length = lengthAt(sql, position);
+            for (int i = position + 1; i < position + length; i++) {
                 if (sql.charAt(i) < 128) {
                     hidden = hidden == null ? new StringBuilder(sql) : hidden;
-                    hidden.setCharAt(i, (char) (sql.charAt(i) + added));
+                    hidden.setCharAt(i, (char) (sql.charAt(i) + shift));
                 }
             }
-            at += length;
+            position += length;
         }
         return hidden == null ? sql : hidden.toString();
     }
 
     /**
-     * Returns the length in bytes of the character at {@code at}, or 1 if the engine would not read it as a multibyte
+     * Returns the length in bytes of the character at {@code position}, or 1 if the engine would not read it as a multibyte
      * character.
      */
-    private int lengthAt(CharSequence sql, int at) {
-        char first = sql.charAt(at);
-        if (first < 0x81 || at + 1 >= sql.length()) {
+    private int lengthAt(CharSequence sql, int position) {
+        char first = sql.charAt(position);
+        if (first < 0x81 || position + 1 >= sql.length()) {
             return 1;
         }
-        char second = sql.charAt(at + 1);
-        boolean two = isPair(first, second);
-        boolean four = this == GB18030
-                && at + 3 < sql.length()
-                && isIn(second, 0x30, 0x39)
-                && isIn(sql.charAt(at + 2), 0x81, 0xfe)
-                && isIn(sql.charAt(at + 3), 0x30, 0x39);
-        return two ? 2 : four ? 4 : 1;
+        char second = sql.charAt(position + 1);
+        boolean twoBytes = isPair(first, second);
+        boolean fourBytes = this == GB18030
+                && position + 3 < sql.length()
+                && isBetween(second, 0x30, 0x39)
+                && isBetween(sql.charAt(position + 2), 0x81, 0xfe)
+                && isBetween(sql.charAt(position + 3), 0x30, 0x39);
+        return twoBytes ? 2 : fourBytes ? 4 : 1;
     }
 
     /** Returns whether two bytes, each from 0 to 255, form one character. */
@@ -163,15 +163,18 @@ public enum ClientCharset {
         return first >= 0x81
                 && switch (this) {
                     case PLAIN -> false;
-                    case BIG5 -> isIn(first, 0xa1, 0xf9) && (isIn(second, 0x40, 0x7e) || isIn(second, 0xa1, 0xfe));
-                    case GBK, GB18030 -> first <= 0xfe && (isIn(second, 0x40, 0x7e) || isIn(second, 0x80, 0xfe));
+                    case BIG5 ->
+                        isBetween(first, 0xa1, 0xf9)
+                                && (isBetween(second, 0x40, 0x7e) || isBetween(second, 0xa1, 0xfe));
+                    case GBK, GB18030 ->
+                        first <= 0xfe && (isBetween(second, 0x40, 0x7e) || isBetween(second, 0x80, 0xfe));
                     case SJIS ->
-                        (first <= 0x9f || isIn(first, 0xe0, 0xfc))
-                                && (isIn(second, 0x40, 0x7e) || isIn(second, 0x80, 0xfc));
+                        (first <= 0x9f || isBetween(first, 0xe0, 0xfc))
+                                && (isBetween(second, 0x40, 0x7e) || isBetween(second, 0x80, 0xfc));
                 };
     }
 
-    private static boolean isIn(int value, int from, int to) {
+    private static boolean isBetween(int value, int from, int to) {
         return value >= from && value <= to;
     }
 }

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 public record DefaultExpression(List<Part> parts) {
     static final DefaultExpression NULL = new DefaultExpression(List.of(new Part(Source.TEXT, "NULL", "")));
 
-    private static final Set<String> WITHOUT_BRACKETS = Set.of("CURRENT_USER", "CURRENT_ROLE");
-    private static final Set<String> OF_SESSION =
+    private static final Set<String> NILADIC_FUNCTIONS = Set.of("CURRENT_USER", "CURRENT_ROLE");
+    private static final Set<String> SESSION_FUNCTIONS =
             Set.of("SYSDATE", "USER", "SESSION_USER", "SYSTEM_USER", "CONNECTION_ID", "VERSION");
-    private static final Set<String> OF_SEQUENCE = Set.of("NEXTVAL", "LASTVAL", "CURRVAL", "SETVAL");
-    private static final Set<String> BY_ROW = Set.of(
+    private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("NEXTVAL", "LASTVAL", "CURRVAL", "SETVAL");
+    private static final Set<String> PER_ROW_FUNCTIONS = Set.of(
             "UUID", "UUID_V4", "UUID_V7", "UUIDV4", "UUIDV7", "UUID_SHORT", "SYS_GUID", "RANDOM_BYTES", "ENCRYPT");
 
     /** The source of a part's value. */
@@ -56,17 +56,17 @@ public record DefaultExpression(List<Part> parts) {
     }
 
     /** Returns whether another engine could compute a different value. */
-    public boolean isOpen() {
+    public boolean isNondeterministic() {
         return parts.stream().anyMatch(part -> part.source() != Source.TEXT && part.source() != Source.NAME);
     }
 
     /**
-     * Returns a regular expression that finds {@linkplain #isOpen nondeterministic} parts in a text without string
+     * Returns a regular expression that finds {@linkplain #isNondeterministic nondeterministic} parts in a text without string
      * literals.
      */
-    static String pattern() {
-        return "@|\\b(VALUE\\s+FOR|" + String.join("|", new TreeSet<>(WITHOUT_BRACKETS)) + ")\\b|\\b(RAND|"
-                + Stream.of(OF_SESSION, OF_SEQUENCE, BY_ROW)
+    static String nondeterministicRegex() {
+        return "@|\\b(VALUE\\s+FOR|" + String.join("|", new TreeSet<>(NILADIC_FUNCTIONS)) + ")\\b|\\b(RAND|"
+                + Stream.of(SESSION_FUNCTIONS, SEQUENCE_FUNCTIONS, PER_ROW_FUNCTIONS)
                         .flatMap(Set::stream)
                         .sorted()
                         .collect(Collectors.joining("|"))
@@ -76,56 +76,60 @@ public record DefaultExpression(List<Part> parts) {
     /**
      * Parses the tokens from {@code from} (inclusive) to {@code to} (exclusive).
      *
-     * @param settings whether the session's settings may differ from those of other engines
+     * @param settingsMayDiffer whether the session's settings may differ from those of other engines
      */
-    static DefaultExpression parse(StatementTokens tokens, int from, int to, boolean settings) {
+    static DefaultExpression parse(StatementTokens tokens, int from, int to, boolean settingsMayDiffer) {
         List<Part> parts = new ArrayList<>();
-        String code = tokens.code(from, to);
-        if (settings && Stream.of(DefinitionSetting.values()).anyMatch(setting -> setting.shapes(code))) {
+        String code = tokens.normalizedText(from, to);
+        if (settingsMayDiffer && Stream.of(DdlSetting.values()).anyMatch(setting -> setting.affects(code))) {
             parts.add(new Part(Source.ROW, "", ""));
         }
-        for (int at = from; at < to; ) {
-            Source source = source(tokens, at);
-            int end = Math.min(to, endOfPart(tokens, at, source));
+        for (int index = from; index < to; ) {
+            Source source = source(tokens, index);
+            int end = Math.min(to, endOfPart(tokens, index, source));
             String name = source != Source.SEQUENCE
-                    ? tokens.get(at).upper()
-                    : tokens.isSymbol(at + 1, '(')
-                            ? tokens.text(at + 2, tokens.endOfItem(at + 2))
-                            : tokens.text(at + 3, end);
-            parts.add(new Part(source, (tokens.hasGapBefore(at) ? " " : "") + tokens.withoutComments(at, end), name));
-            at = end;
+                    ? tokens.get(index).upper()
+                    : tokens.isSymbol(index + 1, '(')
+                            ? tokens.text(index + 2, tokens.endOfItem(index + 2))
+                            : tokens.text(index + 3, end);
+            parts.add(new Part(
+                    source, (tokens.hasGapBefore(index) ? " " : "") + tokens.withoutComments(index, end), name));
+            index = end;
         }
         return new DefaultExpression(parts);
     }
 
-    private static Source source(StatementTokens tokens, int at) {
-        return switch (tokens.get(at).kind()) {
-            case USER_VARIABLE -> tokens.isSymbol(at + 1, ':') ? Source.ROW : Source.SESSION;
+    private static Source source(StatementTokens tokens, int index) {
+        return switch (tokens.get(index).kind()) {
+            case USER_VARIABLE -> tokens.isSymbol(index + 1, ':') ? Source.ROW : Source.SESSION;
             case SYSTEM_VARIABLE -> Source.SESSION;
-            case WORD, NAME -> sourceOfName(tokens, at);
+            case WORD, NAME -> sourceOfName(tokens, index);
             default -> Source.TEXT;
         };
     }
 
-    private static Source sourceOfName(StatementTokens tokens, int at) {
-        String word = tokens.get(at).upper();
-        boolean called = tokens.isSymbol(at + 1, '(');
-        if ((tokens.is(at + 1, "VALUE") && tokens.is(at + 2, "FOR"))
-                || (OF_SEQUENCE.contains(word) && (called || tokens.isSymbol(at - 1, '.')))) {
+    private static Source sourceOfName(StatementTokens tokens, int index) {
+        String word = tokens.get(index).upper();
+        boolean isCall = tokens.isSymbol(index + 1, '(');
+        if ((tokens.is(index + 1, "VALUE") && tokens.is(index + 2, "FOR"))
+                || (SEQUENCE_FUNCTIONS.contains(word) && (isCall || tokens.isSymbol(index - 1, '.')))) {
             return Source.SEQUENCE;
         }
-        if ((called && OF_SESSION.contains(word)) || (tokens.is(at, word) && WITHOUT_BRACKETS.contains(word))) {
+        if ((isCall && SESSION_FUNCTIONS.contains(word))
+                || (tokens.is(index, word) && NILADIC_FUNCTIONS.contains(word))) {
             return Source.SESSION;
         }
-        if (!called) {
-            return isNumber(word) || isUnitOrType(tokens, at) ? Source.TEXT : Source.NAME;
+        if (!isCall) {
+            return isNumber(word) || isUnitOrType(tokens, index) ? Source.TEXT : Source.NAME;
         }
         if (word.equals("RAND")) {
-            return tokens.code(at + 2, tokens.closing(at + 1)).chars().allMatch(Character::isDigit)
+            return tokens.normalizedText(index + 2, tokens.closingParenthesis(index + 1))
+                            .chars()
+                            .allMatch(Character::isDigit)
                     ? Source.RANDOM
                     : Source.ROW;
         }
-        return BY_ROW.contains(word) || word.equals("DEFAULT") ? Source.ROW : Source.TEXT;
+        return PER_ROW_FUNCTIONS.contains(word) || word.equals("DEFAULT") ? Source.ROW : Source.TEXT;
     }
 
     private static boolean isNumber(String word) {
@@ -133,19 +137,21 @@ public record DefaultExpression(List<Part> parts) {
     }
 
     /** As in {@code INTERVAL 1 DAY} and {@code AS DATE}. */
-    private static boolean isUnitOrType(StatementTokens tokens, int at) {
-        return tokens.is(at - 1, "AS")
-                || (tokens.is(at - 2, "INTERVAL") && isNumber(tokens.get(at - 1).text()));
+    private static boolean isUnitOrType(StatementTokens tokens, int index) {
+        return tokens.is(index - 1, "AS")
+                || (tokens.is(index - 2, "INTERVAL")
+                        && isNumber(tokens.get(index - 1).text()));
     }
 
-    private static int endOfPart(StatementTokens tokens, int at, Source source) {
+    private static int endOfPart(StatementTokens tokens, int index, Source source) {
         if (source == Source.TEXT || source == Source.NAME || source == Source.ROW) {
-            return at + 1;
+            return index + 1;
         }
-        if (tokens.isSymbol(at + 1, '(')) {
-            return tokens.closing(at + 1) + 1;
+        if (tokens.isSymbol(index + 1, '(')) {
+            return tokens.closingParenthesis(index + 1) + 1;
         }
-        int end = at + (tokens.get(at).kind() == Kind.SYSTEM_VARIABLE ? 2 : tokens.is(at + 1, "VALUE") ? 4 : 1);
+        int end =
+                index + (tokens.get(index).kind() == Kind.SYSTEM_VARIABLE ? 2 : tokens.is(index + 1, "VALUE") ? 4 : 1);
         while (tokens.isSymbol(end, '.')) {
             end += 2;
         }

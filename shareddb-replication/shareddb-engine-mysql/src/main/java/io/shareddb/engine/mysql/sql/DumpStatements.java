@@ -18,11 +18,12 @@ import java.util.Set;
 final class DumpStatements {
     private static final String OPERATOR = EngineAccess.OPERATOR.toUpperCase(Locale.ROOT);
     private static final String SYSTEM_DATABASE = "MYSQL";
-    private static final int MAX_MESSAGE = 128; // MySQL's limit for the message of SIGNAL.
-    private static final int MAX_SHOWN = 60;
+    private static final int MAX_MESSAGE_CHARS = 128; // MySQL's limit for the message of SIGNAL.
+    private static final int MAX_EXCERPT_CHARS = 60;
 
     /** Keywords that introduce a body, which may contain semicolons. */
-    private static final Set<String> PROGRAMS = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE", "BEGIN");
+    private static final Set<String> PROGRAM_KEYWORDS =
+            Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE", "BEGIN");
 
     private static final Set<String> BEFORE_TABLE =
             Set.of("TABLE", "TABLES", "INTO", "IF", "NOT", "EXISTS", "IGNORE", "LOW_PRIORITY", "DELAYED");
@@ -33,15 +34,15 @@ final class DumpStatements {
             "SET @@SESSION.SQL_LOG_BIN = @MYSQLDUMP_TEMP_LOG_BIN",
             "SET @@GLOBAL.GTID_PURGED=");
 
-    private final Set<String> tables;
+    private final Set<String> managedTables;
 
     /**
      * Creates the rewriter.
      *
-     * @param tables the upper-case names of the tables in the database {@code mysql} that the cluster manages
+     * @param managedTables the upper-case names of the tables in the database {@code mysql} that the cluster manages
      */
-    DumpStatements(Set<String> tables) {
-        this.tables = tables;
+    DumpStatements(Set<String> managedTables) {
+        this.managedTables = managedTables;
     }
 
     /**
@@ -51,43 +52,43 @@ final class DumpStatements {
      * @param database the session's default database
      * @return the rewritten text, or empty if nothing was replaced
      */
-    Optional<String> passOver(String sql, boolean backslashEscapes, String database) {
-        Deque<Piece> pieces = new ArrayDeque<>();
+    Optional<String> replaceSkipped(String sql, boolean backslashEscapes, String database) {
+        Deque<Replacement> replacements = new ArrayDeque<>();
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
         int from = 0;
         while (from < sql.length()) {
             tokens.returnTo(from);
-            int to = end(tokens, sql.length());
+            int to = endOfStatement(tokens, sql.length());
             if (to < 0) {
                 break; // The rest of the text is one stored program.
             }
             int start = from;
             String text = sql.substring(start, to);
             replacement(text, new SqlTokens(text, backslashEscapes), database)
-                    .ifPresent(with -> pieces.push(new Piece(start, text.length(), with)));
+                    .ifPresent(newText -> replacements.push(new Replacement(start, text.length(), newText)));
             from = to + 1;
         }
-        if (pieces.isEmpty()) {
+        if (replacements.isEmpty()) {
             return Optional.empty();
         }
-        StringBuilder rest = new StringBuilder(sql);
-        for (Piece piece : pieces) { // Replace from last to first, so that the offsets stay valid.
-            rest.replace(piece.from(), piece.from() + piece.length(), piece.with());
+        StringBuilder result = new StringBuilder(sql);
+        for (Replacement replacement : replacements) { // Replace from last to first, so that the offsets stay valid.
+            result.replace(replacement.from(), replacement.from() + replacement.length(), replacement.newText());
         }
-        return Optional.of(rest.toString());
+        return Optional.of(result.toString());
     }
 
-    private record Piece(int from, int length, String with) {}
+    private record Replacement(int from, int length, String newText) {}
 
     /** Returns the end offset of the next statement, or -1 if that statement is a stored program. */
-    private static int end(SqlTokens tokens, int length) {
+    private static int endOfStatement(SqlTokens tokens, int length) {
         tokens.advance();
         boolean mayBeProgram = tokens.is("CREATE") || tokens.is("BEGIN") || tokens.is("ALTER");
         for (; tokens.kind() != Kind.END; tokens.advance()) {
             if (tokens.isSymbol(';')) {
                 return tokens.mark() - 1;
             }
-            if (mayBeProgram && tokens.kind() == Kind.WORD && PROGRAMS.contains(tokens.upperText())) {
+            if (mayBeProgram && tokens.kind() == Kind.WORD && PROGRAM_KEYWORDS.contains(tokens.upperText())) {
                 return -1;
             }
         }
@@ -98,28 +99,30 @@ final class DumpStatements {
         if (tokens.advance() != Kind.WORD) {
             return Optional.empty();
         }
-        String first = tokens.upperText();
-        boolean own =
-                switch (first) {
+        String verb = tokens.upperText();
+        boolean managed =
+                switch (verb) {
                     case "DROP", "CREATE", "ALTER" ->
-                        isSystemDatabase(tokens) || isOwnTable(tokens, database) || isOperator(text, first, tokens);
-                    case "INSERT", "REPLACE" -> isOwnTable(tokens, database);
-                    case "GRANT" -> isOperator(text, first, tokens);
-                    case "SET" -> isSetting(text) || isOperator(text, first, tokens);
+                        dropsSystemDatabase(tokens)
+                                || targetsManagedTable(tokens, database)
+                                || targetsOperatorAccount(text, verb, tokens);
+                    case "INSERT", "REPLACE" -> targetsManagedTable(tokens, database);
+                    case "GRANT" -> targetsOperatorAccount(text, verb, tokens);
+                    case "SET" -> isDumpSetting(text) || targetsOperatorAccount(text, verb, tokens);
                     // The two spaces identify the output of mariadb-dump.
                     case "INSTALL" -> text.contains("`  SONAME '");
                     default -> false;
                 };
-        if (own) {
+        if (managed) {
             return Optional.of(warning(text));
         }
-        return first.equals("FLUSH") && isFlushOfPrivileges(tokens)
+        return verb.equals("FLUSH") && isLocalPrivilegeFlush(tokens)
                 ? Optional.of("FLUSH PRIVILEGES")
                 : Optional.empty();
     }
 
     /** Returns whether the current statement is {@code DROP DATABASE [IF EXISTS] mysql}. */
-    static boolean isSystemDatabase(SqlTokens tokens) {
+    static boolean dropsSystemDatabase(SqlTokens tokens) {
         int mark = tokens.mark();
         boolean drops = tokens.is("DROP");
         tokens.advance();
@@ -138,7 +141,7 @@ final class DumpStatements {
      * Returns whether the current statement is {@code FLUSH {LOCAL | NO_WRITE_TO_BINLOG} PRIVILEGES}, which would
      * affect only one node.
      */
-    static boolean isFlushOfPrivileges(SqlTokens tokens) {
+    static boolean isLocalPrivilegeFlush(SqlTokens tokens) {
         int mark = tokens.mark();
         tokens.advance();
         boolean found = tokens.is("LOCAL") || tokens.is("NO_WRITE_TO_BINLOG");
@@ -149,66 +152,67 @@ final class DumpStatements {
     }
 
     /** Returns whether the statement targets exactly one table and the cluster manages that table. */
-    private boolean isOwnTable(SqlTokens tokens, String database) {
+    private boolean targetsManagedTable(SqlTokens tokens, String database) {
         int mark = tokens.mark();
         do {
             tokens.advance();
         } while (tokens.kind() == Kind.WORD && BEFORE_TABLE.contains(tokens.upperText()));
         String name = tokens.upperText();
-        String in = database;
+        String tableDatabase = database;
         tokens.advance();
         if (tokens.isSymbol('.')) {
-            in = name;
+            tableDatabase = name;
             tokens.advance();
             name = tokens.upperText();
             tokens.advance();
         }
-        boolean alone = !tokens.isSymbol(',');
+        boolean singleTable = !tokens.isSymbol(',');
         tokens.returnTo(mark);
-        return alone && in.equalsIgnoreCase(SYSTEM_DATABASE) && tables.contains(name);
+        return singleTable && tableDatabase.equalsIgnoreCase(SYSTEM_DATABASE) && managedTables.contains(name);
     }
 
     /**
      * Returns whether the statement affects only the operator's account, by creating it, dropping it with {@code IF
      * EXISTS}, or giving it privileges or roles.
      */
-    private static boolean isOperator(String text, String first, SqlTokens tokens) {
+    private static boolean targetsOperatorAccount(String text, String verb, SqlTokens tokens) {
         int mark = tokens.mark();
-        boolean named = false;
-        boolean others = false;
-        boolean exists = false;
-        boolean role = false;
+        boolean namesOperator = false;
+        boolean namesOtherAccounts = false;
+        boolean hasIfExists = false;
+        boolean hasRole = false;
         while (tokens.advance() != Kind.END) {
-            named |= tokens.matches(OPERATOR);
-            others |= named && tokens.isSymbol(',');
-            exists |= tokens.is("EXISTS");
-            role |= tokens.is("ROLE");
+            namesOperator |= tokens.matches(OPERATOR);
+            namesOtherAccounts |= namesOperator && tokens.isSymbol(',');
+            hasIfExists |= tokens.is("EXISTS");
+            hasRole |= tokens.is("ROLE");
         }
         tokens.returnTo(mark);
-        boolean ofDump =
-                switch (first) {
-                    case "DROP" -> exists;
-                    case "ALTER", "SET" -> role;
+        boolean hasDumpForm =
+                switch (verb) {
+                    case "DROP" -> hasIfExists;
+                    case "ALTER", "SET" -> hasRole;
                     default -> true;
                 };
-        return named && !others && ofDump && !text.isEmpty();
+        return namesOperator && !namesOtherAccounts && hasDumpForm && !text.isEmpty();
     }
 
-    private static boolean isSetting(String text) {
-        return SETTINGS.stream().anyMatch(known -> text.strip().startsWith(known));
+    private static boolean isDumpSetting(String text) {
+        return SETTINGS.stream().anyMatch(setting -> text.strip().startsWith(setting));
     }
 
     private static String warning(String statement) {
-        String shown = statement
+        String excerpt = statement
                 .strip()
                 .replaceAll("\\s+", " ")
                 .replaceAll("[^ -~]", "?")
                 .replace("\\", "");
-        if (shown.length() > MAX_SHOWN) {
-            shown = shown.substring(0, MAX_SHOWN) + "...";
+        if (excerpt.length() > MAX_EXCERPT_CHARS) {
+            excerpt = excerpt.substring(0, MAX_EXCERPT_CHARS) + "...";
         }
-        String message = "Shared DB skipped a statement that the cluster manages itself: " + shown;
+        String message = "Shared DB skipped a statement that the cluster manages itself: " + excerpt;
         return "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1290, MESSAGE_TEXT = '"
-                + message.substring(0, Math.min(MAX_MESSAGE, message.length())).replace("'", "''") + "'";
+                + message.substring(0, Math.min(MAX_MESSAGE_CHARS, message.length()))
+                        .replace("'", "''") + "'";
     }
 }

@@ -17,15 +17,15 @@ public final class DynamicSql {
             "(?s)(['\"])(?:\\\\.|(?!\\1).)*+\\1|`[^`]*`|/[*](?!M?!).*?[*]/|(?:[#]|--\\s)[^\\n]*";
 
     /**
-     * A regular expression that matches a {@linkplain AlterTable#leavesOpen nondeterministic} {@code ALTER TABLE}. Each
+     * A regular expression that matches a {@linkplain AlterTable#isNondeterministic nondeterministic} {@code ALTER TABLE}. Each
      * match of {@link #QUOTED} must first be replaced with a word.
      */
-    public static final String OPEN_ALTER = "(?is)ALTER\\s+(ONLINE\\s+)?(IGNORE\\s|.*\\bADD\\b("
+    public static final String NONDETERMINISTIC_ALTER = "(?is)ALTER\\s+(ONLINE\\s+)?(IGNORE\\s|.*\\bADD\\b("
             + "(\\s+(COLUMN|IF|NOT|EXISTS)\\b)*+\\s+\\S+\\s+SERIAL\\b(?!\\s*[(])"
             + "|.*\\b(AUTO_INCREMENT\\b(?!\\s*[=\\d])"
-            + "|DEFAULT\\b.*(" + DefaultExpression.pattern() + "))))";
+            + "|DEFAULT\\b.*(" + DefaultExpression.nondeterministicRegex() + "))))";
 
-    private static final Pattern OTHER_STATEMENT = Pattern.compile(
+    private static final Pattern HARMLESS_STATEMENT = Pattern.compile(
             "[\\s(]*(SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|TRUNCATE|CALL|SHOW|DO|GRANT|REVOKE)\\b");
 
     private DynamicSql() {}
@@ -40,81 +40,83 @@ public final class DynamicSql {
     /** Returns the sources in order, including those in routine bodies. Omits sources that are evidently harmless. */
     public static List<Source> unknownSources(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
-        List<Source> found = new ArrayList<>();
-        for (int at = 0; at < tokens.size(); at++) {
-            int from = source(tokens, at);
+        List<Source> sources = new ArrayList<>();
+        for (int index = 0; index < tokens.size(); index++) {
+            int from = startOfSource(tokens, index);
             if (from < 0) {
                 continue;
             }
             int to = endOfSource(tokens, from);
-            if (to > from && !isHarmless(tokens, at, from, to)) {
+            if (to > from && !isHarmless(tokens, index, from, to)) {
                 StatementTokens.Token first = tokens.get(from);
                 boolean literal = to == from + 1 && first.kind() == Kind.STRING;
-                found.add(new Source(
+                sources.add(new Source(
                         first.begin(),
                         tokens.get(to - 1).end(),
                         Optional.of(first.text()).filter(text -> literal)));
             }
-            at = to;
+            index = to;
         }
-        return found;
+        return sources;
     }
 
     /**
-     * Returns the index of the source expression if {@code PREPARE} or {@code EXECUTE IMMEDIATE} begins at {@code at},
+     * Returns the index of the source expression if {@code PREPARE} or {@code EXECUTE IMMEDIATE} begins at {@code index},
      * otherwise -1.
      */
-    static int source(StatementTokens tokens, int at) {
-        boolean immediate = tokens.is(at, "EXECUTE") && tokens.is(at + 1, "IMMEDIATE");
-        boolean prepare = tokens.is(at, "PREPARE") && tokens.is(at + 2, "FROM");
-        if (!(immediate || prepare) || !tokens.mayBeginStatement(at)) {
+    static int startOfSource(StatementTokens tokens, int index) {
+        boolean immediate = tokens.is(index, "EXECUTE") && tokens.is(index + 1, "IMMEDIATE");
+        boolean prepare = tokens.is(index, "PREPARE") && tokens.is(index + 2, "FROM");
+        if (!(immediate || prepare) || !tokens.mayBeginStatement(index)) {
             return -1;
         }
-        return immediate ? at + 2 : at + 3;
+        return immediate ? index + 2 : index + 3;
     }
 
     /** Returns the index of the token after the expression that begins at {@code from}. */
     static int endOfSource(StatementTokens tokens, int from) {
-        int at = from;
-        while (!tokens.isEnd(at) && !tokens.is(at, "USING")) {
-            at = tokens.isSymbol(at, '(') ? tokens.closing(at) + 1 : at + 1;
+        int index = from;
+        while (!tokens.isEnd(index) && !tokens.is(index, "USING")) {
+            index = tokens.isSymbol(index, '(') ? tokens.closingParenthesis(index) + 1 : index + 1;
         }
-        return at;
+        return index;
     }
 
-    private static boolean isHarmless(StatementTokens tokens, int at, int from, int to) {
+    private static boolean isHarmless(StatementTokens tokens, int index, int from, int to) {
         if (to > from + 1) {
-            return beginsOtherStatement(tokens, from);
+            return beginsHarmlessStatement(tokens, from);
         }
         if (tokens.get(from).kind() == Kind.STRING) {
             return false;
         }
-        return isJustSetToOtherStatement(tokens, at, tokens.text(from, to));
+        return followsHarmlessAssignment(tokens, index, tokens.text(from, to));
     }
 
     /**
-     * Returns whether the statement before {@code at} assigns a harmless statement to the variable, as in {@code SET
+     * Returns whether the statement before {@code index} assigns a harmless statement to the variable, as in {@code SET
      * variable = CONCAT('SELECT ', …)}.
      */
-    private static boolean isJustSetToOtherStatement(StatementTokens tokens, int at, String variable) {
-        for (int set = at - 2; set >= 0 && !tokens.isEnd(set); set--) {
-            if (tokens.is(set, "SET") && tokens.text(set + 1, set + 2).equalsIgnoreCase(variable)) {
-                int value = tokens.isSymbol(set + 2, ':') ? set + 4 : set + 3;
-                return tokens.endOfItem(value) == at - 1 && beginsOtherStatement(tokens, value);
+    private static boolean followsHarmlessAssignment(StatementTokens tokens, int index, String variable) {
+        for (int setIndex = index - 2; setIndex >= 0 && !tokens.isEnd(setIndex); setIndex--) {
+            if (tokens.is(setIndex, "SET")
+                    && tokens.text(setIndex + 1, setIndex + 2).equalsIgnoreCase(variable)) {
+                int value = tokens.isSymbol(setIndex + 2, ':') ? setIndex + 4 : setIndex + 3;
+                return tokens.endOfItem(value) == index - 1 && beginsHarmlessStatement(tokens, value);
             }
         }
         return false;
     }
 
-    private static boolean beginsOtherStatement(StatementTokens tokens, int at) {
-        StatementTokens.Token first = tokens.get(tokens.is(at, "CONCAT") ? at + 2 : at);
+    private static boolean beginsHarmlessStatement(StatementTokens tokens, int index) {
+        StatementTokens.Token first = tokens.get(tokens.is(index, "CONCAT") ? index + 2 : index);
         return first.kind() == Kind.STRING
-                && OTHER_STATEMENT.matcher(first.upper()).lookingAt()
+                && HARMLESS_STATEMENT.matcher(first.upper()).lookingAt()
                 && !first.upper().contains("CURRENT_")
-                && !(first.upper().contains("CREATE") && dependsOnSetting(tokens.text(at, tokens.endOfStatement(at))));
+                && !(first.upper().contains("CREATE")
+                        && dependsOnSetting(tokens.text(index, tokens.endOfStatement(index))));
     }
 
     private static boolean dependsOnSetting(String text) {
-        return Stream.of(DefinitionSetting.values()).anyMatch(setting -> setting.shapes(text));
+        return Stream.of(DdlSetting.values()).anyMatch(setting -> setting.affects(text));
     }
 }

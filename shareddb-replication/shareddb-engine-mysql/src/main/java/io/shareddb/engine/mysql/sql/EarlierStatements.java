@@ -16,41 +16,41 @@ public final class EarlierStatements {
     private final Set<String> variables = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private final Set<String> tables = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private final Set<String> columns = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    private boolean otherDatabase;
-    private int next;
+    private boolean databaseChanged;
+    private int nextStatement;
 
     public EarlierStatements(String sql, boolean backslashEscapes) {
         tokens = new StatementTokens(sql, backslashEscapes);
     }
 
-    /** Processes the statements that begin before the character offset {@code place}. */
-    public void readUpTo(int place) {
-        while (next < tokens.size() && tokens.get(next).begin() < place) {
-            int end = tokens.endOfStatement(next);
-            otherDatabase |= tokens.is(next, "USE");
+    /** Processes the statements that begin before the character offset {@code offset}. */
+    public void readUpTo(int offset) {
+        while (nextStatement < tokens.size() && tokens.get(nextStatement).begin() < offset) {
+            int end = tokens.endOfStatement(nextStatement);
+            databaseChanged |= tokens.is(nextStatement, "USE");
             boolean namesTables = false;
-            for (int at = next; at < end; at++) {
-                namesTables = tokens.is(at, "CREATE")
-                        || tokens.is(at, "RENAME")
-                        || (namesTables && !tokens.isSymbol(at, '('));
-                if (tokens.get(at).kind() == Kind.WORD || tokens.get(at).kind() == Kind.NAME) {
-                    note(at, namesTables);
+            for (int index = nextStatement; index < end; index++) {
+                namesTables = tokens.is(index, "CREATE")
+                        || tokens.is(index, "RENAME")
+                        || (namesTables && !tokens.isSymbol(index, '('));
+                if (tokens.get(index).kind() == Kind.WORD || tokens.get(index).kind() == Kind.NAME) {
+                    recordName(index, namesTables);
                 }
             }
-            next = end + 1;
+            nextStatement = end + 1;
         }
     }
 
-    private void note(int at, boolean namesTables) {
-        String name = tokens.get(at).text();
-        if (tokens.is(next, "SET")) {
+    private void recordName(int index, boolean namesTables) {
+        String name = tokens.get(index).text();
+        if (tokens.is(nextStatement, "SET")) {
             variables.add(name);
         }
         if (namesTables) {
             tables.add(name);
         }
-        if (BEFORE_COLUMNS.contains(tokens.get(at - 1).upper())
-                || BEFORE_COLUMNS.contains(tokens.get(at - 2).upper())) {
+        if (BEFORE_COLUMNS.contains(tokens.get(index - 1).upper())
+                || BEFORE_COLUMNS.contains(tokens.get(index - 2).upper())) {
             columns.add(name);
         }
     }
@@ -64,7 +64,7 @@ public final class EarlierStatements {
      * yet.
      */
     public boolean mayReplaceTable(String name) {
-        return otherDatabase || tables.contains(name);
+        return databaseChanged || tables.contains(name);
     }
 
     public boolean mayAddColumn(String name) {

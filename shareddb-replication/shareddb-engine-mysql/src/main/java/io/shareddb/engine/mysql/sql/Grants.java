@@ -15,7 +15,7 @@ public final class Grants {
     private static final Pattern VERBS = Pattern.compile("(?i)(?<![a-z_])(?:grant|revoke)\\b");
     private static final Pattern GLOBAL_PRIVILEGE = Pattern.compile("(?i) (RELOAD|SHUTDOWN|PROCESS|FILE|SUPER"
             + "|REPLICATION|ADMIN|MONITOR|REPLAY|USER|TABLESPACE|DATABASES|SCHEMAS)\\b");
-    private static final String MISPLACED_PRIVILEGE = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1221,"
+    private static final String MISPLACED_PRIVILEGE_ERROR = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1221,"
             + " MESSAGE_TEXT='Incorrect usage of DB GRANT and GLOBAL PRIVILEGES'";
     private static final int MAX_PARTS = 100;
     private static final String HOST = "SUBSTRING_INDEX(CURRENT_USER(),'@',-1)";
@@ -26,18 +26,18 @@ public final class Grants {
     private Grants() {}
 
     /** Performs a cheap check that returns false only if {@code sql} certainly needs no rewriting. */
-    public static boolean mayBeIn(CharSequence sql) {
+    public static boolean mayNeedRewrite(CharSequence sql) {
         return HINTS.occursIn(sql) && VERBS.matcher(sql).find();
     }
 
     /**
      * Rewrites {@code sql} into statements that the engine logs correctly.
      *
-     * @param literal converts a text to a string literal
+     * @param toLiteral converts a text to a string literal
      */
-    public static String rewrite(String sql, boolean backslashEscapes, UnaryOperator<String> literal) {
-        String possible = withoutMisplacedPrivileges(sql, backslashEscapes);
-        return withNames(oneByOne(possible, backslashEscapes), backslashEscapes, literal);
+    public static String rewrite(String sql, boolean backslashEscapes, UnaryOperator<String> toLiteral) {
+        String validated = withoutMisplacedPrivileges(sql, backslashEscapes);
+        return expandCurrentUser(splitByAccount(validated, backslashEscapes), backslashEscapes, toLiteral);
     }
 
     /**
@@ -56,9 +56,9 @@ public final class Grants {
             boolean onDatabase = to < end && tokens.isSymbol(to - 1, '*') && !tokens.isSymbol(to - 3, '*');
             if (tokens.is(verb, "GRANT")
                     && onDatabase
-                    && GLOBAL_PRIVILEGE.matcher(tokens.code(verb, on)).find()) {
-                out.append(sql, copied, tokens.get(verb).begin()).append(MISPLACED_PRIVILEGE);
-                copied = tokens.end(verb, end);
+                    && GLOBAL_PRIVILEGE.matcher(tokens.normalizedText(verb, on)).find()) {
+                out.append(sql, copied, tokens.get(verb).begin()).append(MISPLACED_PRIVILEGE_ERROR);
+                copied = tokens.endOffset(verb, end);
             }
         }
         return out.append(sql, copied, sql.length()).toString();
@@ -68,7 +68,7 @@ public final class Grants {
      * Splits each statement into one statement per account. A statement that fails for its second account has already
      * changed the first account, but is not logged.
      */
-    private static String oneByOne(String sql, boolean backslashEscapes) {
+    private static String splitByAccount(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         StringBuilder out = new StringBuilder(sql.length());
         int copied = 0;
@@ -92,7 +92,7 @@ public final class Grants {
                 TextTooLargeException.check(out);
             }
             out.append("END IF");
-            copied = tokens.end(verb, end);
+            copied = tokens.endOffset(verb, end);
         }
         return out.append(sql, copied, sql.length()).toString();
     }
@@ -102,38 +102,39 @@ public final class Grants {
      * roles. The engine logs such a statement without the executing user, so appliers either stop or grant the role to
      * a new anonymous account without a password. {@code mariadb-dump --system=users} writes such a statement.
      */
-    private static String withNames(String sql, boolean backslashEscapes, UnaryOperator<String> literal) {
+    private static String expandCurrentUser(String sql, boolean backslashEscapes, UnaryOperator<String> toLiteral) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         StringBuilder out = new StringBuilder(sql.length());
         int copied = 0;
-        for (int at = 0; at < tokens.size(); at++) {
-            if (!(tokens.is(at, "GRANT") || tokens.is(at, "REVOKE")) || tokens.isSymbol(at - 1, '.')) {
+        for (int index = 0; index < tokens.size(); index++) {
+            if (!(tokens.is(index, "GRANT") || tokens.is(index, "REVOKE")) || tokens.isSymbol(index - 1, '.')) {
                 continue;
             }
-            int end = tokens.endOfStatement(at);
-            boolean current = tokens.contains(at, end, "CURRENT_USER") || tokens.contains(at, end, "CURRENT_ROLE");
-            if (current && !tokens.contains(at, end, "ON")) {
-                out.append(sql, copied, tokens.get(at).begin()).append(dynamic(tokens, at, end, literal));
+            int end = tokens.endOfStatement(index);
+            boolean usesCurrentUser =
+                    tokens.contains(index, end, "CURRENT_USER") || tokens.contains(index, end, "CURRENT_ROLE");
+            if (usesCurrentUser && !tokens.contains(index, end, "ON")) {
+                out.append(sql, copied, tokens.get(index).begin()).append(toDynamicSql(tokens, index, end, toLiteral));
                 copied = tokens.get(end - 1).end();
                 TextTooLargeException.check(out);
             }
-            at = end;
+            index = end;
         }
         return out.append(sql, copied, sql.length()).toString();
     }
 
-    private static String dynamic(StatementTokens tokens, int begin, int end, UnaryOperator<String> literal) {
+    private static String toDynamicSql(StatementTokens tokens, int begin, int end, UnaryOperator<String> toLiteral) {
         List<String> parts = new ArrayList<>();
         int from = begin;
-        for (int at = begin; at < end; at++) {
-            if (tokens.is(at, "CURRENT_USER") || tokens.is(at, "CURRENT_ROLE")) {
-                parts.add(literal.apply(tokens.text(from, at) + " "));
-                parts.add(tokens.is(at, "CURRENT_USER") ? ACCOUNT : ROLE);
+        for (int index = begin; index < end; index++) {
+            if (tokens.is(index, "CURRENT_USER") || tokens.is(index, "CURRENT_ROLE")) {
+                parts.add(toLiteral.apply(tokens.text(from, index) + " "));
+                parts.add(tokens.is(index, "CURRENT_USER") ? ACCOUNT : ROLE);
                 TextTooLargeException.check(parts.size(), MAX_PARTS, "accounts");
-                from = tokens.isSymbol(at + 1, '(') ? at + 3 : at + 1;
+                from = tokens.isSymbol(index + 1, '(') ? index + 3 : index + 1;
             }
         }
-        parts.add(literal.apply(" " + tokens.text(from, end)));
+        parts.add(toLiteral.apply(" " + tokens.text(from, end)));
         return "EXECUTE IMMEDIATE CONCAT(" + String.join(",", parts) + ")";
     }
 

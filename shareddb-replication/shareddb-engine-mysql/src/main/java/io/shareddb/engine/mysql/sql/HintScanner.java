@@ -4,7 +4,8 @@ import java.util.List;
 
 /** Checks quickly whether a text contains any of a fixed set of words, ignoring case. Immutable. */
 public final class HintScanner {
-    private final boolean[] pairs = new boolean[1 << 14]; // Indexed by the first two characters of a word, 7 bits each.
+    private final boolean[] prefixes =
+            new boolean[1 << 14]; // Indexed by the first two characters of a word, 7 bits each.
     private final List<String> words;
 
     /**
@@ -15,26 +16,26 @@ public final class HintScanner {
     public HintScanner(List<String> words) {
         this.words = List.copyOf(words);
         for (String word : words) {
-            pairs[word.charAt(0) << 7 | word.charAt(1)] = true;
+            prefixes[word.charAt(0) << 7 | word.charAt(1)] = true;
         }
     }
 
     /** Returns whether {@code text} contains one of the words. */
     public boolean occursIn(CharSequence text) {
         int length = text.length();
-        int before = 0;
+        int previous = 0;
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             int lower = c >= 'A' && c <= 'Z' ? c + 32 : c < 0x80 ? c : 0;
-            if (pairs[before << 7 | lower] && startsAt(text, i - 1)) {
+            if (prefixes[previous << 7 | lower] && hasWordAt(text, i - 1)) {
                 return true;
             }
-            before = lower;
+            previous = lower;
         }
         return false;
     }
 
-    private boolean startsAt(CharSequence text, int start) {
+    private boolean hasWordAt(CharSequence text, int start) {
         for (String word : words) {
             if (start + word.length() <= text.length()) {
                 int i = 0;

@@ -34,7 +34,7 @@ public record LoggedSql(String database, String text) {
      * Returns whether {@code database} belongs to the engine or the cluster, which store password hashes and secrets
      * there.
      */
-    public static boolean isSystem(String database) {
+    public static boolean isSystemDatabase(String database) {
         return SYSTEM_DATABASES.contains(database);
     }
 
@@ -58,12 +58,12 @@ public record LoggedSql(String database, String text) {
             case "SAVEPOINT", "ROLLBACK", "RELEASE" -> Subject.SAVEPOINT;
             case "XA" -> Subject.XA;
             case "GRANT", "REVOKE", "" -> Subject.ACCOUNTS;
-            case "TRUNCATE" -> ofObject(tokens);
-            default -> ofDefinition(tokens);
+            case "TRUNCATE" -> classifyObject(tokens);
+            default -> classifyDdl(tokens);
         };
     }
 
-    private Subject ofDefinition(SqlTokens tokens) {
+    private Subject classifyDdl(SqlTokens tokens) {
         while (tokens.advance() != SqlTokens.Kind.END) {
             switch (tokens.kind() == SqlTokens.Kind.WORD ? tokens.upperText() : "") {
                 case "DEFINER" -> skipDefiner(tokens);
@@ -71,11 +71,11 @@ public record LoggedSql(String database, String text) {
                     return Subject.ACCOUNTS;
                 }
                 case "DATABASE", "SCHEMA" -> {
-                    return isSystem(name(tokens)) ? Subject.SYSTEM : Subject.DATABASE;
+                    return isSystemDatabase(readName(tokens)) ? Subject.SYSTEM : Subject.DATABASE;
                 }
                 case "INDEX" -> {
                     skipTo(tokens, "ON");
-                    return ofObject(tokens);
+                    return classifyObject(tokens);
                 }
                 case "TABLE",
                         "TABLES",
@@ -87,7 +87,7 @@ public record LoggedSql(String database, String text) {
                         "SEQUENCE",
                         "PACKAGE",
                         "FROM" -> {
-                    return ofObject(tokens);
+                    return classifyObject(tokens);
                 }
                 default -> {}
             }
@@ -109,13 +109,13 @@ public record LoggedSql(String database, String text) {
         }
     }
 
-    private Subject ofObject(SqlTokens tokens) {
-        String first = name(tokens);
+    private Subject classifyObject(SqlTokens tokens) {
+        String first = readName(tokens);
         tokens.advance();
-        return isSystem(tokens.isSymbol('.') ? first : database) ? Subject.SYSTEM : Subject.OTHER;
+        return isSystemDatabase(tokens.isSymbol('.') ? first : database) ? Subject.SYSTEM : Subject.OTHER;
     }
 
-    private static String name(SqlTokens tokens) {
+    private static String readName(SqlTokens tokens) {
         do {
             tokens.advance();
         } while (tokens.is("TABLE") || tokens.is("IF") || tokens.is("NOT") || tokens.is("EXISTS"));
@@ -158,20 +158,21 @@ public record LoggedSql(String database, String text) {
         int copied = 0;
         int checkDepth = 0; // Parenthesis depth in a CHECK constraint, which compares a column and sets no password.
         boolean afterCheck = false;
-        boolean secret = false;
+        boolean inPasswordClause = false;
         while (tokens.advance() != SqlTokens.Kind.END) {
             if (checkDepth > 0 || (afterCheck && tokens.isSymbol('('))) {
                 checkDepth += tokens.isSymbol('(') ? 1 : tokens.isSymbol(')') ? -1 : 0;
                 afterCheck = false;
-                secret = false;
+                inPasswordClause = false;
                 continue;
             }
             afterCheck = tokens.is("CHECK");
-            if (secret && tokens.kind() == SqlTokens.Kind.STRING) {
+            if (inPasswordClause && tokens.kind() == SqlTokens.Kind.STRING) {
                 result.append(text, copied, tokens.begin()).append("'…'");
                 copied = tokens.mark();
             }
-            secret = BEFORE_PASSWORD.stream().anyMatch(tokens::is) || (secret && !endsClause(tokens));
+            inPasswordClause =
+                    BEFORE_PASSWORD.stream().anyMatch(tokens::is) || (inPasswordClause && !endsClause(tokens));
         }
         return result.append(text, copied, text.length()).toString();
     }

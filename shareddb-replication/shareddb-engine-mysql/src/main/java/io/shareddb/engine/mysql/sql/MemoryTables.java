@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
-import io.shareddb.engine.mysql.sql.DefinitionText.Definition;
+import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
  */
 public final class MemoryTables {
     private static final Pattern HINT = Pattern.compile("(?i)MEMORY|HEAP");
-    private static final Set<String> NAMES = Set.of("MEMORY", "HEAP");
+    private static final Set<String> MEMORY_ENGINE_NAMES = Set.of("MEMORY", "HEAP");
     private static final Set<String> BEFORE_COLUMN = Set.of("CHANGE", "COLUMN", "EXISTS");
-    private static final Pattern OF_TABLE = Pattern.compile("(?i)(CREATE|ALTER)( (OR|REPLACE|ONLINE|IGNORE))* TABLE ");
+    private static final Pattern TABLE_DDL = Pattern.compile("(?i)(CREATE|ALTER)( (OR|REPLACE|ONLINE|IGNORE))* TABLE ");
 
     private MemoryTables() {}
 
@@ -32,12 +32,15 @@ public final class MemoryTables {
         StringBuilder out = new StringBuilder(sql.length());
         int copied = 0;
         int head = 0;
-        for (Definition definition : DefinitionText.of(sql, backslashEscapes)) {
-            while (tokens.get(head).begin() < definition.head()) {
+        for (DdlStatement ddl : DdlParser.parse(sql, backslashEscapes)) {
+            while (tokens.get(head).begin() < ddl.head()) {
                 head++;
             }
-            List<Integer> values = OF_TABLE.matcher(definition.code()).lookingAt() ? values(tokens, head) : List.of();
-            if (values.stream().anyMatch(at -> NAMES.contains(tokens.get(at).upper()))) {
+            List<Integer> values =
+                    TABLE_DDL.matcher(ddl.code()).lookingAt() ? findOptionValues(tokens, head) : List.of();
+            if (values.stream()
+                    .anyMatch(index ->
+                            MEMORY_ENGINE_NAMES.contains(tokens.get(index).upper()))) {
                 for (int at : values) {
                     out.append(sql, copied, tokens.get(at).begin())
                             .append(tokens.is(at, "FIXED") ? "DYNAMIC" : "`InnoDB`");
@@ -52,21 +55,22 @@ public final class MemoryTables {
      * Returns the indexes of the tokens that specify MEMORY as the engine of the table or of a partition, or that
      * specify the row format {@code FIXED}, which InnoDB rejects.
      */
-    private static List<Integer> values(StatementTokens tokens, int head) {
+    private static List<Integer> findOptionValues(StatementTokens tokens, int head) {
         List<Integer> found = new ArrayList<>();
-        int at = head;
-        while (!tokens.isEnd(at) && !tokens.is(at, "SELECT")) {
-            int value = tokens.isSymbol(at + 1, '=') ? at + 2 : at + 1;
-            boolean engine = tokens.is(at, "ENGINE")
-                    && NAMES.contains(tokens.get(value).upper())
-                    && (value > at + 1
-                            || !BEFORE_COLUMN.contains(tokens.get(at - 1).upper()));
-            if (engine || (tokens.is(at, "ROW_FORMAT") && tokens.is(value, "FIXED"))) {
+        int index = head;
+        while (!tokens.isEnd(index) && !tokens.is(index, "SELECT")) {
+            int value = tokens.isSymbol(index + 1, '=') ? index + 2 : index + 1;
+            boolean isMemoryEngine = tokens.is(index, "ENGINE")
+                    && MEMORY_ENGINE_NAMES.contains(tokens.get(value).upper())
+                    && (value > index + 1
+                            || !BEFORE_COLUMN.contains(tokens.get(index - 1).upper()));
+            if (isMemoryEngine || (tokens.is(index, "ROW_FORMAT") && tokens.is(value, "FIXED"))) {
                 found.add(value);
             }
-            boolean holdsNoOptions =
-                    tokens.isSymbol(at, '(') && !tokens.is(at + 1, "PARTITION") && !tokens.is(at + 1, "SUBPARTITION");
-            at = holdsNoOptions ? tokens.closing(at) + 1 : at + 1;
+            boolean skipParentheses = tokens.isSymbol(index, '(')
+                    && !tokens.is(index + 1, "PARTITION")
+                    && !tokens.is(index + 1, "SUBPARTITION");
+            index = skipParentheses ? tokens.closingParenthesis(index) + 1 : index + 1;
         }
         return found;
     }

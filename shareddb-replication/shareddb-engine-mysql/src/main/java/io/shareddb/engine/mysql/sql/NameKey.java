@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
  * key. Stateless.
  */
 public final class NameKey {
-    private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
+    private static final Pattern NON_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
 
     private NameKey() {}
 
     /** Returns {@code name} in lower case, with each run of non-ASCII characters replaced by one question mark. */
     public static String of(String name) {
-        return BEYOND_ASCII.matcher(name).replaceAll("?").toLowerCase(Locale.ROOT);
+        return NON_ASCII.matcher(name).replaceAll("?").toLowerCase(Locale.ROOT);
     }
 
     /** Returns the key of the object {@code name} in {@code database}. */

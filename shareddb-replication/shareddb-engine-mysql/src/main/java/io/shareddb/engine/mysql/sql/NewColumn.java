@@ -7,20 +7,20 @@ import java.util.Set;
  * A column that an {@code ALTER TABLE} adds. Immutable.
  *
  * @param name the column name as written
- * @param unquoted the column name without quotes
- * @param unlessExists whether the statement has {@code IF NOT EXISTS}
+ * @param unquotedName the column name without quotes
+ * @param ifNotExists whether the statement has {@code IF NOT EXISTS}
  * @param definition all text after the name
  * @param type the data type at the start of {@code definition}, including the character set
  * @param after the unquoted column name in the {@code AFTER} clause, or the empty string for {@code FIRST}
  */
 public record NewColumn(
         String name,
-        String unquoted,
-        boolean unlessExists,
+        String unquotedName,
+        boolean ifNotExists,
         String definition,
         String type,
         boolean notNull,
-        DefaultExpression value,
+        DefaultExpression defaultValue,
         Optional<String> after) {
     private static final Set<String> ATTRIBUTES =
             Set.of(("NOT NULL DEFAULT ON UNIQUE PRIMARY KEY COMMENT INVISIBLE CHECK"
@@ -30,30 +30,30 @@ public record NewColumn(
     /**
      * Returns whether this column is named {@code other}, an unquoted name such as {@link DefaultExpression.Part#name}.
      */
-    public boolean isCalled(String other) {
-        return unquoted.equalsIgnoreCase(other);
+    public boolean hasName(String other) {
+        return unquotedName.equalsIgnoreCase(other);
     }
 
     NewColumn withDefault(DefaultExpression other) {
-        return new NewColumn(name, unquoted, unlessExists, definition, type, notNull, other, after);
+        return new NewColumn(name, unquotedName, ifNotExists, definition, type, notNull, other, after);
     }
 
-    static NewColumn parse(StatementTokens tokens, int from, int to, boolean unlessExists, boolean settings) {
-        int not = tokens.find(from + 1, to, Set.of("NOT"));
+    static NewColumn parse(StatementTokens tokens, int from, int to, boolean ifNotExists, boolean settingsMayDiffer) {
+        int notIndex = tokens.find(from + 1, to, Set.of("NOT"));
         return new NewColumn(
                 tokens.text(from, from + 1),
                 tokens.get(from).text(),
-                unlessExists,
+                ifNotExists,
                 tokens.withoutComments(from + 1, to),
                 tokens.withoutComments(from + 1, tokens.find(from + 1, to, ATTRIBUTES)),
-                not < to && !tokens.is(not - 1, "IS") && tokens.is(not + 1, "NULL"),
-                defaultIn(tokens, from + 1, to, settings),
+                notIndex < to && !tokens.is(notIndex - 1, "IS") && tokens.is(notIndex + 1, "NULL"),
+                parseDefault(tokens, from + 1, to, settingsMayDiffer),
                 tokens.is(to - 2, "AFTER") && to - 2 > from
                         ? Optional.of(tokens.get(to - 1).text())
                         : Optional.of("").filter(first -> tokens.is(to - 1, "FIRST")));
     }
 
-    static DefaultExpression defaultIn(StatementTokens tokens, int from, int to, boolean settings) {
+    static DefaultExpression parseDefault(StatementTokens tokens, int from, int to, boolean settingsMayDiffer) {
         int begin = tokens.find(from, to, Set.of("DEFAULT")) + 1;
         if (begin >= to) {
             return DefaultExpression.NULL;
@@ -64,10 +64,10 @@ public record NewColumn(
             begin = next + 1;
             next = tokens.find(begin + 1, to, Set.of("DEFAULT"));
         }
-        int last = tokens.isSymbol(begin, '(') ? tokens.closing(begin) : begin;
-        for (int at = begin; tokens.is(begin, "CASE") && at < to; at++) {
-            last = tokens.is(at, "END") ? at : last;
+        int last = tokens.isSymbol(begin, '(') ? tokens.closingParenthesis(begin) : begin;
+        for (int index = begin; tokens.is(begin, "CASE") && index < to; index++) {
+            last = tokens.is(index, "END") ? index : last;
         }
-        return DefaultExpression.parse(tokens, begin, tokens.find(last + 1, to, ATTRIBUTES), settings);
+        return DefaultExpression.parse(tokens, begin, tokens.find(last + 1, to, ATTRIBUTES), settingsMayDiffer);
     }
 }

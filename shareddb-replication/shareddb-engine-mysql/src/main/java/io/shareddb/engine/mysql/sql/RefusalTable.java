@@ -20,10 +20,10 @@ public record RefusalTable(
         String tableReason,
         List<String> hints) {
     /** Matches a statement that ends after its first word. */
-    public static final String NOTHING = "";
+    public static final String END_OF_STATEMENT = "";
 
     /** Matches a string or a variable after the first word. */
-    public static final String TEXT = "'";
+    public static final String STRING_OR_VARIABLE = "'";
 
     /**
      * The second word of {@code RESET PERSIST}. Without a variable name, that statement also removes settings that the
@@ -35,11 +35,11 @@ public record RefusalTable(
     public static final String ANYTHING = "*";
 
     /** The first words of statements that write to tables. */
-    static final Set<String> WRITING =
+    static final Set<String> WRITE_VERBS =
             Set.of("INSERT", "UPDATE", "DELETE", "REPLACE", "TRUNCATE", "DROP", "ALTER", "RENAME", "CREATE", "LOAD");
 
     /** The first words of account statements, which must not affect the operator's account. */
-    static final Set<String> ON_ACCOUNTS = Set.of("CREATE", "ALTER", "DROP", "RENAME", "GRANT", "REVOKE", "SET");
+    static final Set<String> ACCOUNT_VERBS = Set.of("CREATE", "ALTER", "DROP", "RENAME", "GRANT", "REVOKE", "SET");
 
     static final String ACCOUNT_REASON = "the cluster administers its engines with that account";
 
@@ -61,7 +61,7 @@ public record RefusalTable(
      * @param second the alternatives for the second word
      */
     public record Statement(String first, Set<String> second, String reason) {
-        boolean goesOnWith(String word) {
+        boolean matchesSecondWord(String word) {
             return second.contains(word) || second.contains(ANYTHING);
         }
     }

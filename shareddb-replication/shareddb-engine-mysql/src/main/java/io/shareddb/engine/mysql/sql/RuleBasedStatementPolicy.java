@@ -60,7 +60,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             "LOAD",
             "DO");
 
-    private static final Set<String> MODES = Set.of("IN", "OUT", "INOUT");
+    private static final Set<String> PARAMETER_MODES = Set.of("IN", "OUT", "INOUT");
 
     /** The keywords that precede an unqualified table name in statements that write. */
     private static final Set<String> BEFORE_TABLES = Set.of(
@@ -77,58 +77,59 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             "EXISTS",
             "TO");
 
-    private static final Set<String> LISTS_TABLES = Set.of("DROP", "RENAME", "DELETE");
+    private static final Set<String> TABLE_LIST_VERBS = Set.of("DROP", "RENAME", "DELETE");
 
     private final RefusalTable table;
     private final HintScanner hints;
-    private final DumpStatements dumps;
+    private final DumpStatements dumpStatements;
 
     public RuleBasedStatementPolicy(RefusalTable table) {
         this.table = table;
         this.hints = new HintScanner(table.hints());
-        this.dumps = new DumpStatements(table.tables());
+        this.dumpStatements = new DumpStatements(table.tables());
     }
 
     @Override
-    public Optional<String> passOver(String sql, boolean backslashEscapes, String database) {
-        return dumps.passOver(sql, backslashEscapes, database)
-                .filter(rest -> refuse(rest, backslashEscapes).isEmpty());
+    public Optional<String> skipReservedStatements(String sql, boolean backslashEscapes, String database) {
+        return dumpStatements
+                .replaceSkipped(sql, backslashEscapes, database)
+                .filter(rewritten -> findRefusal(rewritten, backslashEscapes).isEmpty());
     }
 
     @Override
-    public Optional<Refusal> refuse(CharSequence sql, boolean backslashEscapes) {
+    public Optional<Refusal> findRefusal(CharSequence sql, boolean backslashEscapes) {
         return hints.occursIn(sql) ? refuse(sql, backslashEscapes, 0) : Optional.empty();
     }
 
     private Optional<Refusal> refuse(CharSequence sql, boolean backslashEscapes, int nesting) {
-        return new Reading(new SqlTokens(sql, backslashEscapes), backslashEscapes, nesting).refusal();
+        return new TextInspection(new SqlTokens(sql, backslashEscapes), backslashEscapes, nesting).run();
     }
 
     /** A single pass over one text. */
-    private final class Reading {
+    private final class TextInspection {
         private final SqlTokens tokens;
         private final boolean backslashEscapes;
         private final int nesting;
         private final Set<String> locals = new HashSet<>(0); // Parameters and declared variables, in upper case.
-        private String first = ""; // The first word of the current statement, in upper case.
+        private String firstWord = ""; // The first word of the current statement, in upper case.
         private String previous = ""; // The previous token of the current statement, in upper case.
         private String beforePrevious = "";
         private boolean atStart = true;
-        private boolean header; // True in the header of a routine or handler, before its statement.
-        private boolean parameter; // True if a parameter's name or mode comes next.
+        private boolean inHeader; // True in the header of a routine or handler, before its statement.
+        private boolean expectsParameter; // True if a parameter's name or mode comes next.
         private int depth; // The parenthesis depth in a routine header.
         private boolean operatorNamed;
         private long rereadChars;
 
-        Reading(SqlTokens tokens, boolean backslashEscapes, int nesting) {
+        TextInspection(SqlTokens tokens, boolean backslashEscapes, int nesting) {
             this.tokens = tokens;
             this.backslashEscapes = backslashEscapes;
             this.nesting = nesting;
         }
 
-        Optional<Refusal> refusal() {
+        Optional<Refusal> run() {
             while (tokens.advance() != Kind.END) {
-                Optional<Refusal> found = atToken();
+                Optional<Refusal> found = checkToken();
                 if (found.isPresent()) {
                     return found;
                 }
@@ -149,21 +150,21 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             tokens.returnTo(mark);
         }
 
-        private Optional<Refusal> atToken() {
+        private Optional<Refusal> checkToken() {
             if (tokens.isSymbol(';')) {
                 atStart = true;
-                header = false;
+                inHeader = false;
                 depth = 0;
                 return Optional.empty();
             }
-            Optional<Refusal> touched = touched();
-            if (touched.isPresent()) {
-                return touched;
+            Optional<Refusal> protectedName = checkProtectedNames();
+            if (protectedName.isPresent()) {
+                return protectedName;
             }
             String text = tokens.kind() == Kind.STRING ? "" : tokens.upperName();
-            Optional<Refusal> refused = tokens.kind() == Kind.WORD && depth == 0 ? atWord(text) : Optional.empty();
-            if (refused.isEmpty() && header) {
-                inHeader(text);
+            Optional<Refusal> refused = tokens.kind() == Kind.WORD && depth == 0 ? checkWord(text) : Optional.empty();
+            if (refused.isEmpty() && inHeader) {
+                readHeaderToken(text);
             }
             if (tokens.kind() != Kind.WORD) {
                 atStart &= tokens.isSymbol('(');
@@ -173,29 +174,29 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return refused;
         }
 
-        private Optional<Refusal> atWord(String word) {
-            boolean begins = atStart || (header && beginsBody(word));
+        private Optional<Refusal> checkWord(String word) {
+            boolean beginsStatement = atStart || (inHeader && beginsBody(word));
             if (atStart) {
-                first = word;
-                header = false;
+                firstWord = word;
+                inHeader = false;
             }
             atStart = BEFORE_STATEMENTS.contains(word);
-            if (!begins) {
-                header |= first.equals("DECLARE") && word.equals("HANDLER");
+            if (!beginsStatement) {
+                inHeader |= firstWord.equals("DECLARE") && word.equals("HANDLER");
                 return Optional.empty();
             }
-            header = false;
+            inHeader = false;
             return switch (word) {
-                case "SET" -> set();
-                case "EXECUTE", "PREPARE" -> prepared();
-                case "DECLARE", "FOR" -> declared();
+                case "SET" -> checkSet();
+                case "EXECUTE", "PREPARE" -> checkDynamicSql();
+                case "DECLARE", "FOR" -> readDeclaredVariables();
                 case "FOLLOWS", "PRECEDES" -> { // The name of another trigger follows.
-                    header = true;
+                    inHeader = true;
                     yield Optional.empty();
                 }
                 default -> {
-                    header = word.equals("CREATE") && ROUTINES.contains(created());
-                    yield statement(word);
+                    inHeader = word.equals("CREATE") && ROUTINES.contains(peekCreatedType());
+                    yield checkStatement(word);
                 }
             };
         }
@@ -210,14 +211,14 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             }
             boolean refused = table.statements().stream()
                     .anyMatch(statement -> statement.first().equals(word));
-            return (refused || FIRST_WORDS.contains(word)) && !isNamed();
+            return (refused || FIRST_WORDS.contains(word)) && !isRoutineName();
         }
 
         /**
          * Returns whether the current word is the routine's name, or part of the {@code OR REPLACE} or {@code IF NOT
          * EXISTS} before the name.
          */
-        private boolean isNamed() {
+        private boolean isRoutineName() {
             return ROUTINES.contains(previous)
                     || previous.equals("OR")
                     || previous.equals("EXISTS")
@@ -225,17 +226,17 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         }
 
         /** Processes a token of a routine header, and records each parameter as a local variable of the body. */
-        private void inHeader(String text) {
+        private void readHeaderToken(String text) {
             if (tokens.isSymbol('(')) {
-                parameter = depth++ == 0 && !first.equals("DECLARE");
+                expectsParameter = depth++ == 0 && !firstWord.equals("DECLARE");
             } else if (tokens.isSymbol(')')) {
                 depth = Math.max(0, depth - 1);
-                parameter = false;
+                expectsParameter = false;
             } else if (tokens.isSymbol(',')) {
-                parameter = depth == 1;
-            } else if (parameter && !(tokens.kind() == Kind.WORD && MODES.contains(text))) {
+                expectsParameter = depth == 1;
+            } else if (expectsParameter && !(tokens.kind() == Kind.WORD && PARAMETER_MODES.contains(text))) {
                 addLocal(text);
-                parameter = false;
+                expectsParameter = false;
             }
         }
 
@@ -250,7 +251,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         }
 
         /** Records the variables of {@code DECLARE a, b INT} and of MariaDB's {@code FOR a IN …}. */
-        private Optional<Refusal> declared() {
+        private Optional<Refusal> readDeclaredVariables() {
             int mark = tokens.mark();
             do {
                 tokens.advance();
@@ -262,7 +263,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         }
 
         /** Returns the word after {@code CREATE}, skipping {@code OR REPLACE}, {@code AGGREGATE} and the definer. */
-        private String created() {
+        private String peekCreatedType() {
             int mark = tokens.mark();
             tokens.advance();
             while (tokens.is("OR") || tokens.is("REPLACE") || tokens.is("AGGREGATE") || tokens.is("DEFINER")) {
@@ -284,17 +285,17 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
          * Refuses the statement if the current token names the operator's account or a protected table that the
          * statement would change.
          */
-        private Optional<Refusal> touched() {
-            if (RefusalTable.ON_ACCOUNTS.contains(first) && tokens.matches(OPERATOR)) {
-                return Optional.of(onOperator());
+        private Optional<Refusal> checkProtectedNames() {
+            if (RefusalTable.ACCOUNT_VERBS.contains(firstWord) && tokens.matches(OPERATOR)) {
+                return Optional.of(operatorAccountRefusal());
             }
             for (String name : table.tables()) {
-                if (RefusalTable.WRITING.contains(first)
+                if (RefusalTable.WRITE_VERBS.contains(firstWord)
                         && tokens.kind() != Kind.STRING
                         && tokens.matches(name)
                         && isTable()) {
                     return Optional.of(
-                            new Refusal(first + " … mysql." + name.toLowerCase(Locale.ROOT), table.tableReason()));
+                            new Refusal(firstWord + " … mysql." + name.toLowerCase(Locale.ROOT), table.tableReason()));
                 }
             }
             return Optional.empty();
@@ -305,18 +306,18 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             if (previous.equals(".")) {
                 return beforePrevious.equals("MYSQL");
             }
-            return BEFORE_TABLES.contains(previous) || (previous.equals(",") && LISTS_TABLES.contains(first));
+            return BEFORE_TABLES.contains(previous) || (previous.equals(",") && TABLE_LIST_VERBS.contains(firstWord));
         }
 
-        private Refusal onOperator() {
-            return new Refusal(first + " … " + EngineAccess.OPERATOR, RefusalTable.ACCOUNT_REASON);
+        private Refusal operatorAccountRefusal() {
+            return new Refusal(firstWord + " … " + EngineAccess.OPERATOR, RefusalTable.ACCOUNT_REASON);
         }
 
-        private Optional<Refusal> statement(String word) {
-            if (word.equals("DROP") && DumpStatements.isSystemDatabase(tokens)) {
+        private Optional<Refusal> checkStatement(String word) {
+            if (word.equals("DROP") && DumpStatements.dropsSystemDatabase(tokens)) {
                 return Optional.of(new Refusal("DROP DATABASE mysql", RefusalTable.SYSTEM_DATABASE_REASON));
             }
-            if (word.equals("FLUSH") && DumpStatements.isFlushOfPrivileges(tokens)) {
+            if (word.equals("FLUSH") && DumpStatements.isLocalPrivilegeFlush(tokens)) {
                 return Optional.of(new Refusal("FLUSH LOCAL PRIVILEGES", RefusalTable.LOCAL_FLUSH_REASON));
             }
             for (RefusalTable.Statement refused : table.statements()) {
@@ -327,16 +328,17 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                         tokens.advance();
                         tokens.advance();
                     }
-                    String second = second();
-                    if (second.equals(RefusalTable.PERSIST) && resetsOwn()) {
+                    String second = secondWord();
+                    if (second.equals(RefusalTable.PERSIST) && resetsAllowedVariable()) {
                         second = "";
                     }
                     returnTo(mark);
-                    if (refused.goesOnWith(second)) {
-                        String shown = !refused.second().contains(second) || second.equals(RefusalTable.TEXT)
-                                ? word
-                                : (word + " " + second).strip();
-                        return Optional.of(new Refusal(shown, refused.reason()));
+                    if (refused.matchesSecondWord(second)) {
+                        String description =
+                                !refused.second().contains(second) || second.equals(RefusalTable.STRING_OR_VARIABLE)
+                                        ? word
+                                        : (word + " " + second).strip();
+                        return Optional.of(new Refusal(description, refused.reason()));
                     }
                 }
             }
@@ -346,7 +348,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         /**
          * Returns whether the statement is {@code RESET PERSIST [IF EXISTS] name} for a variable that clients may set.
          */
-        private boolean resetsOwn() {
+        private boolean resetsAllowedVariable() {
             tokens.advance();
             if (tokens.is("IF")) {
                 tokens.advance();
@@ -356,12 +358,12 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return named && table.variable(tokens.upperName()).isEmpty();
         }
 
-        private String second() {
+        private String secondWord() {
             return switch (tokens.kind()) {
                 case WORD -> tokens.upperName();
-                case STRING, USER_VARIABLE -> RefusalTable.TEXT;
-                case END -> RefusalTable.NOTHING;
-                default -> tokens.isSymbol(';') ? RefusalTable.NOTHING : "?";
+                case STRING, USER_VARIABLE -> RefusalTable.STRING_OR_VARIABLE;
+                case END -> RefusalTable.END_OF_STATEMENT;
+                default -> tokens.isSymbol(';') ? RefusalTable.END_OF_STATEMENT : "?";
             };
         }
 
@@ -369,7 +371,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
          * Checks the text of {@code PREPARE name FROM 'text'} and {@code EXECUTE IMMEDIATE 'text'}. A text in a
          * variable cannot be checked here.
          */
-        private Optional<Refusal> prepared() {
+        private Optional<Refusal> checkDynamicSql() {
             int mark = tokens.mark();
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < 3 && tokens.advance() != Kind.STRING && tokens.kind() != Kind.END; i++) {
@@ -396,7 +398,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
          * Checks {@code SET [STATEMENT] target = value, … [FOR statement]}. Stops at the first item that is not an
          * assignment, as in {@code SET PASSWORD} or {@code CHARACTER SET utf8}.
          */
-        private Optional<Refusal> set() {
+        private Optional<Refusal> checkSet() {
             int mark = tokens.mark();
             boolean forStatement = tokens.advance() == Kind.WORD && tokens.is("STATEMENT");
             if (!forStatement) {
@@ -404,9 +406,9 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             }
             do {
                 mark = tokens.mark();
-                String variable = target();
+                String variable = readTarget();
                 if (operatorNamed) { // This is SET PASSWORD FOR the operator.
-                    return Optional.of(onOperator());
+                    return Optional.of(operatorAccountRefusal());
                 }
                 if (variable.isEmpty() && tokens.isSymbol(',')) {
                     continue; // SET NAMES and SET CHARACTER SET have no equals sign.
@@ -415,7 +417,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     returnTo(mark);
                     return Optional.empty();
                 }
-                Optional<Refusal> refused = table.variable(variable).flatMap(this::refusedValue);
+                Optional<Refusal> refused = table.variable(variable).flatMap(this::checkValue);
                 if (refused.isPresent()) {
                     return refused;
                 }
@@ -431,11 +433,11 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
          * @return the last part of the system variable's name in upper case, {@code "@"} for any other target, or an
          *     empty string if this is not an assignment
          */
-        private String target() {
+        private String readTarget() {
             String name = "";
             int parts = 0;
             boolean system = false;
-            boolean other = false; // True for a user variable or a column of NEW.
+            boolean notSystemVariable = false; // True for a user variable or a column of NEW.
             for (tokens.advance(); !tokens.isSymbol('='); tokens.advance()) {
                 operatorNamed |= tokens.matches(OPERATOR);
                 switch (tokens.kind()) {
@@ -443,29 +445,29 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                         name = tokens.upperName();
                         parts++;
                     }
-                    case USER_VARIABLE -> other = true;
+                    case USER_VARIABLE -> notSystemVariable = true;
                     case SYSTEM_VARIABLE -> system = true;
                     default -> {
                         if (!tokens.isSymbol('.') && !tokens.isSymbol(':')) {
                             return "";
                         }
-                        other |= tokens.isSymbol('.') && !system;
+                        notSystemVariable |= tokens.isSymbol('.') && !system;
                     }
                 }
             }
             boolean local = parts == 1 && !system && locals.contains(name);
-            return other || local ? "@" : name;
+            return notSystemVariable || local ? "@" : name;
         }
 
-        private Optional<Refusal> refusedValue(Variable variable) {
+        private Optional<Refusal> checkValue(Variable variable) {
             int mark = tokens.mark();
             tokens.advance();
             String value = tokens.kind() == Kind.WORD || tokens.kind() == Kind.STRING ? tokens.upperName() : "?";
             tokens.advance();
-            boolean alone =
+            boolean singleToken =
                     tokens.kind() == Kind.END || tokens.isSymbol(',') || tokens.isSymbol(';') || tokens.is("FOR");
             returnTo(mark);
-            return alone && variable.allowed().contains(value)
+            return singleToken && variable.allowed().contains(value)
                     ? Optional.empty()
                     : Optional.of(new Refusal("SET " + variable.name().toLowerCase(Locale.ROOT), variable.reason()));
         }

@@ -47,11 +47,11 @@ public final class SqlTokens {
     private int scanned; // Comments before this offset have been recorded, even after returnTo.
     private int numberBegin; // The start of the last literal with a fraction or an exponent.
     private int numberEnd;
-    private int next;
+    private int position;
     private int begin; // The start of the token, including quotes.
     private Kind kind = Kind.END;
-    private int start; // The start of the token's content, inside any quotes.
-    private int end;
+    private int contentStart; // The start of the token's content, inside any quotes.
+    private int contentEnd;
 
     /**
      * Creates a tokenizer that is positioned before the first token.
@@ -84,7 +84,7 @@ public final class SqlTokens {
 
     /** Returns the offset after the current token, which can be passed to {@link #returnTo}. */
     public int mark() {
-        return next;
+        return position;
     }
 
     /** Returns the offset at which the current token begins, including its quotes. */
@@ -93,7 +93,7 @@ public final class SqlTokens {
     }
 
     public void returnTo(int mark) {
-        next = mark;
+        position = mark;
     }
 
     /** Moves to the next token that is not a comment. */
@@ -117,9 +117,9 @@ public final class SqlTokens {
     public boolean opensExecutableComment() {
         return kind == Kind.COMMENT
                 && sql.charAt(begin) == '/'
-                && end - begin > 2
+                && contentEnd - begin > 2
                 && (sql.charAt(begin + 2) == '!'
-                        || (end - begin > 3 && sql.charAt(begin + 2) == 'M' && sql.charAt(begin + 3) == '!'));
+                        || (contentEnd - begin > 3 && sql.charAt(begin + 2) == 'M' && sql.charAt(begin + 3) == '!'));
     }
 
     /** Returns whether the current token is the closing marker of an executable comment, even an unmatched one. */
@@ -135,36 +135,36 @@ public final class SqlTokens {
         if (opensExecutableComment()) {
             inExecutableComment = openedInExecutableComment;
             skipToCommentEnd();
-            end = next;
+            contentEnd = position;
         }
     }
 
     private Kind read() {
-        while (next < sql.length() && sql.charAt(next) <= ' ') {
-            next++;
+        while (position < sql.length() && sql.charAt(position) <= ' ') {
+            position++;
         }
-        begin = next;
-        if (next >= sql.length()) {
-            start = next;
-            end = next;
+        begin = position;
+        if (position >= sql.length()) {
+            contentStart = position;
+            contentEnd = position;
             return Kind.END;
         }
-        char c = sql.charAt(next);
+        char c = sql.charAt(position);
         if (c == '.' || isDigit(c)) {
-            noteNumber();
+            scanNumber();
         }
-        if (isWord(c)) {
-            int limit = next >= numberBegin && next < numberEnd ? numberEnd : sql.length();
-            start = next;
-            while (next < limit && isWord(sql.charAt(next))) {
-                next++;
+        if (isWordChar(c)) {
+            int limit = position >= numberBegin && position < numberEnd ? numberEnd : sql.length();
+            contentStart = position;
+            while (position < limit && isWordChar(sql.charAt(position))) {
+                position++;
             }
-            end = next;
+            contentEnd = position;
             return Kind.WORD;
         }
         if (readComment(c)) {
-            start = begin;
-            end = next;
+            contentStart = begin;
+            contentEnd = position;
             return Kind.COMMENT;
         }
         return switch (c) {
@@ -173,15 +173,15 @@ public final class SqlTokens {
                 yield Kind.NAME;
             }
             case '\'', '"' -> {
-                readQuoted(c, escapesIn(c));
+                readQuoted(c, allowsEscapes(c));
                 yield Kind.STRING;
             }
             case '@' -> readVariable();
             default -> {
-                start = next;
+                contentStart = position;
                 // This is the short form of NULL, which a keyword may follow directly.
-                next += c == '\\' && peek(1) == 'N' ? 2 : 1;
-                end = next;
+                position += c == '\\' && peek(1) == 'N' ? 2 : 1;
+                contentEnd = position;
                 yield Kind.SYMBOL;
             }
         };
@@ -191,32 +191,32 @@ public final class SqlTokens {
      * Records the extent of a literal with a fraction or an exponent. Engines end such a literal at its last digit, so
      * {@code 1.0INTO} contains a keyword.
      */
-    private void noteNumber() {
-        char before = next == 0 ? 0 : sql.charAt(next - 1);
-        if ((next >= numberBegin && next < numberEnd)
-                || before == '.'
-                || (peek(0) == '.' && (before == '`' || isWord(before)))) {
+    private void scanNumber() {
+        char previous = position == 0 ? 0 : sql.charAt(position - 1);
+        if ((position >= numberBegin && position < numberEnd)
+                || previous == '.'
+                || (peek(0) == '.' && (previous == '`' || isWordChar(previous)))) {
             return; // The position is inside the literal or inside a qualified name.
         }
-        int whole = digitsFrom(0);
-        int length = peek(whole) == '.' ? digitsFrom(whole + 1) : whole;
+        int integerDigits = skipDigits(0);
+        int length = peek(integerDigits) == '.' ? skipDigits(integerDigits + 1) : integerDigits;
         int sign = peek(length + 1) == '+' || peek(length + 1) == '-' ? 1 : 0;
-        boolean hasDigits = whole > 0 || length > 1;
+        boolean hasDigits = integerDigits > 0 || length > 1;
         if (hasDigits && upperAscii(peek(length)) == 'E' && isDigit(peek(length + 1 + sign))) {
-            length = digitsFrom(length + 1 + sign);
+            length = skipDigits(length + 1 + sign);
         }
-        if (hasDigits && length > whole) {
-            numberBegin = next;
-            numberEnd = next + length;
+        if (hasDigits && length > integerDigits) {
+            numberBegin = position;
+            numberEnd = position + length;
         }
     }
 
-    private int digitsFrom(int ahead) {
-        int at = ahead;
-        while (isDigit(peek(at))) {
-            at++;
+    private int skipDigits(int ahead) {
+        int offset = ahead;
+        while (isDigit(peek(offset))) {
+            offset++;
         }
-        return at;
+        return offset;
     }
 
     /** Returns whether {@code c} is an ASCII digit. */
@@ -225,59 +225,60 @@ public final class SqlTokens {
     }
 
     private Kind readVariable() {
-        next++;
+        position++;
         if (peek(0) == '@') {
-            start = next - 1;
-            next++;
-            end = next;
+            contentStart = position - 1;
+            position++;
+            contentEnd = position;
             return Kind.SYSTEM_VARIABLE;
         }
         char c = peek(0);
         if (c == '`' || c == '\'' || c == '"') {
-            readQuoted(c, escapesIn(c));
+            readQuoted(c, allowsEscapes(c));
         } else {
-            start = next;
-            while (next < sql.length() && (isWord(sql.charAt(next)) || sql.charAt(next) == '.')) {
-                next++;
+            contentStart = position;
+            while (position < sql.length() && (isWordChar(sql.charAt(position)) || sql.charAt(position) == '.')) {
+                position++;
             }
-            end = next;
+            contentEnd = position;
         }
         return Kind.USER_VARIABLE;
     }
 
-    private boolean escapesIn(char quote) {
+    private boolean allowsEscapes(char quote) {
         return backslashEscapes && (quote == '\'' || (quote == '"' && !ansiQuotes));
     }
 
     private void readQuoted(char quote, boolean escapes) {
-        start = next + 1;
-        next = start;
-        while (next < sql.length()) {
-            char c = sql.charAt(next);
+        contentStart = position + 1;
+        position = contentStart;
+        while (position < sql.length()) {
+            char c = sql.charAt(position);
             if (c == '\\' && escapes) {
-                next += 2;
+                position += 2;
             } else if (c == quote && peek(1) == quote) {
-                next += 2;
+                position += 2;
             } else if (c == quote) {
                 break;
             } else {
-                next++;
+                position++;
             }
         }
-        end = Math.min(next, sql.length());
-        next = Math.min(next + 1, sql.length());
+        contentEnd = Math.min(position, sql.length());
+        position = Math.min(position + 1, sql.length());
     }
 
     /** Consumes the comment or marker that starts with {@code c}, or returns false if there is none. */
     private boolean readComment(char c) {
-        if (c == '#' || (c == '-' && peek(1) == '-' && (next + 2 >= sql.length() || peek(2) <= ' '))) {
-            while (next < sql.length() && sql.charAt(next) != '\n') {
-                next++;
+        if (c == '#' || (c == '-' && peek(1) == '-' && (position + 2 >= sql.length() || peek(2) <= ' '))) {
+            while (position < sql.length() && sql.charAt(position) != '\n') {
+                position++;
             }
         } else if (c == '/' && peek(1) == '*') {
             skipComment();
         } else if (c == '*' && peek(1) == '/' && (endsExecutableComment() || peek(2) != '*')) {
-            next += 2; // Outside an executable comment, this star is a multiplication if an ordinary comment follows.
+            position +=
+                    2; // Outside an executable comment, this star is a multiplication if an ordinary comment follows.
         } else {
             return false;
         }
@@ -286,27 +287,27 @@ public final class SqlTokens {
 
     private boolean endsExecutableComment() {
         BitSet ends = commentEnds;
-        if (ends != null && inExecutableComment && next >= scanned) {
+        if (ends != null && inExecutableComment && position >= scanned) {
             inExecutableComment = false;
-            scanned = next + 1;
-            ends.set(next);
+            scanned = position + 1;
+            ends.set(position);
         }
-        return ends != null && ends.get(next);
+        return ends != null && ends.get(position);
     }
 
     private void skipComment() {
-        next += 2;
+        position += 2;
         boolean executable = peek(0) == '!' || (peek(0) == 'M' && peek(1) == '!');
         if (executable) {
-            if (next >= scanned) {
+            if (position >= scanned) {
                 commentEnds = commentEnds == null ? new BitSet() : commentEnds;
                 openedInExecutableComment = inExecutableComment;
                 inExecutableComment = true;
-                scanned = next + 1;
+                scanned = position + 1;
             }
-            next += peek(0) == '!' ? 1 : 2;
+            position += peek(0) == '!' ? 1 : 2;
             while (Character.isDigit(peek(0))) {
-                next++;
+                position++;
             }
             return;
         }
@@ -314,19 +315,19 @@ public final class SqlTokens {
     }
 
     private void skipToCommentEnd() {
-        while (next < sql.length() && !(sql.charAt(next) == '*' && peek(1) == '/')) {
-            next++;
+        while (position < sql.length() && !(sql.charAt(position) == '*' && peek(1) == '/')) {
+            position++;
         }
-        next = Math.min(next + 2, sql.length());
+        position = Math.min(position + 2, sql.length());
     }
 
     /** Returns the character {@code ahead} positions ahead, or NUL beyond the end of the text. */
     private char peek(int ahead) {
-        return next + ahead < sql.length() ? sql.charAt(next + ahead) : 0;
+        return position + ahead < sql.length() ? sql.charAt(position + ahead) : 0;
     }
 
     /** Returns whether {@code c} can be part of a keyword, a number or an unquoted name. */
-    public static boolean isWord(char c) {
+    public static boolean isWordChar(char c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')
@@ -337,11 +338,11 @@ public final class SqlTokens {
 
     /** Returns whether the current token is a string, a quoted name or a quoted user variable. */
     public boolean isQuoted() {
-        return kind == Kind.STRING || kind == Kind.NAME || (kind == Kind.USER_VARIABLE && start > begin + 1);
+        return kind == Kind.STRING || kind == Kind.NAME || (kind == Kind.USER_VARIABLE && contentStart > begin + 1);
     }
 
     public boolean isSymbol(char symbol) {
-        return kind == Kind.SYMBOL && sql.charAt(start) == symbol;
+        return kind == Kind.SYMBOL && sql.charAt(contentStart) == symbol;
     }
 
     /** Returns whether the current token is the unquoted {@code keyword}, which must be given in upper case. */
@@ -351,11 +352,11 @@ public final class SqlTokens {
 
     /** Returns whether the content of the current token, quoted or not, equals {@code upper}, ignoring case. */
     boolean matches(String upper) {
-        if (end - start != upper.length()) {
+        if (contentEnd - contentStart != upper.length()) {
             return false;
         }
         for (int i = 0; i < upper.length(); i++) {
-            if (upperAscii(sql.charAt(start + i)) != upper.charAt(i)) {
+            if (upperAscii(sql.charAt(contentStart + i)) != upper.charAt(i)) {
                 return false;
             }
         }
@@ -372,7 +373,7 @@ public final class SqlTokens {
 
     /** Returns the length of the current token, without its quotes. */
     int length() {
-        return end - start;
+        return contentEnd - contentStart;
     }
 
     /**
@@ -393,11 +394,11 @@ public final class SqlTokens {
 
     /** Returns a copy of the token's content, with quotes removed and escapes resolved. */
     public String text() {
-        StringBuilder text = new StringBuilder(end - start);
-        char quote = start > 0 ? sql.charAt(start - 1) : 0;
-        for (int i = start; i < end; i++) {
+        StringBuilder text = new StringBuilder(contentEnd - contentStart);
+        char quote = contentStart > 0 ? sql.charAt(contentStart - 1) : 0;
+        for (int i = contentStart; i < contentEnd; i++) {
             char c = sql.charAt(i);
-            if (kind == Kind.STRING && backslashEscapes && c == '\\' && i + 1 < end) {
+            if (kind == Kind.STRING && backslashEscapes && c == '\\' && i + 1 < contentEnd) {
                 i++;
                 // These two keep their backslash for LIKE.
                 text.append(sql.charAt(i) == '%' || sql.charAt(i) == '_' ? "\\" : "");

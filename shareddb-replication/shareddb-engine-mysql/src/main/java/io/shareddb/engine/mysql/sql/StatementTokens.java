@@ -150,7 +150,7 @@ final class StatementTokens {
     /**
      * Returns the index of the parenthesis that closes the one at {@code open}, or of the last token if there is none.
      */
-    int closing(int open) {
+    int closingParenthesis(int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
             if (isSymbol(i, '(')) {
@@ -167,28 +167,28 @@ final class StatementTokens {
      * {@code from}.
      */
     int endOfItem(int from) {
-        int at = from;
-        while (!isEnd(at) && !isSymbol(at, ',') && !isSymbol(at, ')')) {
-            at = isSymbol(at, '(') ? closing(at) + 1 : at + 1;
+        int index = from;
+        while (!isEnd(index) && !isSymbol(index, ',') && !isSymbol(index, ')')) {
+            index = isSymbol(index, '(') ? closingParenthesis(index) + 1 : index + 1;
         }
-        return Math.max(at, from + 1);
+        return Math.max(index, from + 1);
     }
 
     /** Returns the index of the semicolon or end token that terminates the statement containing {@code from}. */
     int endOfStatement(int from) {
-        int at = from;
-        while (!isEnd(at)) {
-            at++;
+        int index = from;
+        while (!isEnd(index)) {
+            index++;
         }
-        return at;
+        return index;
     }
 
     /** Returns the tokens separated by single spaces, with {@code x} in place of each quoted token. */
-    String code(int from, int to) {
+    String normalizedText(int from, int to) {
         StringBuilder code = new StringBuilder();
-        for (int at = from; at < to; at++) {
-            Token token = get(at);
-            code.append(at > from ? " " : "")
+        for (int index = from; index < to; index++) {
+            Token token = get(index);
+            code.append(index > from ? " " : "")
                     .append(token.kind() == Kind.WORD || token.kind() == Kind.SYMBOL ? token.text() : "x");
         }
         return code.toString();
@@ -198,10 +198,10 @@ final class StatementTokens {
      * Returns the offset at which the text of these tokens ends. The text includes the closing marker of an executable
      * comment that opens between them.
      */
-    int end(int from, int to) {
+    int endOffset(int from, int to) {
         int end = get(to - 1).end();
-        for (int at = to - 1; at > from; at--) {
-            String gap = sql.substring(get(at - 1).end(), get(at).begin());
+        for (int index = to - 1; index > from; index--) {
+            String gap = sql.substring(get(index - 1).end(), get(index).begin());
             if (gap.contains("/*") || gap.contains("*/")) {
                 int close = sql.substring(end, get(to).begin()).indexOf("*/");
                 return gap.lastIndexOf("/*") > gap.lastIndexOf("*/") && close >= 0 ? end + close + 2 : end;
@@ -216,8 +216,8 @@ final class StatementTokens {
      */
     String withoutComments(int from, int to) {
         StringBuilder out = new StringBuilder();
-        for (int at = from; at < to; at++) {
-            out.append(at > from && hasGapBefore(at) ? " " : "").append(text(at, at + 1));
+        for (int index = from; index < to; index++) {
+            out.append(index > from && hasGapBefore(index) ? " " : "").append(text(index, index + 1));
         }
         return out.toString();
     }
@@ -228,9 +228,9 @@ final class StatementTokens {
 
     /** Returns the index of the first of {@code keywords} outside parentheses, or {@code to} if there is none. */
     int find(int from, int to, Set<String> keywords) {
-        for (int at = from; at < to; at = isSymbol(at, '(') ? closing(at) + 1 : at + 1) {
-            if (get(at).kind() == Kind.WORD && keywords.contains(get(at).upper())) {
-                return at;
+        for (int index = from; index < to; index = isSymbol(index, '(') ? closingParenthesis(index) + 1 : index + 1) {
+            if (get(index).kind() == Kind.WORD && keywords.contains(get(index).upper())) {
+                return index;
             }
         }
         return to;

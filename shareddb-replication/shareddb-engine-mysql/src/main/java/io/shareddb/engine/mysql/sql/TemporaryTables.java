@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
-import io.shareddb.engine.mysql.sql.DefinitionText.Rename;
+import io.shareddb.engine.mysql.sql.DdlParser.Rename;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,31 +10,31 @@ import java.util.function.Predicate;
 /** Tracks which names refer to temporary tables as the statements of a text are read in order. Not thread-safe. */
 final class TemporaryTables {
     private final StatementTokens tokens;
-    private final Predicate<String> ofSession;
-    private final Map<String, Boolean> ofText = new HashMap<>();
-    private final Map<String, Boolean> ofBody = new HashMap<>();
+    private final Predicate<String> isTemporaryInSession;
+    private final Map<String, Boolean> textScope = new HashMap<>();
+    private final Map<String, Boolean> bodyScope = new HashMap<>();
     private boolean inBody;
 
-    TemporaryTables(StatementTokens tokens, Predicate<String> ofSession) {
+    TemporaryTables(StatementTokens tokens, Predicate<String> isTemporaryInSession) {
         this.tokens = tokens;
-        this.ofSession = ofSession;
+        this.isTemporaryInSession = isTemporaryInSession;
     }
 
     /** Starts a separate scope for a body, because the body may run in any session. */
     void enterBody() {
         inBody = true;
-        ofBody.clear();
+        bodyScope.clear();
     }
 
     void leaveBody() {
         inBody = false;
     }
 
-    /** Records the dropped tables if the statement at {@code at} is a {@code DROP TABLE}. */
-    void noteDrop(int at) {
-        int table = tokens.is(at + 1, "TEMPORARY") ? at + 2 : at + 1;
-        if (tokens.is(at, "DROP") && tokens.is(table, "TABLE")) {
-            items(table).forEach(name -> set(name, false));
+    /** Records the dropped tables if the statement at {@code index} is a {@code DROP TABLE}. */
+    void recordDrop(int index) {
+        int table = tokens.is(index + 1, "TEMPORARY") ? index + 2 : index + 1;
+        if (tokens.is(index, "DROP") && tokens.is(table, "TABLE")) {
+            items(table).forEach(name -> setTemporary(name, false));
         }
     }
 
@@ -42,20 +42,20 @@ final class TemporaryTables {
      * Records the DDL at {@code head}, and returns whether it creates a temporary table or alters one that the text has
      * created.
      */
-    boolean noteDefinition(int head) {
+    boolean recordDdl(int head) {
         int table = head;
         while (!tokens.isEnd(table) && !tokens.is(table, "TABLE")) {
             table++;
         }
         if (tokens.is(table - 1, "TEMPORARY")) {
-            set(firstName(table), true);
+            setTemporary(firstName(table), true);
             return true;
         }
-        return tokens.is(head, "ALTER") && known().getOrDefault(key(firstName(table)), false);
+        return tokens.is(head, "ALTER") && currentScope().getOrDefault(key(firstName(table)), false);
     }
 
     /** Records and returns the renames of the {@code RENAME} statement at {@code head}. */
-    List<Rename> renames(int head) {
+    List<Rename> recordRenames(int head) {
         List<Rename> renames = new ArrayList<>();
         if (!tokens.is(head + 1, "TABLE") && !tokens.is(head + 1, "TABLES")) {
             return renames;
@@ -63,7 +63,7 @@ final class TemporaryTables {
         for (int from : items(head + 1)) {
             int end = tokens.endOfItem(from);
             int to = tokens.isSymbol(end - 2, '.') ? end - 3 : end - 1;
-            boolean temporary = known().getOrDefault(key(from), !inBody && ofSession.test(key(from)));
+            boolean temporary = currentScope().getOrDefault(key(from), !inBody && isTemporaryInSession.test(key(from)));
             boolean qualified = tokens.isSymbol(from + 1, '.');
             renames.add(new Rename(
                     tokens.text(from, to - 1),
@@ -72,8 +72,8 @@ final class TemporaryTables {
                     tokens.get(qualified ? from + 2 : from).text(),
                     temporary));
             if (temporary) {
-                set(from, false);
-                set(to, true);
+                setTemporary(from, false);
+                setTemporary(to, true);
             }
         }
         return renames;
@@ -82,26 +82,28 @@ final class TemporaryTables {
     /** Returns the start index of each list item after the keyword {@code TABLE}. */
     private List<Integer> items(int table) {
         List<Integer> items = new ArrayList<>(List.of(firstName(table)));
-        for (int at = tokens.endOfItem(items.get(0)); tokens.isSymbol(at, ','); at = tokens.endOfItem(at + 1)) {
-            items.add(at + 1);
+        for (int index = tokens.endOfItem(items.get(0));
+                tokens.isSymbol(index, ',');
+                index = tokens.endOfItem(index + 1)) {
+            items.add(index + 1);
         }
         return items;
     }
 
     private int firstName(int table) {
-        int at = table + 1;
-        while (tokens.is(at, "IF") || tokens.is(at, "NOT") || tokens.is(at, "EXISTS")) {
-            at++;
+        int index = table + 1;
+        while (tokens.is(index, "IF") || tokens.is(index, "NOT") || tokens.is(index, "EXISTS")) {
+            index++;
         }
-        return at;
+        return index;
     }
 
-    private void set(int name, boolean temporary) {
-        known().put(key(name), temporary);
+    private void setTemporary(int name, boolean temporary) {
+        currentScope().put(key(name), temporary);
     }
 
-    private Map<String, Boolean> known() {
-        return inBody ? ofBody : ofText;
+    private Map<String, Boolean> currentScope() {
+        return inBody ? bodyScope : textScope;
     }
 
     private String key(int name) {

@@ -12,11 +12,11 @@ public final class TextTooLargeException extends RuntimeException {
     /**
      * Throws this exception if {@code count} exceeds {@code limit}.
      *
-     * @param what the plural name of the counted items, for the message
+     * @param unit the plural name of the counted items, for the message
      */
-    public static void check(long count, int limit, String what) {
+    public static void check(long count, int limit, String unit) {
         if (count > limit) {
-            throw new TextTooLargeException("it needs more than " + limit + " " + what);
+            throw new TextTooLargeException("it needs more than " + limit + " " + unit);
         }
     }
 

@@ -5,11 +5,11 @@ import java.util.Objects;
 
 /** Stores the offsets and kinds of the tokens of one text, using nine bytes per token. Not thread-safe. */
 public final class TokenIndex {
-    private static final int FIRST_CAPACITY = 32;
+    private static final int INITIAL_CAPACITY = 32;
 
     private final int textLength;
-    private int[] offsets = new int[2 * FIRST_CAPACITY];
-    private byte[] kinds = new byte[FIRST_CAPACITY];
+    private int[] offsets = new int[2 * INITIAL_CAPACITY];
+    private byte[] kinds = new byte[INITIAL_CAPACITY];
     private int size;
 
     /** Creates an empty index for a text of {@code textLength} characters. */

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param dynamic whether some of the names are in a string that may be executed later
  */
 public record UsedNames(Set<String> keys, boolean dynamic) {
-    private static final Set<String> RUN_NOTHING = Set.of(
+    private static final Set<String> NON_EXECUTING_VERBS = Set.of(
             "create",
             "alter",
             "drop",
@@ -25,7 +25,8 @@ public record UsedNames(Set<String> keys, boolean dynamic) {
             "analyze",
             "check",
             "optimize");
-    private static final Set<String> BODIES = Set.of("procedure", "function", "trigger", "event", "package", "view");
+    private static final Set<String> TYPES_WITH_BODY =
+            Set.of("procedure", "function", "trigger", "event", "package", "view");
     private static final Pattern NAME = Pattern.compile("`([^`]{1,200})`|[\\w$\\x80-\\uffff]++");
 
     /** Collects the names in one or more statements. */
@@ -39,14 +40,14 @@ public record UsedNames(Set<String> keys, boolean dynamic) {
                 verb = "";
             } else if (tokens.kind() == SqlTokens.Kind.STRING && (verb.equals("prepare") || verb.equals("execute"))) {
                 dynamic = true;
-                keys.addAll(anywhereIn(tokens.text()));
+                keys.addAll(allKeysIn(tokens.text()));
             } else if (isName(tokens, sql)) {
                 String key = NameKey.of(tokens.text());
-                if (verb.equals("create") && BODIES.contains(key)) {
+                if (verb.equals("create") && TYPES_WITH_BODY.contains(key)) {
                     break;
                 }
                 verb = verb.isEmpty() || (verb.equals("create") && tokens.is("SELECT")) ? key : verb;
-                if (!RUN_NOTHING.contains(verb)) {
+                if (!NON_EXECUTING_VERBS.contains(verb)) {
                     keys.add(key);
                 }
             }
@@ -64,7 +65,7 @@ public record UsedNames(Set<String> keys, boolean dynamic) {
     }
 
     /** Returns the keys of all words and quoted names in {@code text}, including those in strings and comments. */
-    public static Set<String> anywhereIn(String text) {
+    public static Set<String> allKeysIn(String text) {
         return NAME.matcher(text)
                 .results()
                 .map(name -> NameKey.of(name.group(1) == null ? name.group() : name.group(1)))

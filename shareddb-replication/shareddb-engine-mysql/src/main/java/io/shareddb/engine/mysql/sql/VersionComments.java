@@ -16,7 +16,7 @@ public final class VersionComments {
     private VersionComments() {}
 
     /** Replaces each executable comment that MariaDB skips with an ordinary comment of the same length. */
-    public static String asMariaDbReads(String sql, boolean backslashEscapes) {
+    public static String disableSkippedByMariaDb(String sql, boolean backslashEscapes) {
         Matcher marker = SKIPPED_MARKER.matcher(sql);
         if (!marker.find()) {
             return sql;

@@ -7,16 +7,16 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TrackedVariablesTest {
-    private static final TrackedVariables OURS = TrackedVariables.of("autocommit", "tx_isolation");
+    private static final TrackedVariables PROXY_VARIABLES = TrackedVariables.of("autocommit", "tx_isolation");
 
     @Test
-    void namesThatTheClientUsesComeFirst() {
-        assertThat(OURS.with(List.of("transaction_isolation", "autocommit")))
+    void clientNamesComeFirst() {
+        assertThat(PROXY_VARIABLES.mergeWith(List.of("transaction_isolation", "autocommit")))
                 .isEqualTo("transaction_isolation,autocommit,tx_isolation");
     }
 
     @Test
-    void allIsEnough() {
-        assertThat(OURS.with(Set.of("*", "autocommit"))).isEqualTo("*");
+    void wildcardReplacesAllNames() {
+        assertThat(PROXY_VARIABLES.mergeWith(Set.of("*", "autocommit"))).isEqualTo("*");
     }
 }

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.archive.Fragment;
 import java.nio.ByteBuffer;
 import java.time.Clock;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CaptureStreamTest {
-    private static final MariaDbFamily FAMILY = new MariaDbFamily();
+    private static final MariaDbFlavor FLAVOR = new MariaDbFlavor();
 
     /** A transaction recorded from an 11.4.5 engine: GTID 0-1-5 and XID, each in its own packet. */
     private static final String[] TRANSACTION = {
@@ -27,40 +27,40 @@ class CaptureStreamTest {
      * A listener that has no capacity for the first fragment. With {@code roomAfter}, it simulates another thread that
      * frees capacity before reading is paused.
      */
-    private record Full(boolean roomAfter) implements CaptureStream.Owner {
+    private record FullListener(boolean capacityFreed) implements CaptureStream.Listener {
         @Override
-        public boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction complete) {
-            if (roomAfter) {
+        public boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction completed) {
+            if (capacityFreed) {
                 stream.resume();
             }
             return false;
         }
 
         @Override
-        public boolean hasRoom(CaptureStream stream) {
-            return roomAfter;
+        public boolean hasCapacity(CaptureStream stream) {
+            return capacityFreed;
         }
 
         @Override
         public void onFormat(CaptureStream stream, ByteBuffer format) {}
 
         @Override
-        public void onStart(CaptureStream stream, BinlogPlace place) {}
+        public void onStart(CaptureStream stream, BinlogCoordinates coordinates) {}
 
         @Override
-        public void onPause() {}
+        public void onReadComplete() {}
 
         @Override
         public void onClosed(CaptureStream stream, Throwable cause) {}
     }
 
-    private static boolean readsAfterATransaction(boolean roomAfter) {
+    private static boolean isReadingAfterTransaction(boolean capacityFreed) {
         EmbeddedChannel channel = new EmbeddedChannel();
         CaptureStream stream = new CaptureStream(
                 1,
-                new Full(roomAfter),
+                new FullListener(capacityFreed),
                 channel,
-                FAMILY.capture().framer(FAMILY.position("0-1-4")),
+                FLAVOR.capture().framer(FLAVOR.parsePosition("0-1-4")),
                 Clock.systemUTC(),
                 new StageTimings());
         channel.pipeline().addLast(stream.decoder(), stream);
@@ -74,11 +74,11 @@ class CaptureStreamTest {
 
     @Test
     void stopsReadingWhileTheLogIsFull() {
-        assertThat(readsAfterATransaction(false)).isFalse();
+        assertThat(isReadingAfterTransaction(false)).isFalse();
     }
 
     @Test
-    void goesOnReadingIfTheLogHadRoomBeforeReadingWasStopped() {
-        assertThat(readsAfterATransaction(true)).isTrue();
+    void keepsReadingIfCapacityIsFreedBeforePause() {
+        assertThat(isReadingAfterTransaction(true)).isTrue();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LeadershipListener;
@@ -31,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests engines that are unreachable or do not speak the protocol. All other cases are tested against real engines. */
 class CaptureTest {
-    private static final MariaDbFamily FAMILY = new MariaDbFamily();
+    private static final MariaDbFlavor FLAVOR = new MariaDbFlavor();
 
     @TempDir
     Path directory;
 
     private final EventLoopGroup group = EventLoops.start(1, "test");
-    private final BlockingQueue<Throwable> ended = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 
     @AfterEach
     void stop() {
@@ -46,55 +46,56 @@ class CaptureTest {
 
     private Capture capture(int port) {
         InMemoryReplicatedLog log = new InMemoryReplicatedLog(Runnable::run);
-        LogArchive archive = new LogArchive(directory, List.of(FAMILY), log, new Deaf());
+        LogArchive archive = new LogArchive(directory, List.of(FLAVOR), log, new NoOpListener());
         log.start(archive);
         CaptureConfig config = new CaptureConfig(
-                FAMILY,
+                FLAVOR,
                 List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                 new Credentials("someone", "secret"),
                 Duration.ofSeconds(1),
                 2,
                 1 << 20,
                 Clock.systemUTC());
-        return new Capture(config, group, log, archive, ended::add);
+        return new Capture(config, group, log, archive, failures::add);
     }
 
-    private void failsToConnect(Capture capture, String message) throws Exception {
+    private void assertConnectFails(Capture capture, String message) throws Exception {
         try (capture) {
-            assertThatThrownBy(() -> capture.connect(FAMILY.position(""))
+            assertThatThrownBy(() -> capture.connect(FLAVOR.parsePosition(""))
                             .toCompletableFuture()
                             .get(10, TimeUnit.SECONDS))
                     .rootCause()
                     .hasMessageContaining(message);
-            assertThat(ended.poll(10, TimeUnit.SECONDS)).isNotNull();
+            assertThat(failures.poll(10, TimeUnit.SECONDS)).isNotNull();
 
-            assertThat(capture.open(1, new NodeId("n1"), FAMILY.position("")).toCompletableFuture())
+            assertThat(capture.open(1, new NodeId("n1"), FLAVOR.parsePosition(""))
+                            .toCompletableFuture())
                     .isCompletedExceptionally();
         }
     }
 
     @Test
-    void engineThatIsNotThereEndsIt() throws Exception {
+    void terminatesIfEngineIsUnreachable() throws Exception {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        failsToConnect(capture(port), "refused");
+        assertConnectFails(capture(port), "refused");
     }
 
     @Test
-    void engineThatHangsUpEndsIt() throws Exception {
+    void terminatesIfEngineClosesConnection() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread engine = new Thread(() -> {
                 try {
                     socket.accept().close();
                 } catch (IOException e) {
-                    ended.add(e);
+                    failures.add(e);
                 }
             });
             engine.start();
             assertThatThrownBy(() -> capture(socket.getLocalPort())
-                            .connect(FAMILY.position(""))
+                            .connect(FLAVOR.parsePosition(""))
                             .toCompletableFuture()
                             .get(10, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class);
@@ -103,7 +104,7 @@ class CaptureTest {
     }
 
     @Test
-    void engineThatSpeaksNonsenseEndsIt() throws Exception {
+    void terminatesIfEngineSendsGarbage() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread engine = new Thread(() -> {
                 try (var connection = socket.accept()) {
@@ -113,12 +114,12 @@ class CaptureTest {
                     connection.getOutputStream().flush();
                     assertThat(connection.getInputStream().read()).isNegative();
                 } catch (IOException e) {
-                    ended.add(e);
+                    failures.add(e);
                 }
             });
             engine.start();
             assertThatThrownBy(() -> capture(socket.getLocalPort())
-                            .connect(FAMILY.position(""))
+                            .connect(FLAVOR.parsePosition(""))
                             .toCompletableFuture()
                             .get(10, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class);
@@ -126,7 +127,7 @@ class CaptureTest {
         }
     }
 
-    private static final class Deaf implements LeadershipListener {
+    private static final class NoOpListener implements LeadershipListener {
         @Override
         public void onLeader(long term) {}
 

@@ -14,34 +14,35 @@ class ReconnectPolicyTest {
     private final ReconnectPolicy policy = new ReconnectPolicy();
 
     @Test
-    void transactionThatCannotBeReadEndsTheCaptureInsteadOfStoppingAllCommits() {
-        assertThat(policy.isFinal(new MalformedPacketException("wrong checksum")))
+    void givesUpOnUnreadableTransactionInsteadOfBlockingCommits() {
+        assertThat(policy.shouldGiveUp(new MalformedPacketException("wrong checksum")))
                 .isFalse();
-        assertThat(policy.isFinal(new IOException("connection reset"))).isFalse();
-        assertThat(policy.isFinal(new IllegalStateException("a bug"))).isFalse();
-        assertThat(policy.isFinal(new MalformedPacketException("wrong checksum")))
+        assertThat(policy.shouldGiveUp(new IOException("connection reset"))).isFalse();
+        assertThat(policy.shouldGiveUp(new IllegalStateException("a bug"))).isFalse();
+        assertThat(policy.shouldGiveUp(new MalformedPacketException("wrong checksum")))
                 .isTrue();
     }
 
     @Test
-    void faultsThatPassDoNotCount() {
+    void progressResetsFailureCount() {
         for (int i = 0; i < 10; i++) {
-            assertThat(policy.isFinal(new MalformedPacketException("wrong checksum")))
+            assertThat(policy.shouldGiveUp(new MalformedPacketException("wrong checksum")))
                     .isFalse();
-            assertThat(policy.isFinal(new IOException("connection reset"))).isFalse();
-            policy.progressed();
+            assertThat(policy.shouldGiveUp(new IOException("connection reset"))).isFalse();
+            policy.onProgress();
         }
     }
 
     @Test
-    void engineThatRefusesIsAskedAgainOnlyIfThatPasses() {
-        assertThat(policy.isFinal(refusal(1040, "Too many connections"))).isFalse();
-        assertThat(policy.isFinal(refusal(1236, "Could not find first log file")))
+    void retriesOnlyTransientEngineErrors() {
+        assertThat(policy.shouldGiveUp(sqlError(1040, "Too many connections"))).isFalse();
+        assertThat(policy.shouldGiveUp(sqlError(1236, "Could not find first log file")))
                 .isTrue();
-        assertThat(policy.isFinal(new EngineException("a GTID is missing"))).isTrue();
+        assertThat(policy.shouldGiveUp(new EngineException("a GTID is missing")))
+                .isTrue();
     }
 
-    private static SqlException refusal(int number, String message) {
+    private static SqlException sqlError(int number, String message) {
         return new SqlException(new ErrPacket(number, "HY000", message));
     }
 
@@ -53,7 +54,7 @@ class ReconnectPolicyTest {
             policy.nextDelay();
         }
         assertThat(policy.nextDelay()).isEqualTo(Duration.ofSeconds(1));
-        policy.connected();
+        policy.onConnected();
         assertThat(policy.nextDelay()).isEqualTo(Duration.ofMillis(20));
     }
 }

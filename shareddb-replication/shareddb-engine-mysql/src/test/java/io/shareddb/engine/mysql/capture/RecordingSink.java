@@ -15,22 +15,22 @@ final class RecordingSink implements EventSink {
     final List<String> events = new ArrayList<>();
     final List<byte[]> contents = new ArrayList<>();
     private final ByteArrayOutputStream current = new ByteArrayOutputStream();
-    private String open = "";
+    private String currentLabel = "";
 
     @Override
-    public void begin(EventHeader header, ByteBuf visible, boolean acknowledge) {
-        open = Integer.toHexString(header.type()) + (acknowledge ? "!" : "");
+    public void onEventStart(EventHeader header, ByteBuf head, boolean ackRequested) {
+        currentLabel = Integer.toHexString(header.type()) + (ackRequested ? "!" : "");
         current.reset();
     }
 
     @Override
-    public void bytes(ByteBuf piece) {
-        current.writeBytes(ByteBufUtil.getBytes(piece));
+    public void onEventBytes(ByteBuf chunk) {
+        current.writeBytes(ByteBufUtil.getBytes(chunk));
     }
 
     @Override
-    public void end() {
-        events.add(open);
+    public void onEventEnd() {
+        events.add(currentLabel);
         contents.add(current.toByteArray());
     }
 }

@@ -76,7 +76,7 @@ class StreamDecoderTest {
     }
 
     @Test
-    void nothingIsReadWhileReadingIsSwitchedOff() {
+    void doesNotReadWhileAutoReadIsDisabled() {
         AtomicInteger reads = new AtomicInteger();
         EmbeddedChannel paused = new EmbeddedChannel(
                 new ChannelOutboundHandlerAdapter() {
@@ -98,15 +98,15 @@ class StreamDecoderTest {
     }
 
     @Test
-    void readsWhatAnEngineSentHoweverItIsCut() {
+    void decodesStreamSplitAtAnyPosition() {
         ByteBuf stream = packets(FAKE_ROTATE, FAKE_GTID_LIST, GTID, XID);
-        for (int cut = 0; cut <= stream.readableBytes(); cut++) {
-            RecordingSink found = new RecordingSink();
-            EmbeddedChannel cutChannel = new EmbeddedChannel(new StreamDecoder(found));
-            cutChannel.writeInbound(stream.copy(0, cut), stream.copy(cut, stream.readableBytes() - cut));
-            assertThat(found.events).as("cut at %s", cut).containsExactly("4", "a3", "a2", "10!");
-            assertThat(found.contents.get(3)).isEqualTo(ByteBufUtil.decodeHexDump(XID.substring(6)));
-            cutChannel.finishAndReleaseAll();
+        for (int split = 0; split <= stream.readableBytes(); split++) {
+            RecordingSink recorded = new RecordingSink();
+            EmbeddedChannel splitChannel = new EmbeddedChannel(new StreamDecoder(recorded));
+            splitChannel.writeInbound(stream.copy(0, split), stream.copy(split, stream.readableBytes() - split));
+            assertThat(recorded.events).as("cut at %s", split).containsExactly("4", "a3", "a2", "10!");
+            assertThat(recorded.contents.get(3)).isEqualTo(ByteBufUtil.decodeHexDump(XID.substring(6)));
+            splitChannel.finishAndReleaseAll();
         }
     }
 
@@ -121,27 +121,27 @@ class StreamDecoderTest {
     }
 
     @Test
-    void changedByteIsFound() {
+    void detectsCorruptedByte() {
         ByteBuf stream = packets(XID);
         for (int i = 4 + 3; i < stream.readableBytes(); i++) {
-            ByteBuf changed = stream.copy();
-            changed.setByte(i, changed.getByte(i) ^ 1);
-            RecordingSink found = new RecordingSink();
-            EmbeddedChannel other = new EmbeddedChannel(new StreamDecoder(found));
-            int place = i;
+            ByteBuf corrupted = stream.copy();
+            corrupted.setByte(i, corrupted.getByte(i) ^ 1);
+            RecordingSink recorded = new RecordingSink();
+            EmbeddedChannel other = new EmbeddedChannel(new StreamDecoder(recorded));
+            int index = i;
             assertThatThrownBy(() -> {
-                        other.writeInbound(changed);
+                        other.writeInbound(corrupted);
                         other.checkException();
                     })
-                    .as("byte %s", place)
+                    .as("byte %s", index)
                     .isInstanceOf(MalformedPacketException.class);
-            assertThat(found.events).isEmpty();
+            assertThat(recorded.events).isEmpty();
             other.finishAndReleaseAll();
         }
     }
 
     @Test
-    void eventsOfSeveralPacketsArePassedOnPieceByPiece() {
+    void deliversMultiPacketEventsInChunks() {
         // The payload fills its packet exactly, so an empty packet follows.
         int full = 0xffffff - 3 - EventHeader.BYTES - 4;
         for (int length : new int[] {full - 1, full, full + 1, 2 * 0xffffff - 26, 2 * 0xffffff}) {
@@ -163,13 +163,13 @@ class StreamDecoderTest {
     }
 
     @Test
-    void errorsAndForeignStreamsEndIt() {
-        fails(SqlException.class, packets(Unpooled.buffer().writeBytes(error())));
-        fails(MalformedPacketException.class, packets("fe00000200"));
-        fails(MalformedPacketException.class, packets("00" + GTID.substring(6))); // without semi-sync
-        fails(MalformedPacketException.class, packets("00ef00" + GTID.substring(6, 20)));
-        fails(MalformedPacketException.class, packets(GTID + "00"));
-        fails(MalformedPacketException.class, packets(""));
+    void failsOnErrorsAndMalformedStreams() {
+        assertFails(SqlException.class, packets(Unpooled.buffer().writeBytes(error())));
+        assertFails(MalformedPacketException.class, packets("fe00000200"));
+        assertFails(MalformedPacketException.class, packets("00" + GTID.substring(6))); // without semi-sync
+        assertFails(MalformedPacketException.class, packets("00ef00" + GTID.substring(6, 20)));
+        assertFails(MalformedPacketException.class, packets(GTID + "00"));
+        assertFails(MalformedPacketException.class, packets(""));
     }
 
     private static ByteBuf error() {
@@ -178,9 +178,9 @@ class StreamDecoderTest {
         return out;
     }
 
-    private static void fails(Class<? extends Throwable> expected, ByteBuf stream) {
-        RecordingSink found = new RecordingSink();
-        EmbeddedChannel channel = new EmbeddedChannel(new StreamDecoder(found));
+    private static void assertFails(Class<? extends Throwable> expected, ByteBuf stream) {
+        RecordingSink recorded = new RecordingSink();
+        EmbeddedChannel channel = new EmbeddedChannel(new StreamDecoder(recorded));
         assertThatThrownBy(() -> {
                     channel.writeInbound(stream, packets(XID));
                     channel.checkException();
@@ -191,7 +191,7 @@ class StreamDecoderTest {
                             : thrown;
                     assertThat(cause).isInstanceOf(expected);
                 });
-        assertThat(found.events).isEmpty();
+        assertThat(recorded.events).isEmpty();
         channel.finishAndReleaseAll();
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.archive.Fragment;
 import io.shareddb.protocol.binlog.EventHeader;
 import java.io.ByteArrayOutputStream;
@@ -16,14 +16,14 @@ import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 class TransactionAssemblerTest {
-    private static final MariaDbFamily FAMILY = new MariaDbFamily();
+    private static final MariaDbFlavor FLAVOR = new MariaDbFlavor();
 
     private final List<Fragment> fragments = new ArrayList<>();
-    private final List<CapturedTransaction> complete = new ArrayList<>();
-    private final TransactionAssembler assembler = new TransactionAssembler((fragment, ticket) -> {
+    private final List<CapturedTransaction> completed = new ArrayList<>();
+    private final TransactionAssembler assembler = new TransactionAssembler((fragment, transaction) -> {
         fragments.add(fragment);
-        if (ticket != null) {
-            complete.add(ticket);
+        if (transaction != null) {
+            completed.add(transaction);
         }
     });
 
@@ -41,18 +41,19 @@ class TransactionAssemblerTest {
         return event;
     }
 
-    private void feed(ByteBuf event, boolean checksum, int pieceBytes) {
+    private void feed(ByteBuf event, boolean checksum, int chunkBytes) {
         assembler.beginEvent(EventHeader.peek(event), checksum);
         ByteBuf rest = event.duplicate();
         while (rest.isReadable()) {
-            assembler.bytes(rest.readSlice(Math.min(pieceBytes, rest.readableBytes())));
+            assembler.appendEventBytes(rest.readSlice(Math.min(chunkBytes, rest.readableBytes())));
         }
         assembler.endEvent();
     }
 
-    private void end() {
+    private void endTransaction() {
 
-        assembler.endTransaction(new CapturedTransaction(1, FAMILY.gtid("0-1-5"), new BinlogPlace("f", 4), true, 0, 0));
+        assembler.endTransaction(new CapturedTransaction(
+                1, FLAVOR.parseTransactionId("0-1-5"), new BinlogCoordinates("f", 4), true, 0, 0));
     }
 
     private byte[] content() {
@@ -63,28 +64,28 @@ class TransactionAssemblerTest {
 
     @Test
     void smallTransactionIsOneFragment() {
-        assembler.beginTransaction(FAMILY.gtid("0-1-5"), 77);
+        assembler.beginTransaction(FLAVOR.parseTransactionId("0-1-5"), 77);
         ByteBuf one = event(30, true);
         ByteBuf two = event(300, true);
         feed(one, true, 1000);
         feed(two, true, 7);
-        end();
+        endTransaction();
         assertThat(fragments).hasSize(1);
         Fragment fragment = fragments.get(0);
         assertThat(List.of(fragment.first(), fragment.last(), fragment.gtid(), fragment.timestampMillis()))
                 .isEqualTo(List.<Object>of(true, true, "0-1-5", 77L));
         assertThat(content()).isEqualTo(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(one, two)));
-        assertThat(complete).hasSize(1);
+        assertThat(completed).hasSize(1);
     }
 
     @Test
-    void largeTransactionIsCutIntoFragments() {
-        for (int pieceBytes : new int[] {65_536, 1 << 20}) {
+    void largeTransactionIsSplitIntoFragments() {
+        for (int chunkBytes : new int[] {65_536, 1 << 20}) {
             fragments.clear();
-            assembler.beginTransaction(FAMILY.gtid("0-1-5"), 77);
+            assembler.beginTransaction(FLAVOR.parseTransactionId("0-1-5"), 77);
             ByteBuf event = event(2 * Fragment.MAX_BYTES + 100_000, true);
-            feed(event, true, pieceBytes);
-            end();
+            feed(event, true, chunkBytes);
+            endTransaction();
             assertThat(fragments).extracting(Fragment::first).containsExactly(true, false, false);
             assertThat(fragments).extracting(Fragment::last).containsExactly(false, false, true);
             assertThat(fragments)
@@ -96,24 +97,24 @@ class TransactionAssemblerTest {
 
     @Test
     void eventsWithoutChecksumGetOne() {
-        for (int pieceBytes : new int[] {1, 18, 19, 20, 1000}) {
+        for (int chunkBytes : new int[] {1, 18, 19, 20, 1000}) {
             fragments.clear();
-            assembler.beginTransaction(FAMILY.gtid("0-1-5"), 77);
-            feed(event(40, false), false, pieceBytes);
-            end();
+            assembler.beginTransaction(FLAVOR.parseTransactionId("0-1-5"), 77);
+            feed(event(40, false), false, chunkBytes);
+            endTransaction();
             assertThat(content()).isEqualTo(ByteBufUtil.getBytes(event(40, true)));
         }
     }
 
     @Test
-    void unfinishedTransactionLeavesNothingBehind() {
-        assembler.beginTransaction(FAMILY.gtid("0-1-5"), 77);
+    void incompleteTransactionIsDiscarded() {
+        assembler.beginTransaction(FLAVOR.parseTransactionId("0-1-5"), 77);
         feed(event(100, true), true, 1000);
-        assembler.beginTransaction(FAMILY.gtid("0-1-5"), 78);
-        ByteBuf again = event(50, true);
-        feed(again, true, 1000);
-        end();
+        assembler.beginTransaction(FLAVOR.parseTransactionId("0-1-5"), 78);
+        ByteBuf resent = event(50, true);
+        feed(resent, true, 1000);
+        endTransaction();
         assertThat(fragments).hasSize(1);
-        assertThat(content()).isEqualTo(ByteBufUtil.getBytes(again));
+        assertThat(content()).isEqualTo(ByteBufUtil.getBytes(resent));
     }
 }

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.archive.TransactionRecord;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import java.nio.ByteBuffer;
@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Test;
 
 class EventCursorTest {
     private final byte[][] events = {event(0), event(40), event(7), event(300)};
-    private final byte[] all = ByteBufUtil.getBytes(Unpooled.wrappedBuffer(events));
+    private final byte[] allBytes = ByteBufUtil.getBytes(Unpooled.wrappedBuffer(events));
 
     @Test
-    void viewsStayValidWhereverThePiecesAreCut() {
-        for (int pieceBytes = 1; pieceBytes <= all.length; pieceBytes++) {
+    void viewsStayValidForAnyChunkSize() {
+        for (int chunkBytes = 1; chunkBytes <= allBytes.length; chunkBytes++) {
             List<ByteBuf> views = new ArrayList<>();
-            for (EventCursor cursor = new EventCursor(new Stored(all, pieceBytes)); cursor.next(); ) {
+            for (EventCursor cursor = new EventCursor(new ChunkedTransaction(allBytes, chunkBytes)); cursor.next(); ) {
                 views.add(cursor.view());
             }
             assertThat(views).map(ByteBufUtil::getBytes).containsExactly(events);
@@ -38,7 +38,7 @@ class EventCursorTest {
     @Test
     void reusedBufferHoldsEachHeader() {
         ByteBuf header = Unpooled.buffer();
-        EventCursor cursor = new EventCursor(new Stored(all, 11), header);
+        EventCursor cursor = new EventCursor(new ChunkedTransaction(allBytes, 11), header);
         for (byte[] event : events) {
             assertThat(cursor.next()).isTrue();
             assertThat(header).isEqualTo(Unpooled.wrappedBuffer(event, 0, EventHeader.BYTES));
@@ -49,7 +49,7 @@ class EventCursorTest {
     @Test
     void eventOverFourMebibytesCanBeSkipped() {
         byte[] bytes = ByteBufUtil.getBytes(Unpooled.wrappedBuffer(event(4 << 20), events[1]));
-        EventCursor cursor = new EventCursor(new Stored(bytes, 256 << 10));
+        EventCursor cursor = new EventCursor(new ChunkedTransaction(bytes, 256 << 10));
         assertThat(cursor.next()).isTrue();
         assertThat(cursor.isTooLargeToDecode()).isTrue();
         assertThat(cursor.next()).isTrue();
@@ -59,7 +59,8 @@ class EventCursorTest {
 
     @Test
     void truncatedEventIsCorruption() {
-        EventCursor cursor = new EventCursor(new Stored(Arrays.copyOf(events[1], events[1].length - 1), 100));
+        EventCursor cursor =
+                new EventCursor(new ChunkedTransaction(Arrays.copyOf(events[1], events[1].length - 1), 100));
         assertThat(cursor.next()).isTrue();
         assertThatThrownBy(cursor::view).isInstanceOf(LogCorruptException.class);
     }
@@ -73,15 +74,15 @@ class EventCursorTest {
     }
 
     /** A transaction whose chunks are preceded by unrelated bytes in their buffers. */
-    private static final class Stored implements TransactionRecord {
+    private static final class ChunkedTransaction implements TransactionRecord {
         private static final int PADDING = 32;
 
         private final byte[] bytes;
-        private final int pieceBytes;
+        private final int chunkBytes;
 
-        Stored(byte[] bytes, int pieceBytes) {
+        ChunkedTransaction(byte[] bytes, int chunkBytes) {
             this.bytes = bytes;
-            this.pieceBytes = pieceBytes;
+            this.chunkBytes = chunkBytes;
         }
 
         @Override
@@ -95,8 +96,8 @@ class EventCursorTest {
         }
 
         @Override
-        public Gtid gtid() {
-            return new MariaDbFamily().gtid("0-1-1");
+        public TransactionId gtid() {
+            return new MariaDbFlavor().parseTransactionId("0-1-1");
         }
 
         @Override
@@ -111,14 +112,14 @@ class EventCursorTest {
 
         @Override
         public Iterator<ByteBuffer> events() {
-            List<ByteBuffer> pieces = new ArrayList<>();
-            for (int from = 0; from < bytes.length; from += pieceBytes) {
-                int length = Math.min(pieceBytes, bytes.length - from);
-                pieces.add(ByteBuffer.allocate(PADDING + length)
+            List<ByteBuffer> chunks = new ArrayList<>();
+            for (int from = 0; from < bytes.length; from += chunkBytes) {
+                int length = Math.min(chunkBytes, bytes.length - from);
+                chunks.add(ByteBuffer.allocate(PADDING + length)
                         .put(PADDING, bytes, from, length)
                         .position(PADDING));
             }
-            return pieces.iterator();
+            return chunks.iterator();
         }
     }
 }

@@ -18,25 +18,25 @@ class SqlScriptTest {
     Path directory;
 
     @Test
-    void delimitersInQuotesAndCommentsEndNothing() throws IOException {
+    void ignoresDelimitersInQuotesAndComments() throws IOException {
         assertThat(split("-- it's\nDO ';\\';''', \"; \", `;\\`;\n\n/* ; */ DO 1--1 /*/;*/ # ;\n;;"))
                 .containsExactly("2: DO ';\\';''', \"; \", `;\\`", "4: DO 1--1 /*/;*/ # ;\n");
     }
 
     @Test
-    void theDelimiterChangesAndVersionedCommentsAreCode() throws IOException {
+    void supportsCustomDelimitersAndVersionedComments() throws IOException {
         assertThat(split("/*M!999999\\- sandbox */\ndelimiter $$\r\n/*!50003 BEGIN; END */$$\nDELIMITER ;\nDO 1;"))
                 .containsExactly("3: /*!50003 BEGIN; END */", "5: DO 1");
     }
 
     @Test
-    void aStatementMayBeLongerThanEveryBuffer() throws IOException {
+    void statementMayExceedAllBuffers() throws IOException {
         String statement = "DO '" + "x\\';;".repeat(600_000) + "'";
         assertThat(split(statement + ";DO 2;")).containsExactly("1: " + statement, "1: DO 2");
     }
 
     @Test
-    void aDumpThatIsCutAnywhereIsRefused() throws IOException {
+    void rejectsDumpTruncatedAtAnyPosition() throws IOException {
         String head = "-- MariaDB dump";
         String dump = head + "\nDO 'a';\nDO /* b */ 1;\n-- Dump completed";
         assertThat(split(dump)).hasSize(2);

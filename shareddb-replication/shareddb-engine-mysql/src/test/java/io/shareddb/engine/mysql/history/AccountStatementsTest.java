@@ -14,9 +14,9 @@ class AccountStatementsTest {
     void findsARevokeBehindACommentOfAnyLength() {
         for (int length = 4_000; length < 8_300; length++) {
             String comment = "/*" + "x".repeat(length) + "*/ ";
-            assertThat(AccountStatements.mayBeIn(transaction(comment + "REVOKE ALL ON a.* FROM b")))
+            assertThat(AccountStatements.mayChangeAccounts(transaction(comment + "REVOKE ALL ON a.* FROM b")))
                     .isTrue();
-            assertThat(AccountStatements.mayBeIn(transaction(comment + "DROP TABLE a")))
+            assertThat(AccountStatements.mayChangeAccounts(transaction(comment + "DROP TABLE a")))
                     .isFalse();
         }
     }
@@ -24,9 +24,9 @@ class AccountStatementsTest {
     @Test
     void observerKeepsTheLastChangeOfAccounts() {
         LoggedStatements statements = new LoggedStatements();
-        statements.committed(1, transaction("GRANT ALL ON a.* TO b"));
-        statements.committed(2, transaction("DROP TABLE a"));
-        statements.committed(3, null);
+        statements.onCommitted(1, transaction("GRANT ALL ON a.* TO b"));
+        statements.onCommitted(2, transaction("DROP TABLE a"));
+        statements.onCommitted(3, null);
         assertThat(statements.accountsSeq()).isEqualTo(1);
     }
 

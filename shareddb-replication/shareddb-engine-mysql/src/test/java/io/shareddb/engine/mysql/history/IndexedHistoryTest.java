@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Verifies that searches return the same results with an index, without an index, and with a damaged index. */
 class IndexedHistoryTest {
     private static final int TRANSACTIONS = 9_000; // two full blocks and a partial one
-    private static final Duration PATIENT = Duration.ofMinutes(5);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(5);
     private static final CommitMarker MARKER = new CommitMarker("a".repeat(32));
 
     @TempDir
@@ -48,7 +48,7 @@ class IndexedHistoryTest {
     @BeforeEach
     void open() {
         fixture = new ArchiveFixture(directory);
-        fixture.open(1, "");
+        fixture.openEpoch(1, "");
     }
 
     @AfterEach
@@ -57,14 +57,14 @@ class IndexedHistoryTest {
     }
 
     @Test
-    void indexChangesNoAnswer() throws Exception {
+    void indexDoesNotChangeResults() throws Exception {
         for (int i = 1; i <= TRANSACTIONS; i++) {
             commit(insert(i % 1024 == 0 ? "r" : "t", i % 1000, 1), query(i == 4097 ? MARKER.sql() : "SAVEPOINT x"));
         }
         HistoryIndex index = index();
-        assertAnswers(index);
+        assertSearchResults(index);
         assertThat(update(index)).isEqualTo(2);
-        assertAnswers(index);
+        assertSearchResults(index);
         assertThat(update(index())).as("after a restart").isZero();
 
         Path block = directory.resolve("history/4097-8192.block");
@@ -73,28 +73,28 @@ class IndexedHistoryTest {
         Files.write(block, bytes);
         Files.write(directory.resolve("history/1-4096.block"), new byte[3]);
         index = index();
-        assertAnswers(index);
+        assertSearchResults(index);
         assertThat(update(index)).isEqualTo(2);
-        assertAnswers(index);
+        assertSearchResults(index);
     }
 
-    private void assertAnswers(HistoryIndex index) throws InterruptedException {
-        TransactionHistory history = new TransactionHistory(fixture.archive, index, PATIENT);
-        assertThat(all(history, filter("d.r", ""), 3)).isEqualTo(newestFirst(i -> i % 1024 == 0));
-        assertThat(all(history, filter("d.t", ""), 1000)).isEqualTo(newestFirst(i -> i % 1024 != 0));
-        assertThat(all(history, filter("d.t", "97"), 4)).isEqualTo(newestFirst(i -> i % 1000 == 97));
-        assertThat(all(history, filter("d.t", "1000"), 4)).isEmpty();
+    private void assertSearchResults(HistoryIndex index) throws InterruptedException {
+        TransactionHistory history = new TransactionHistory(fixture.archive, index, SEARCH_TIMEOUT);
+        assertThat(searchAllPages(history, filter("d.r", ""), 3)).isEqualTo(newestFirst(i -> i % 1024 == 0));
+        assertThat(searchAllPages(history, filter("d.t", ""), 1000)).isEqualTo(newestFirst(i -> i % 1024 != 0));
+        assertThat(searchAllPages(history, filter("d.t", "97"), 4)).isEqualTo(newestFirst(i -> i % 1000 == 97));
+        assertThat(searchAllPages(history, filter("d.t", "1000"), 4)).isEmpty();
         assertThat(history.findMarker(MARKER, 1, seq)).isEqualTo(new TransactionHistory.MarkerSearch(true, 4097));
         assertThat(history.findMarker(MARKER, 4098, seq))
                 .isEqualTo(new TransactionHistory.MarkerSearch(false, seq + 1));
     }
 
     @Test
-    void searchWithoutTimeStillGetsOn() throws Exception {
+    void searchWithZeroTimeoutStillMakesProgress() throws Exception {
         for (int i = 1; i <= 20; i++) {
             commit(insert("t", i % 7, 1));
         }
-        assertThat(all(new TransactionHistory(fixture.archive, Duration.ZERO), filter("d.t", "1"), 50))
+        assertThat(searchAllPages(new TransactionHistory(fixture.archive, Duration.ZERO), filter("d.t", "1"), 50))
                 .containsExactly(15L, 8L, 1L);
     }
 
@@ -106,42 +106,42 @@ class IndexedHistoryTest {
         }
         commit(events, insert("h", 0, 1_000_000), insert("r", 5, 1), query(MARKER.sql()));
         HistoryIndex index = index();
-        TransactionHistory history = new TransactionHistory(fixture.archive, index, PATIENT);
+        TransactionHistory history = new TransactionHistory(fixture.archive, index, SEARCH_TIMEOUT);
         for (int blocks : List.of(1, 0)) {
-            assertThat(all(history, filter("d.t", "299999"), 1)).containsExactly(1L);
-            assertThat(all(history, filter("d.h", ""), 1)).containsExactly(1L);
-            assertThat(all(history, filter("d.r", "5"), 1)).containsExactly(1L);
+            assertThat(searchAllPages(history, filter("d.t", "299999"), 1)).containsExactly(1L);
+            assertThat(searchAllPages(history, filter("d.h", ""), 1)).containsExactly(1L);
+            assertThat(searchAllPages(history, filter("d.r", "5"), 1)).containsExactly(1L);
             assertThat(history.findMarker(MARKER, 1, 1).found()).isTrue();
             assertThat(update(index)).isEqualTo(blocks);
         }
     }
 
     @Test
-    void commitWithoutAnswerIsPendingUntilTheNextOpening() {
+    void unacknowledgedCommitIsPendingUntilTheNextEpoch() {
         CommitOutcomes outcomes = new CommitOutcomes(
                 new NodeId("n1"),
                 fixture.archive,
-                new TransactionHistory(fixture.archive, PATIENT),
+                new TransactionHistory(fixture.archive, SEARCH_TIMEOUT),
                 new CommitOutcomes.Leader(() -> 1, () -> CompletableFuture.completedFuture(seq)),
                 Runnable::run);
-        Function<TrackedTransaction, String> ask = asked -> outcomes.resolve(asked.token())
+        Function<TrackedTransaction, String> stateOf = transaction -> outcomes.resolve(transaction.token())
                 .toCompletableFuture()
                 .join()
                 .state()
                 .label();
-        List<TrackedTransaction> three = Stream.generate(
+        List<TrackedTransaction> transactions = Stream.generate(
                         () -> outcomes.track(1, revoked -> {}).orElseThrow())
                 .limit(3)
                 .toList();
-        assertThat(three).allMatch(TrackedTransaction::beginCommit);
-        three.forEach(TrackedTransaction::release);
-        assertThat(three).map(ask).containsOnly("pending");
+        assertThat(transactions).allMatch(TrackedTransaction::beginCommit);
+        transactions.forEach(TrackedTransaction::release);
+        assertThat(transactions).map(stateOf).containsOnly("pending");
 
-        commit(insert("t", 1, 1), query(three.get(0).token().marker().sql()));
-        commit(insert("t", 2, 1), query(three.get(1).token().marker().sql()), query("ROLLBACK"));
-        assertThat(three).map(ask).containsExactly("committed", "pending", "pending");
-        fixture.open(1, 2, "0-1-2");
-        assertThat(three).map(ask).containsExactly("committed", "rolled back", "rolled back");
+        commit(insert("t", 1, 1), query(transactions.get(0).token().marker().sql()));
+        commit(insert("t", 2, 1), query(transactions.get(1).token().marker().sql()), query("ROLLBACK"));
+        assertThat(transactions).map(stateOf).containsExactly("committed", "pending", "pending");
+        fixture.openEpoch(1, 2, "0-1-2");
+        assertThat(transactions).map(stateOf).containsExactly("committed", "rolled back", "rolled back");
     }
 
     private HistoryIndex index() throws IOException {
@@ -171,11 +171,11 @@ class IndexedHistoryTest {
                 .toList();
     }
 
-    private static List<Long> all(TransactionHistory history, HistoryFilter filter, int limit)
+    private static List<Long> searchAllPages(TransactionHistory history, HistoryFilter filter, int limit)
             throws InterruptedException {
         List<Long> seqs = new ArrayList<>();
         for (long before = Long.MAX_VALUE; before > 0; ) {
-            HistoryPage page = history.newest(filter, before, 0, limit);
+            HistoryPage page = history.findNewest(filter, before, 0, limit);
             page.transactions().forEach(transaction -> seqs.add(transaction.seq()));
             assertThat(page.before()).isLessThan(before);
             before = page.before();
@@ -184,14 +184,17 @@ class IndexedHistoryTest {
     }
 
     private void commit(ByteBuf... events) {
-        ByteBuf rest = Unpooled.copiedBuffer(events);
+        ByteBuf remaining = Unpooled.copiedBuffer(events);
         String gtid = "0-1-" + ++seq;
-        while (rest.isReadable()) {
-            boolean first = rest.readerIndex() == 0;
-            ByteBuffer piece =
-                    rest.readSlice(Math.min(rest.readableBytes(), 200_000)).nioBuffer();
-            fixture.batch(
-                    1, ++batches, new Fragment(first, !rest.isReadable(), first ? gtid : "", first ? 5000 : 0, piece));
+        while (remaining.isReadable()) {
+            boolean first = remaining.readerIndex() == 0;
+            ByteBuffer chunk = remaining
+                    .readSlice(Math.min(remaining.readableBytes(), 200_000))
+                    .nioBuffer();
+            fixture.appendBatch(
+                    1,
+                    ++batches,
+                    new Fragment(first, !remaining.isReadable(), first ? gtid : "", first ? 5000 : 0, chunk));
         }
     }
 
@@ -216,7 +219,7 @@ class IndexedHistoryTest {
     private static ByteBuf event(int type, ByteBuf body) {
         ByteBuf event = Unpooled.buffer();
         new EventHeader(0, type, 1, EventHeader.BYTES + 4L + body.readableBytes(), 0, 0).write(event);
-        Checksum.CRC32.fix(event.writeBytes(body).writeInt(0));
+        Checksum.CRC32.recompute(event.writeBytes(body).writeInt(0));
         return event;
     }
 }

@@ -17,34 +17,35 @@ class EngineBinariesTest {
     @TempDir
     Path directory;
 
-    private Path program(String name, String answer, String comment) throws IOException {
+    private Path fakeProgram(String name, String versionOutput, String comment) throws IOException {
         Path file = directory.resolve("bin").resolve(name);
         Files.createDirectories(directory.resolve("bin"));
-        Files.writeString(file, "#!/bin/sh\n# " + comment + "\necho '" + answer + "'\n");
+        Files.writeString(file, "#!/bin/sh\n# " + comment + "\necho '" + versionOutput + "'\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
         return file;
     }
 
     @Test
-    void programSaysItselfOfWhichKindItIs() throws Exception {
-        EngineBinaries mysql = EngineBinaries.installed(program("mysqld", MYSQL, ""));
+    void detectsProductFromVersionOutput() throws Exception {
+        EngineBinaries mysql = EngineBinaries.installed(fakeProgram("mysqld", MYSQL, ""));
         assertThat(mysql.product()).isEqualTo(EngineBinaries.Product.MYSQL);
         assertThat(mysql.describe()).isEqualTo("MySQL 9.7.4");
-        assertThat(mysql.command()).endsWith("--no-defaults");
-        Path other = program("other", "something 1.2.3", "");
+        assertThat(mysql.baseCommand()).endsWith("--no-defaults");
+        Path other = fakeProgram("other", "something 1.2.3", "");
         assertThatThrownBy(() -> EngineBinaries.installed(other)).hasMessageContaining("expected: MariaDB or MySQL");
     }
 
     /** The engine accepts {@code --no-defaults} only as its first option. */
     @Test
-    void scriptThatLeavesOutDefaultsItselfIsNotToldTo() throws Exception {
-        EngineBinaries wrapped = EngineBinaries.installed(program("mysqld", MYSQL, "exec mysqld --no-defaults"));
-        assertThat(wrapped.command()).containsExactly(wrapped.server().toString());
+    void omitsNoDefaultsIfWrapperScriptPassesIt() throws Exception {
+        EngineBinaries wrapped = EngineBinaries.installed(fakeProgram("mysqld", MYSQL, "exec mysqld --no-defaults"));
+        assertThat(wrapped.baseCommand()).containsExactly(wrapped.server().toString());
     }
 
     @Test
-    void findTakesAPathAndNamesWhatIsMissing() throws Exception {
-        assertThat(EngineBinaries.find(program("mysqld", MYSQL, "").toString()).describe())
+    void findAcceptsAPathAndReportsMissingExecutable() throws Exception {
+        assertThat(EngineBinaries.find(fakeProgram("mysqld", MYSQL, "").toString())
+                        .describe())
                 .isEqualTo("MySQL 9.7.4");
         assertThatThrownBy(() -> EngineBinaries.find("/no/such/mysqld"))
                 .hasMessageContaining("/no/such/mysqld is not an executable file");

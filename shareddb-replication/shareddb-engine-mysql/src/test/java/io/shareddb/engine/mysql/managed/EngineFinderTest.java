@@ -47,7 +47,7 @@ class EngineFinderTest {
 
     @Test
     void missingLibrarySelectsInstalledEngine() throws IOException {
-        program("bin/mysqld", "mysqld  Ver 8.4.3 for Linux");
+        fakeProgram("bin/mysqld", "mysqld  Ver 8.4.3 for Linux");
         EngineBinaries packaged = packaged(MISSING_LIBRARY);
 
         assertThat(linux().choose(() -> Optional.of(packaged)).describe()).isEqualTo("MySQL 8.4.3");
@@ -55,7 +55,7 @@ class EngineFinderTest {
 
     @Test
     void mariaDbTakesPrecedenceOverMySql() throws IOException {
-        program("bin/mysqld", "mysqld  Ver 8.4.3 for Linux");
+        fakeProgram("bin/mysqld", "mysqld  Ver 8.4.3 for Linux");
         installMariaDb("10.11.9");
 
         assertThat(linux().choose(Optional::empty).describe()).isEqualTo("MariaDB 10.11.9");
@@ -64,7 +64,7 @@ class EngineFinderTest {
     @Test
     void unsupportedVersionIsSkipped() throws IOException {
         installMariaDb("10.5.27");
-        program("bin/mysqld", "mysqld  Ver 8.0.26 for Linux");
+        fakeProgram("bin/mysqld", "mysqld  Ver 8.0.26 for Linux");
 
         assertThat(linux().choose(Optional::empty).describe()).isEqualTo("MySQL 8.0.26");
     }
@@ -82,7 +82,7 @@ class EngineFinderTest {
     @Test
     void errorNamesEachCauseAndThePackageToInstall() throws IOException {
         installMariaDb("10.5.27");
-        program("bin/mysqld", "Segmentation fault");
+        fakeProgram("bin/mysqld", "Segmentation fault");
         EngineBinaries packaged = packaged(MISSING_LIBRARY);
 
         assertThatThrownBy(() -> linux().choose(() -> Optional.of(packaged)))
@@ -118,18 +118,18 @@ class EngineFinderTest {
     }
 
     private EngineBinaries packaged(String output) throws IOException {
-        Path server = program("cache/mariadbd", output);
+        Path server = fakeProgram("cache/mariadbd", output);
         return new EngineBinaries(
                 EngineBinaries.Product.MARIADB, server, new EngineVersion(11, 4, 5), directory, directory);
     }
 
     private void installMariaDb(String version) throws IOException {
-        program("sbin/mariadbd", "mariadbd  Ver " + version + "-MariaDB");
+        fakeProgram("sbin/mariadbd", "mariadbd  Ver " + version + "-MariaDB");
         Path share = Files.createDirectories(directory.resolve("share/mysql"));
         Files.createFile(share.resolve("mysql_system_tables.sql"));
     }
 
-    private Path program(String name, String output) throws IOException {
+    private Path fakeProgram(String name, String output) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\necho '" + output + "'\n");

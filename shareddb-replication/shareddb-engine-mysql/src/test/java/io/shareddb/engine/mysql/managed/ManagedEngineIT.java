@@ -34,11 +34,11 @@ class ManagedEngineIT {
     Path directory;
 
     @Test
-    void startsFindsItsDataAgainAndStops() throws Exception {
+    void keepsDataAcrossRestartsUntilWiped() throws Exception {
         try (TestEngine engine = new TestEngine(TestEngine.config(directory))) {
-            long begin = System.nanoTime();
+            long coldStartNanos = System.nanoTime();
             assertThat(engine.process().start()).isTrue();
-            long anew = System.nanoTime();
+            long coldReadyNanos = System.nanoTime();
             assertThat(engine.query("SELECT user, host FROM mysql.user WHERE user NOT LIKE 'm%' ORDER BY user, host"))
                     .containsExactly(
                             List.of("root", "%"),
@@ -46,25 +46,28 @@ class ManagedEngineIT {
                             List.of("shareddb_operator", "localhost"));
             assertThat(engine.administration().state().applied().text()).isEmpty();
             engine.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE kept");
-            try (Connection client = engine.asClient()) {
+            try (Connection client = engine.connectAsClient()) {
                 assertThat(TestEngine.query(client, "SELECT CURRENT_USER()")).containsExactly(List.of("root@%"));
                 assertThat(TestEngine.query(client, "SHOW DATABASES"))
                         .contains(List.of("kept"), List.of("sys"))
                         .doesNotContain(List.of("test"));
             }
-            assertThat(engine.process().alive()).isTrue();
+            assertThat(engine.process().isAlive()).isTrue();
             assertThat(Files.readString(directory.resolve("engine.pid")).strip())
                     .isEqualTo(Long.toString(engine.process().pid()));
             engine.process().stop(Duration.ofSeconds(10));
-            assertThat(engine.process().exited().toCompletableFuture().get(5, TimeUnit.SECONDS))
+            assertThat(engine.process().whenExited().toCompletableFuture().get(5, TimeUnit.SECONDS))
                     .isZero();
             assertThat(directory.resolve("engine-init.sql")).doesNotExist();
 
-            long again = System.nanoTime();
+            long warmStartNanos = System.nanoTime();
             assertThat(engine.process().start()).isFalse();
-            long warm = System.nanoTime();
+            long warmReadyNanos = System.nanoTime();
             assertThat(engine.query("SHOW DATABASES")).contains(List.of("kept"));
-            log.info("start: anew={}ms again={}ms", (anew - begin) / 1_000_000, (warm - again) / 1_000_000);
+            log.info(
+                    "start: anew={}ms again={}ms",
+                    (coldReadyNanos - coldStartNanos) / 1_000_000,
+                    (warmReadyNanos - warmStartNanos) / 1_000_000);
             engine.process().kill();
             assertThat(engine.process().pid()).isZero();
             engine.process().wipe();
@@ -76,7 +79,7 @@ class ManagedEngineIT {
 
     /** Crash recovery completes interrupted DDL and writes it to the binlog before any replica can connect. */
     @Test
-    void recoveryWaitsForNobodysAcknowledgement() throws Exception {
+    void semiSyncIsDisabledDuringCrashRecovery() throws Exception {
         try (TestEngine engine = new TestEngine(TestEngine.config(directory))) {
             engine.process().start();
             String enabled =
@@ -90,7 +93,7 @@ class ManagedEngineIT {
 
     @Test
     void retriesALoginThatTimedOutDuringStartup() throws Exception {
-        ManagedEngineConfig usual = TestEngine.config(directory);
+        ManagedEngineConfig defaults = TestEngine.config(directory);
         AtomicInteger logins = new AtomicInteger();
         DataSourceFactory busy = (host, port, account) -> new DataSourceFactory.Connections() {
             @Override
@@ -113,16 +116,16 @@ class ManagedEngineIT {
             public void close() {}
         };
         ManagedEngineConfig config = ManagedEngineConfig.of(
-                        directory, usual.cache(), usual.binaries(), usual.port(), usual.clients(), busy)
-                .withOptions(usual.options());
+                        directory, defaults.cache(), defaults.binaries(), defaults.port(), defaults.clients(), busy)
+                .withOptions(defaults.options());
         try (ManagedEngine engine = new ManagedEngine(config)) {
             engine.start();
-            assertThat(engine.alive()).isTrue();
+            assertThat(engine.isAlive()).isTrue();
         }
     }
 
     @Test
-    void knowsNamedTimeZones() throws Exception {
+    void supportsNamedTimeZones() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             assertThat(engine.query(
                             "SELECT CONVERT_TZ('2026-07-01 12:00','UTC','Europe/Berlin'), CONVERT_TZ('2026-01-01"
@@ -137,32 +140,32 @@ class ManagedEngineIT {
     }
 
     @Test
-    void endsTheEngineOfAnOperatorThatWasKilled() throws Exception {
+    void killsOrphanedEngine() throws Exception {
         TestEngine first = TestEngine.started(directory);
         // The running engine stands in for an orphan. The unrelated process must survive.
-        Process left = new ProcessBuilder("sleep", "60").start();
+        Process unrelated = new ProcessBuilder("sleep", "60").start();
         try {
             long pid = first.process().pid();
-            int ended = LeftoverProcess.end(directory.resolve("data"));
-            assertThat(ended).isEqualTo(1);
+            int killed = OrphanedProcesses.kill(directory.resolve("data"));
+            assertThat(killed).isEqualTo(1);
             assertThat(ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false))
                     .isFalse();
-            assertThat(left.isAlive()).isTrue();
+            assertThat(unrelated.isAlive()).isTrue();
             assertThat(first.process().start()).isFalse();
         } finally {
-            left.destroyForcibly();
+            unrelated.destroyForcibly();
             first.close();
         }
     }
 
     @Test
-    void tellsWhatIsInItsWay() throws Exception {
+    void reportsWhyItCannotStart() throws Exception {
         ManagedEngineConfig config = TestEngine.config(directory);
-        try (ServerSocket taken = new ServerSocket(config.port(), 1, InetAddress.getLoopbackAddress());
+        try (ServerSocket occupied = new ServerSocket(config.port(), 1, InetAddress.getLoopbackAddress());
                 ManagedEngine engine = new ManagedEngine(config)) {
             assertThatThrownBy(engine::start)
                     .isInstanceOf(EngineException.class)
-                    .hasMessageContaining("port " + taken.getLocalPort() + " of the engine is in use");
+                    .hasMessageContaining("port " + occupied.getLocalPort() + " of the engine is in use");
         }
         try (ManagedEngine engine = new ManagedEngine(config)) {
             engine.start();
@@ -227,14 +230,14 @@ class ManagedEngineIT {
         try (ManagedEngine engine = new ManagedEngine(TestEngine.config(directory))) {
             engine.start();
             engine.killIfDataIsLost();
-            assertThat(engine.alive()).isTrue();
+            assertThat(engine.isAlive()).isTrue();
 
             Path data = directory.resolve("data");
             Path moved = Files.move(data, directory.resolve("moved"));
             Files.createDirectory(data);
             Files.copy(moved.resolve("shareddb-accounts-made"), data.resolve("shareddb-accounts-made"));
             engine.killIfDataIsLost();
-            assertThat(engine.exited().toCompletableFuture().get(1, TimeUnit.MINUTES))
+            assertThat(engine.whenExited().toCompletableFuture().get(1, TimeUnit.MINUTES))
                     .isNotZero();
         }
     }

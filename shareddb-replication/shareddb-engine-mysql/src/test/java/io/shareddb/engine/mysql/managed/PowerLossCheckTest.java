@@ -23,7 +23,7 @@ class PowerLossCheckTest {
     }
 
     @Test
-    void emptyDefinitionIsDistrustedUntilItIsReplaced() throws IOException {
+    void emptySchemaFileIsDistrustedUntilItIsReplaced() throws IOException {
         runEngineWith("db.opt", "");
         assertThat(boot("second").beforeStart()).get().asString().contains("db.opt");
         assertThat(boot("second").beforeStart()).isPresent();
@@ -32,7 +32,7 @@ class PowerLossCheckTest {
     }
 
     @Test
-    void tableWithoutTransactionsIsDistrustedOnlyAfterAnUncleanBoot() throws IOException {
+    void nonTransactionalTableIsDistrustedOnlyAfterPowerLoss() throws IOException {
         runEngineWith("t.MYD", "rows");
         assertThat(boot("first").beforeStart()).isEmpty();
         boot("first").afterStop();
@@ -50,13 +50,13 @@ class PowerLossCheckTest {
     void schemaChangeIsDistrustedUntilItIsSynced() throws IOException {
         Files.createDirectories(directory.resolve("data/shop"));
         boot("first").beforeStart();
-        boot("first").beforeDefinition();
+        boot("first").beforeDdl();
         assertThat(boot("first").beforeStart())
                 .as("a restart of the process alone")
                 .isEmpty();
         assertThat(boot("second").beforeStart()).get().asString().contains("schema change");
 
-        boot("first").syncDefinitions();
+        boot("first").syncDdl();
         assertThat(boot("second").beforeStart()).isEmpty();
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OriginJournalTest {
     private static final Origin ANN = new Origin("ann", "::1", "", List.of("DELETE FROM t"));
     private static final Origin BOB = new Origin("bob", "10.0.0.1", "till", List.of());
-    private static final Duration PATIENT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path directory;
@@ -26,10 +26,11 @@ class OriginJournalTest {
         OriginJournal journal = new OriginJournal(directory);
         List.of(16_384L, 5L, 16_383L, 90_000L).forEach(seq -> journal.record(seq, ANN));
         journal.record(6, BOB);
-        assertThat(journal.madeBy("ann", 90_000, 2, PATIENT))
+        assertThat(journal.findByAccount("ann", 90_000, 2, TIMEOUT))
                 .isEqualTo(new OriginJournal.Matches(List.of(16_384L, 16_383L), 16_383));
-        assertThat(journal.madeBy("ann", 16_383, 2, PATIENT)).isEqualTo(new OriginJournal.Matches(List.of(5L), 0));
-        journal.dropBefore(16_384);
+        assertThat(journal.findByAccount("ann", 16_383, 2, TIMEOUT))
+                .isEqualTo(new OriginJournal.Matches(List.of(5L), 0));
+        journal.deleteBefore(16_384);
         assertThat(journal.find(Set.of(5L, 16_384L), true)).isEqualTo(Map.of(16_384L, ANN));
     }
 
@@ -39,12 +40,12 @@ class OriginJournalTest {
         OriginJournal journal = new OriginJournal(directory);
         journal.record(1, ANN);
         journal.flush();
-        int intact = (int) Files.size(file);
+        int intactBytes = (int) Files.size(file);
         journal.record(2, BOB);
         journal.flush();
-        byte[] whole = Files.readAllBytes(file);
-        for (int length = intact; length < whole.length; length++) {
-            Files.write(file, Arrays.copyOf(whole, length));
+        byte[] content = Files.readAllBytes(file);
+        for (int length = intactBytes; length < content.length; length++) {
+            Files.write(file, Arrays.copyOf(content, length));
             journal = new OriginJournal(directory);
             journal.record(3, BOB);
             assertThat(journal.find(Set.of(1L, 2L, 3L), true)).isEqualTo(Map.of(1L, ANN, 3L, BOB));

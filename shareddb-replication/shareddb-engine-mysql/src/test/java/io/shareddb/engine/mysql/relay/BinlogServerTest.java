@@ -8,11 +8,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.EpochOpening;
 import io.shareddb.log.archive.EpochWriter;
 import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.archive.OpenEpochRequest;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.MariaDbGtidEvent;
@@ -36,18 +36,18 @@ class BinlogServerTest {
     private ReplicationFixture fixture;
     private BinlogServer relay;
     private EpochWriter<String> writer;
-    private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> awaitedPositions = new LinkedBlockingQueue<>();
     private volatile String applied = "";
 
     @BeforeEach
     void start() throws Exception {
-        fixture = new ReplicationFixture(directory, new MariaDbFamily());
+        fixture = new ReplicationFixture(directory, new MariaDbFlavor());
         relay = fixture.relay(
                 new RelayConfig("127.0.0.1", 0, 1 << 20, 256 << 10, Duration.ofMillis(200)), (position, timeout) -> {
-                    asked.add(position.text());
+                    awaitedPositions.add(position.text());
                     return applied.equals(position.text());
                 });
-        writer = new EpochWriter<>(fixture.log, fixture.archive, new Deaf());
+        writer = new EpochWriter<>(fixture.log, fixture.archive, new NoOpListener());
     }
 
     @AfterEach
@@ -55,12 +55,12 @@ class BinlogServerTest {
         fixture.close();
     }
 
-    private static final class Deaf implements EpochWriter.Listener<String> {
+    private static final class NoOpListener implements EpochWriter.Listener<String> {
         @Override
         public void onCommitted(List<String> tickets, long appendedNanos) {}
 
         @Override
-        public void onRoom() {}
+        public void onWritable() {}
 
         @Override
         public void onEnded(Throwable cause) {}
@@ -81,8 +81,14 @@ class BinlogServerTest {
 
     private void openEpoch() throws Exception {
         fixture.log.elect(1);
-        writer.open(new EpochOpening(
-                        1, 0, "mariadb", new NodeId("n1"), "11.4", new MariaDbFamily().position(""), event(15, 233)))
+        writer.open(new OpenEpochRequest(
+                        1,
+                        0,
+                        "mariadb",
+                        new NodeId("n1"),
+                        "11.4",
+                        new MariaDbFlavor().parsePosition(""),
+                        event(15, 233)))
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);
     }
@@ -99,9 +105,9 @@ class BinlogServerTest {
 
     @Test
     void onlyTheAccountOfItsAddressMayLogIn() throws Exception {
-        Credentials right = relay.address().account();
+        Credentials valid = relay.address().account();
         for (Credentials wrong :
-                List.of(new Credentials(right.user(), "guess"), new Credentials("root", right.password()))) {
+                List.of(new Credentials(valid.user(), "guess"), new Credentials("root", valid.password()))) {
             try (TestReplica stranger = new TestReplica(fixture.group, relay.address(), wrong)) {
                 assertThatThrownBy(() -> stranger.session().get(10, TimeUnit.SECONDS))
                         .hasCauseInstanceOf(SqlException.class)
@@ -113,35 +119,36 @@ class BinlogServerTest {
     }
 
     @Test
-    void answersWhatReplicasAskAndRefusesTheRest() throws Exception {
+    void answersReplicaCommandsAndRejectsOthers() throws Exception {
         TestReplica replica = replica();
         replica.session().get(10, TimeUnit.SECONDS);
         assertThat(replica.query("SET @master_heartbeat_period= 1000000")).isEqualTo("ok");
         assertThat(replica.query("SELECT * FROM mysql.user")).isEqualTo("error 1193");
-        assertThat(replica.ask(out -> out.writeByte(0x0e))).isEqualTo("ok"); // COM_PING
-        assertThat(replica.ask(out -> out.writeByte(0x16).writeByte('x'))).isEqualTo("error 1047"); // COM_STMT_PREPARE
-        assertThat(replica.ask(out -> out.writeByte(0x12).writeZero(10))).isEqualTo("error 1236"); // no position
+        assertThat(replica.request(out -> out.writeByte(0x0e))).isEqualTo("ok"); // COM_PING
+        assertThat(replica.request(out -> out.writeByte(0x16).writeByte('x')))
+                .isEqualTo("error 1047"); // COM_STMT_PREPARE
+        assertThat(replica.request(out -> out.writeByte(0x12).writeZero(10))).isEqualTo("error 1236"); // no position
     }
 
     @Test
-    void waitsForTheFirstEpochThenStreamsAndBeats() throws Exception {
+    void waitsForTheFirstEpochThenSendsEventsAndHeartbeats() throws Exception {
         TestReplica replica = replica();
         replica.session().get(10, TimeUnit.SECONDS);
         replica.query("SET @master_heartbeat_period= 100000000"); // 100 ms
         replica.dump("");
-        await("feed", relay::isFeeding);
-        assertThat(replica.hasNothing()).isTrue();
+        await("feed", relay::isStreaming);
+        assertThat(replica.hasNoMessages()).isTrue();
         openEpoch();
         assertThat(List.of(replica.next(), replica.next(), replica.next())).containsExactly("rotate", "format", "list");
         assertThat(replica.next()).isEqualTo("heartbeat 4");
         write(1, 77);
-        String word = replica.next();
-        while (word.equals("heartbeat 4")) {
-            word = replica.next();
+        String message = replica.next();
+        while (message.equals("heartbeat 4")) {
+            message = replica.next();
         }
-        assertThat(word).isEqualTo("event 2 104");
+        assertThat(message).isEqualTo("event 2 104");
         assertThat(replica.next()).isEqualTo("heartbeat 104");
-        assertThat(relay.served()).isEqualTo(1);
+        assertThat(relay.lastSentSeq()).isEqualTo(1);
     }
 
     private static ByteBuffer gtidEvent(int flags) {
@@ -149,7 +156,7 @@ class BinlogServerTest {
     }
 
     @Test
-    void definitionsWaitUntilAllBeforeThemIsApplied() throws Exception {
+    void ddlWaitsUntilEarlierTransactionsAreApplied() throws Exception {
         openEpoch();
         write(1, gtidEvent(MariaDbGtidEvent.TRANSACTIONAL));
         write(2, gtidEvent(MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL));
@@ -162,42 +169,42 @@ class BinlogServerTest {
         assertThat(List.of(replica.next(), replica.next(), replica.next())).containsExactly("rotate", "format", "list");
         assertThat(replica.next()).isEqualTo("event 162 46");
         assertThat(replica.next()).as("it still hears from us").isEqualTo("heartbeat 46");
-        assertThat(asked.take()).isEqualTo("0-101-1");
-        assertThat(relay.served()).isEqualTo(1);
+        assertThat(awaitedPositions.take()).isEqualTo("0-101-1");
+        assertThat(relay.lastSentSeq()).isEqualTo(1);
         applied = "0-101-1";
-        String word = replica.next();
-        while (word.equals("heartbeat 46")) {
-            word = replica.next();
+        String message = replica.next();
+        while (message.equals("heartbeat 46")) {
+            message = replica.next();
         }
-        assertThat(word).isEqualTo("event 162 88");
+        assertThat(message).isEqualTo("event 162 88");
         assertThat(replica.next()).as("nobody waits for a definition").isEqualTo("event 162 130");
-        assertThat(relay.served()).isEqualTo(3);
+        assertThat(relay.lastSentSeq()).isEqualTo(3);
         applied = "0-101-3";
-        await("the last one", () -> relay.served() == 4);
-        assertThat(asked).doesNotContain("0-101-2");
+        await("the last one", () -> relay.lastSentSeq() == 4);
+        assertThat(awaitedPositions).doesNotContain("0-101-2");
     }
 
     @Test
-    void newConnectionOfTheEngineEndsTheFormerOne() throws Exception {
+    void reconnectClosesThePreviousConnection() throws Exception {
         openEpoch();
-        TestReplica former = replica();
-        former.session().get(10, TimeUnit.SECONDS);
-        former.dump("");
-        assertThat(former.next()).isEqualTo("rotate");
+        TestReplica previous = replica();
+        previous.session().get(10, TimeUnit.SECONDS);
+        previous.dump("");
+        assertThat(previous.next()).isEqualTo("rotate");
         TestReplica next = replica();
         next.session().get(10, TimeUnit.SECONDS);
         next.dump("");
         assertThat(next.next()).isEqualTo("rotate");
-        String word = former.next();
-        while (!word.equals("closed")) {
-            assertThat(word).isNotEqualTo("nothing");
-            word = former.next();
+        String message = previous.next();
+        while (!message.equals("closed")) {
+            assertThat(message).isNotEqualTo("nothing");
+            message = previous.next();
         }
-        assertThat(relay.isFeeding()).isTrue();
+        assertThat(relay.isStreaming()).isTrue();
     }
 
     @Test
-    void engineThatDoesNotReadIsNotSentMoreThanFits() throws Exception {
+    void appliesBackpressureWhenTheEngineStopsReading() throws Exception {
         openEpoch();
         for (int i = 1; i <= 40; i++) {
             write(i, 1_000_000);
@@ -206,24 +213,25 @@ class BinlogServerTest {
         replica.session().get(10, TimeUnit.SECONDS);
         replica.dump("");
         assertThat(replica.next()).isEqualTo("rotate");
-        replica.reading(false);
-        long[] before = {-1, 0};
+        replica.setAutoRead(false);
+        long[] lastPoll = {-1, 0};
         await("the relay to wait", () -> {
-            before[1] = relay.served() == before[0] ? before[1] + 1 : 0; // consecutive polls without progress
-            before[0] = relay.served();
-            return before[1] > 50;
+            lastPoll[1] =
+                    relay.lastSentSeq() == lastPoll[0] ? lastPoll[1] + 1 : 0; // consecutive polls without progress
+            lastPoll[0] = relay.lastSentSeq();
+            return lastPoll[1] > 50;
         });
-        assertThat(relay.served()).isLessThan(40);
-        replica.reading(true);
+        assertThat(relay.lastSentSeq()).isLessThan(40);
+        replica.setAutoRead(true);
         int events = 0;
         int files = 1;
         while (events < 40) {
-            String word = replica.next();
-            assertThat(word).isNotEqualTo("nothing").isNotEqualTo("closed");
-            events += word.startsWith("event") ? 1 : 0;
-            files += word.equals("rotate") ? 1 : 0;
+            String message = replica.next();
+            assertThat(message).isNotEqualTo("nothing").isNotEqualTo("closed");
+            events += message.startsWith("event") ? 1 : 0;
+            files += message.equals("rotate") ? 1 : 0;
         }
         assertThat(files).isGreaterThan(10); // 1 MB per file
-        await("served", () -> relay.served() == 40);
+        await("served", () -> relay.lastSentSeq() == 40);
     }
 }

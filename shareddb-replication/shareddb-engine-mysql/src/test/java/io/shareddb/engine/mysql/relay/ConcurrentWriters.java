@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Runs sessions that insert, update and delete rows by their column {@code n} until it is closed. */
 final class ConcurrentWriters implements AutoCloseable {
     private static final int WRITERS = 2;
-    private static final int VALUES = 40;
+    private static final int DISTINCT_VALUES = 40;
 
     private final List<CompletableFuture<Void>> writers = new ArrayList<>();
     private final AtomicInteger attempts = new AtomicInteger();
@@ -28,19 +28,19 @@ final class ConcurrentWriters implements AutoCloseable {
 
     /** Waits until several more transactions have run. */
     void awaitProgress() {
-        int wanted = attempts.get() + 4 * WRITERS;
-        ReplicationFixture.await("writers", () -> attempts.get() >= wanted);
+        int target = attempts.get() + 4 * WRITERS;
+        ReplicationFixture.await("writers", () -> attempts.get() >= target);
     }
 
     private void write(TestEngine engine, String table, Random random) {
-        try (Connection session = engine.asClient()) {
+        try (Connection session = engine.connectAsClient()) {
             while (!closed) {
-                String where = " WHERE n = " + random.nextInt(VALUES) + " LIMIT 1";
+                String where = " WHERE n = " + random.nextInt(DISTINCT_VALUES) + " LIMIT 1";
                 String change =
                         switch (random.nextInt(4)) {
                             case 0 -> "UPDATE " + table + " SET n = n + 1" + where;
                             case 1 -> "DELETE FROM " + table + where;
-                            default -> "INSERT INTO " + table + " (n) VALUES (" + random.nextInt(VALUES) + ")";
+                            default -> "INSERT INTO " + table + " (n) VALUES (" + random.nextInt(DISTINCT_VALUES) + ")";
                         };
                 try {
                     ReplicationFixture.run(session, "BEGIN", change, random.nextInt(8) == 0 ? "ROLLBACK" : "COMMIT");

@@ -11,8 +11,8 @@ import io.shareddb.engine.Engine;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.flavor.DefinitionDialect;
-import io.shareddb.engine.mysql.flavor.DefinitionDialect.Rewriting;
+import io.shareddb.engine.mysql.flavor.DdlDialect;
+import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 class DefinitionIT {
     private static final Logger log = LoggerFactory.getLogger(DefinitionIT.class);
 
-    private static final int CHANGES_OF_A_TABLE = 8;
+    private static final int CHANGES_PER_TABLE = 8;
     private static final int SYNTAX_ERROR = 1064;
 
     private static final List<String> DEFAULTS = List.of(
@@ -71,31 +71,31 @@ class DefinitionIT {
     @Test
     @Tag(Tags.MARIADB)
     @Tag(Tags.RANDOM)
-    void everyEngineHasTheRowsOfTheLeader() throws Exception {
+    void followerHasTheSameRowsAfterDdl() throws Exception {
         long seed = Seed.of(2);
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             run(leader, "CREATE DATABASE d");
-            try (Connection session = leader.asClient()) {
+            try (Connection session = leader.connectAsClient()) {
                 run(session, "USE d", "CREATE SEQUENCE s", "CREATE TABLE parent (id INT PRIMARY KEY)");
                 run(session, "INSERT INTO parent VALUES (1), (2), (3)", "SET @v = 5, default_week_format = 3");
                 run(session, "SET div_precision_increment = 9, old_mode = ''");
-                inAnotherOrder(leader, session);
-                define(fixture, session, "ALTER TABLE unordered ADD id INT AUTO_INCREMENT PRIMARY KEY FIRST");
+                insertOutOfCommitOrder(leader, session);
+                executeDdl(fixture, session, "ALTER TABLE unordered ADD id INT AUTO_INCREMENT PRIMARY KEY FIRST");
                 run(session, "DELETE FROM unordered WHERE id = 1");
-                define(fixture, session, "CREATE TABLE utf8 (v VARCHAR(20) CHARACTER SET utf8)");
+                executeDdl(fixture, session, "CREATE TABLE utf8 (v VARCHAR(20) CHARACTER SET utf8)");
                 run(session, "INSERT INTO utf8 VALUES ('a')", "CREATE TEMPORARY TABLE own (v INT)");
-                define(fixture, session, "RENAME TABLE own TO renamed, utf8 TO utf8mb4");
+                executeDdl(fixture, session, "RENAME TABLE own TO renamed, utf8 TO utf8mb4");
                 run(session, "SELECT * FROM renamed");
-                byChance(fixture, session, new Random(seed));
-                atRunTime(fixture, session);
+                runRandomDdl(fixture, session, new Random(seed));
+                checkDynamicSql(fixture, session);
                 rollBackDuringCopy(fixture, leader, session);
-                numberWhileOthersWrite(fixture, leader, session);
+                addSerialColumnDuringWrites(fixture, leader, session);
                 run(session, "SET innodb_ft_enable_stopword = 0");
-                define(fixture, session, "CREATE TABLE words (s TEXT, FULLTEXT (s))");
+                executeDdl(fixture, session, "CREATE TABLE words (s TEXT, FULLTEXT (s))");
                 run(session, "INSERT INTO words VALUES ('about this')");
-                define(
+                executeDdl(
                         fixture,
                         session,
                         "CREATE PROCEDURE index_again() ALTER TABLE words DROP KEY s, ADD FULLTEXT f (s), FORCE");
@@ -104,20 +104,20 @@ class DefinitionIT {
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
             String search = "SELECT COUNT(*) FROM d.words WHERE MATCH (s) AGAINST ('about' IN BOOLEAN MODE)";
-            assertThat(follower.value(search)).isEqualTo(leader.value(search));
+            assertThat(follower.queryValue(search)).isEqualTo(leader.queryValue(search));
         }
     }
 
     @Test
     @Tag(Tags.MARIADB)
     @Tag(Tags.RANDOM)
-    void everyEngineHasTheRowsOfTheLeaderWhileOthersWrite() throws Exception {
+    void followerHasTheSameRowsAfterDdlWithConcurrentWrites() throws Exception {
         long seed = Seed.of(1);
-        DefinitionGenerator generator = new DefinitionGenerator(seed);
+        DdlGenerator generator = new DdlGenerator(seed);
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
-            try (Connection session = leader.asClient()) {
+            try (Connection session = leader.connectAsClient()) {
                 run(session, "CREATE DATABASE d", "USE d", "CREATE SEQUENCE s");
                 run(session, "SET @v = 5, div_precision_increment = 9, old_mode = ''");
                 for (int i = 0; i < Depth.rounds("shareddb.definitions.random", 6, 200); i++) {
@@ -125,9 +125,9 @@ class DefinitionIT {
                     List<String> history = new ArrayList<>(List.of(generator.create(table)));
                     run(session, history.get(0));
                     try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d." + table)) {
-                        for (int change = 0; change < CHANGES_OF_A_TABLE; change++) {
+                        for (int change = 0; change < CHANGES_PER_TABLE; change++) {
                             writers.awaitProgress();
-                            history.add(attempt(fixture, session, generator.alter(table)));
+                            history.add(tryDdl(fixture, session, generator.alter(table)));
                         }
                     }
                     assertThatCode(() -> fixture.awaitApplied(follower))
@@ -144,14 +144,14 @@ class DefinitionIT {
 
     @Test
     @Tag(Tags.MARIADB)
-    void definitionsEndAsOnAPlainEngine() throws Exception {
+    void ddlHasTheSameResultAsOnAStandaloneEngine() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             SoftAssertions softly = new SoftAssertions();
-            for (String line : DefinitionCases.all()) {
-                List<String> plain = outcome(fixture, leader, line, false);
-                softly.assertThat(outcome(fixture, leader, line, true)).as(line).isEqualTo(plain);
+            for (String line : DdlCases.all()) {
+                List<String> plain = runCase(fixture, leader, line, false);
+                softly.assertThat(runCase(fixture, leader, line, true)).as(line).isEqualTo(plain);
                 fixture.awaitApplied(follower);
                 softly.assertThat(withoutCounters(content(follower)))
                         .as("follower: %s", line)
@@ -162,18 +162,18 @@ class DefinitionIT {
     }
 
     /** Runs a case, and returns its errors and the resulting tables. */
-    private static List<String> outcome(ReplicationFixture fixture, TestEngine leader, String line, boolean replicated)
+    private static List<String> runCase(ReplicationFixture fixture, TestEngine leader, String line, boolean replicated)
             throws SQLException {
         List<String> outcome = new ArrayList<>();
-        try (Connection session = leader.asClient()) {
+        try (Connection session = leader.connectAsClient()) {
             ((NativeSession) session.unwrap(JdbcConnection.class).getSession()).enableMultiQueries();
             run(session, "SET sql_log_bin = " + replicated, "CREATE OR REPLACE DATABASE d", "USE d");
-            for (String sql : DefinitionCases.texts(line)) {
+            for (String sql : DdlCases.statements(line)) {
                 try {
                     run(
                             session,
                             replicated
-                                    ? rewriting(fixture.family.definitions(), session, sql)
+                                    ? rewrite(fixture.family.ddl(), session, sql)
                                             .sql()
                                     : sql);
                 } catch (SQLException e) {
@@ -183,12 +183,12 @@ class DefinitionIT {
             }
         }
         outcome.addAll(withoutCounters(content(leader)));
-        return DefinitionCases.withNumberedUuids(outcome);
+        return DdlCases.withNumberedUuids(outcome);
     }
 
     /** The follower starts long after the leader has changed the variables again. */
     @Test
-    void appliersHaveTheGlobalVariablesOfEachDefinition() throws Exception {
+    void appliersUseTheGlobalVariablesOfEachDdlStatement() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             Engine administration = leader.administration();
@@ -212,9 +212,9 @@ class DefinitionIT {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
-            try (Connection session = leader.asClient()) {
+            try (Connection session = leader.connectAsClient()) {
                 run(session, "CREATE DATABASE d", "USE d");
-                define(
+                executeDdl(
                         fixture,
                         session,
                         "CREATE TABLE t (id INT, n INT, PRIMARY KEY (id) USING HASH, KEY (n) USING HASH)"
@@ -229,32 +229,32 @@ class DefinitionIT {
             }
             fixture.awaitApplied(follower);
 
-            assertThat(follower.value("SELECT n FROM d.t")).isEqualTo("2");
+            assertThat(follower.queryValue("SELECT n FROM d.t")).isEqualTo("2");
         }
     }
 
     @Test
     @Tag(Tags.MARIADB)
-    void aFailedGrantMakesNoAccountAndHiddenTriggersDoNotFire() throws Exception {
+    void failedGrantCreatesNoAccountAndHiddenTriggersDoNotFire() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
-            try (Connection session = leader.asClient()) {
+            try (Connection session = leader.connectAsClient()) {
                 run(session, "CREATE DATABASE d", "USE d", "CREATE TABLE t (id INT PRIMARY KEY, version INT)");
-                assertThat(attempt(fixture, session, "GRANT SELECT, RELOAD ON d.* TO app IDENTIFIED BY 'pw'"))
+                assertThat(tryDdl(fixture, session, "GRANT SELECT, RELOAD ON d.* TO app IDENTIFIED BY 'pw'"))
                         .contains("GLOBAL PRIVILEGES");
                 assertThat(leader.query("SELECT user FROM mysql.user WHERE user = 'app'"))
                         .as("an account that no follower has")
                         .isEmpty();
 
-                define(fixture, session, "GRANT RELOAD ON *.* TO app IDENTIFIED BY 'pw'");
+                executeDdl(fixture, session, "GRANT RELOAD ON *.* TO app IDENTIFIED BY 'pw'");
                 run(session, "GRANT SELECT, INSERT, UPDATE, CREATE, DROP, ALTER, LOCK TABLES ON d.* TO app");
                 run(session, "CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.version = OLD.version + 1");
                 run(session, "INSERT INTO t VALUES (1, 1)");
                 session.unwrap(JdbcConnection.class).changeUser("app", "pw");
-                String outcome = attempt(fixture, session, "ALTER TABLE d.t ADD u CHAR(36) DEFAULT (UUID())");
+                String outcome = tryDdl(fixture, session, "ALTER TABLE d.t ADD u CHAR(36) DEFAULT (UUID())");
 
                 assertThat(outcome).matches("[^-]*( -- .*privilege TRIGGER.*)?"); // rejected before 11.4
-                assertThat(leader.value("SELECT version FROM d.t"))
+                assertThat(leader.queryValue("SELECT version FROM d.t"))
                         .as("a trigger that the account cannot see")
                         .isEqualTo("1");
             }
@@ -269,9 +269,9 @@ class DefinitionIT {
     }
 
     /** Executes DDL and returns the statement, followed by its error if it failed. */
-    private static String attempt(ReplicationFixture fixture, Connection session, String sql) {
+    private static String tryDdl(ReplicationFixture fixture, Connection session, String sql) {
         try {
-            define(fixture, session, sql);
+            executeDdl(fixture, session, sql);
             return sql;
         } catch (SQLException e) {
             assertThat(e.getErrorCode()).as("%s: %s", sql, e).isNotIn(0, SYNTAX_ERROR);
@@ -283,21 +283,22 @@ class DefinitionIT {
      * Inserts two rows in opposite physical orders. The leader stores {@code a} before {@code b}, but {@code b} commits
      * first and therefore comes first on followers.
      */
-    private static void inAnotherOrder(TestEngine leader, Connection session) throws SQLException {
+    private static void insertOutOfCommitOrder(TestEngine leader, Connection session) throws SQLException {
         run(session, "CREATE TABLE unordered (v VARCHAR(9))", "BEGIN", "INSERT INTO unordered VALUES ('a')");
         run(leader, "INSERT INTO d.unordered VALUES ('b')");
         run(session, "COMMIT");
     }
 
     /** Verifies that dynamic SQL either produces the same rows or is rejected before it changes anything. */
-    private static void atRunTime(ReplicationFixture fixture, Connection session) throws SQLException {
+    private static void checkDynamicSql(ReplicationFixture fixture, Connection session) throws SQLException {
         run(session, "CREATE TABLE late (n INT)", "INSERT INTO late VALUES (1), (2)", "SET @t = 'late'");
-        define(fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
-        define(fixture, session, "CREATE PROCEDURE by_argument(s TEXT) EXECUTE IMMEDIATE s");
-        define(fixture, session, "CREATE PROCEDURE by_variable() BEGIN PREPARE s FROM @s; EXECUTE s; END");
+        executeDdl(
+                fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
+        executeDdl(fixture, session, "CREATE PROCEDURE by_argument(s TEXT) EXECUTE IMMEDIATE s");
+        executeDdl(fixture, session, "CREATE PROCEDURE by_variable() BEGIN PREPARE s FROM @s; EXECUTE s; END");
         for (String call :
                 List.of("CALL by_argument(@s)", "CALL by_variable()", "BEGIN NOT ATOMIC EXECUTE IMMEDIATE @s; END")) {
-            for (String open : List.of(
+            for (String nondeterministic : List.of(
                     "alter table late add c char(36) default uuid()",
                     "/* it's */ ALTER TABLE `late` ADD c DOUBLE COMMENT 'it\\'s' DEFAULT (1 +\nRAND ()) COMMENT ''",
                     "/*!50000ALTER TABLE late ADD c INT DEFAULT (@v) */",
@@ -307,17 +308,17 @@ class DefinitionIT {
                     "ALTER TABLE late ADD c INT DEFAULT (WEEK(NOW()))",
                     "GRANT some_role TO CURRENT_USER",
                     "ALTER IGNORE TABLE late ADD UNIQUE (n)")) {
-                run(session, "SET @s = " + Quoting.string(open));
-                assertThatThrownBy(() -> define(fixture, session, call), "%s: %s", call, open)
+                run(session, "SET @s = " + Quoting.string(nondeterministic));
+                assertThatThrownBy(() -> executeDdl(fixture, session, call), "%s: %s", call, nondeterministic)
                         .hasMessageContaining("send it as a separate statement");
             }
-            for (String exact : List.of(
+            for (String deterministic : List.of(
                     "ALTER TABLE late ADD COLUMN serial CHAR(20) DEFAULT 'ä@b' COMMENT 'UUID()', AUTO_INCREMENT = 5",
                     "UPDATE late SET serial = LEFT('ALTER TABLE t ADD c INT AUTO_INCREMENT', 5)",
                     "ALTER TABLE late ALTER serial SET DEFAULT (USER())",
                     "ALTER TABLE late DROP serial, ADD KEY (n), AUTO_INCREMENT 7")) {
-                run(session, "SET @s = " + Quoting.string(exact));
-                define(fixture, session, call);
+                run(session, "SET @s = " + Quoting.string(deterministic));
+                executeDdl(fixture, session, call);
             }
         }
     }
@@ -328,31 +329,32 @@ class DefinitionIT {
         run(session, "CREATE TABLE parts (n INT PRIMARY KEY) PARTITION BY HASH (n) PARTITIONS 2");
         run(session, "INSERT INTO parts SELECT seq FROM seq_1_to_20000");
         String alter = "ALTER TABLE parts FORCE, ALGORITHM = COPY";
-        try (Connection other = leader.asClient()) {
-            CompletableFuture<String> copy = CompletableFuture.supplyAsync(() -> attempt(fixture, session, alter));
+        try (Connection other = leader.connectAsClient()) {
+            CompletableFuture<String> copy = CompletableFuture.supplyAsync(() -> tryDdl(fixture, session, alter));
             while (!copy.isDone()) {
                 run(other, "BEGIN", "INSERT IGNORE INTO d.parts VALUES (0)", "ROLLBACK");
             }
             assertThat(copy.join()).isEqualTo(alter);
         }
-        assertThat(leader.value("SELECT MIN(n) FROM d.parts")).isEqualTo("1");
+        assertThat(leader.queryValue("SELECT MIN(n) FROM d.parts")).isEqualTo("1");
         run(session, "DROP TABLE parts");
     }
 
-    private static void numberWhileOthersWrite(ReplicationFixture fixture, TestEngine leader, Connection session)
+    private static void addSerialColumnDuringWrites(ReplicationFixture fixture, TestEngine leader, Connection session)
             throws SQLException {
         for (int i = 0; i < 10; i++) {
             run(session, "CREATE TABLE busy" + i + " (n INT)");
             try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d.busy" + i)) {
                 writers.awaitProgress();
-                define(fixture, session, "ALTER TABLE busy" + i + " ADD id SERIAL");
+                executeDdl(fixture, session, "ALTER TABLE busy" + i + " ADD id SERIAL");
             }
             // removes the counter from the comparison
             run(session, "ALTER TABLE busy" + i + " MODIFY id BIGINT NOT NULL");
         }
     }
 
-    private static void byChance(ReplicationFixture fixture, Connection session, Random random) throws SQLException {
+    private static void runRandomDdl(ReplicationFixture fixture, Connection session, Random random)
+            throws SQLException {
         for (int i = 0; i < Depth.rounds("shareddb.definitions.random", 12, 400); i++) {
             String table = "t" + i;
             run(session, String.format(TABLES.get(random.nextInt(TABLES.size())), table));
@@ -368,7 +370,7 @@ class DefinitionIT {
             String sql = "ALTER TABLE " + table + " " + String.join(", ", columns);
             log.debug("{}", sql);
             try {
-                define(fixture, session, sql);
+                executeDdl(fixture, session, sql);
             } catch (SQLException refused) {
                 assertThat(refused.getMessage()).as(sql).contains("Shared DB cannot"); // and has changed nothing
             }
@@ -377,39 +379,44 @@ class DefinitionIT {
 
     @Test
     @Tag(Tags.MYSQL)
-    void mySqlRefusesWhatItsBinlogDoesNotCarry() throws Exception {
+    void mySqlRejectsDdlThatItsBinlogCannotReproduce() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.administration().openForWrites();
-            DefinitionDialect dialect = EngineUnderTest.family().definitions();
-            try (Connection session = engine.asClient()) {
+            DdlDialect dialect = EngineUnderTest.family().ddl();
+            try (Connection session = engine.connectAsClient()) {
                 run(session, "SET SESSION sql_log_bin = 0", "CREATE DATABASE d", "USE d", "CREATE TABLE t (v INT)");
-                String numbers = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY";
-                assertThat(rewriting(dialect, session, numbers).refusal()).isEmpty();
+                String addAutoIncrement = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY";
+                assertThat(rewrite(dialect, session, addAutoIncrement).refusal())
+                        .isEmpty();
                 run(session, "INSERT INTO t VALUES (1), (2)");
-                assertThat(rewriting(dialect, session, numbers).refusal()).isPresent();
-                assertThat(rewriting(dialect, session, "DO 1; " + numbers).refusal())
+                assertThat(rewrite(dialect, session, addAutoIncrement).refusal())
+                        .isPresent();
+                assertThat(rewrite(dialect, session, "DO 1; " + addAutoIncrement)
+                                .refusal())
                         .isPresent();
                 run(
                         session,
-                        rewriting(dialect, session, "CREATE PROCEDURE p() " + numbers)
+                        rewrite(dialect, session, "CREATE PROCEDURE p() " + addAutoIncrement)
                                 .sql());
                 assertThatThrownBy(() -> run(session, "CALL p()")).hasMessageContaining("Shared DB refuses numbering");
-                String changes = "ALTER TABLE t MODIFY v INT AUTO_INCREMENT PRIMARY KEY";
-                assertThat(rewriting(dialect, session, changes).refusal()).isEmpty();
+                String modifyAutoIncrement = "ALTER TABLE t MODIFY v INT AUTO_INCREMENT PRIMARY KEY";
+                assertThat(rewrite(dialect, session, modifyAutoIncrement).refusal())
+                        .isEmpty();
                 run(session, "UPDATE t SET v = NULL");
-                assertThat(rewriting(dialect, session, changes).refusal()).isPresent();
+                assertThat(rewrite(dialect, session, modifyAutoIncrement).refusal())
+                        .isPresent();
                 run(session, "CREATE TABLE k (id SERIAL) SELECT 1 AS id", "CREATE TEMPORARY TABLE own SELECT * FROM t");
-                assertThat(rewriting(dialect, session, "ALTER TABLE k MODIFY id INT, ADD n SERIAL")
+                assertThat(rewrite(dialect, session, "ALTER TABLE k MODIFY id INT, ADD n SERIAL")
                                 .refusal())
                         .isPresent();
-                assertThat(rewriting(dialect, session, "ALTER TABLE own ADD n SERIAL")
+                assertThat(rewrite(dialect, session, "ALTER TABLE own ADD n SERIAL")
                                 .refusal())
                         .isEmpty();
                 String week = "ALTER TABLE t ADD w INT DEFAULT (WEEK('2024-01-01'))";
-                assertThat(rewriting(dialect, session, week).refusal()).isEmpty();
+                assertThat(rewrite(dialect, session, week).refusal()).isEmpty();
                 run(session, "SET default_week_format = 3");
-                assertThat(rewriting(dialect, session, week).refusal()).isPresent();
-                assertThatThrownBy(() -> rewriting(dialect, session, numbers.replace(" t ", " missing ")))
+                assertThat(rewrite(dialect, session, week).refusal()).isPresent();
+                assertThatThrownBy(() -> rewrite(dialect, session, addAutoIncrement.replace(" t ", " missing ")))
                         .hasMessageContaining("missing");
             }
         }
@@ -417,11 +424,11 @@ class DefinitionIT {
 
     @Test
     @Tag(Tags.MYSQL)
-    void settingsOfMySqlAreCarriedOrRefused() throws Exception {
+    void mySqlSessionVariablesAreReplicatedOrRejected() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
-            try (Connection session = leader.asClient()) {
+            try (Connection session = leader.connectAsClient()) {
                 run(session, """
                         SET auto_increment_increment = 4, collation_server = latin1_bin, lc_time_names = de_DE,
                           default_collation_for_utf8mb4 = utf8mb4_general_ci, explicit_defaults_for_timestamp = 0,
@@ -436,8 +443,7 @@ class DefinitionIT {
                         "/* a */ ALTER TABLE t ADD w VARCHAR(40) DEFAULT (CONCAT(WEEK(d, 3), MONTHNAME(d)))",
                         "ALTER TABLE t MODIFY d TIMESTAMP NULL",
                         "CREATE TABLE c (n INT, FOREIGN KEY (n) REFERENCES t (n))")) {
-                    assertThat(rewriting(fixture.family.definitions(), session, sql)
-                                    .refusal())
+                    assertThat(rewrite(fixture.family.ddl(), session, sql).refusal())
                             .as(sql)
                             .isEmpty();
                     run(session, sql);
@@ -451,8 +457,7 @@ class DefinitionIT {
                         "ALTER TABLE t ADD x TEXT DEFAULT (n / 3)",
                         "ALTER TABLE t ADD x BLOB AS (AES_ENCRYPT(n, 'k')) STORED",
                         "CREATE FULLTEXT INDEX f ON t (s)")) {
-                    assertThat(rewriting(fixture.family.definitions(), session, sql)
-                                    .refusal())
+                    assertThat(rewrite(fixture.family.ddl(), session, sql).refusal())
                             .as(sql)
                             .isPresent();
                 }
@@ -468,13 +473,13 @@ class DefinitionIT {
      */
     @Test
     void everySessionVariableIsKnown() throws Exception {
-        String list = "session-variables-" + EngineUnderTest.family().name() + ".txt";
-        List<String> known = new ArrayList<>();
-        try (InputStream file = DefinitionIT.class.getResourceAsStream(list)) {
+        String resourceName = "session-variables-" + EngineUnderTest.family().name() + ".txt";
+        List<String> listed = new ArrayList<>();
+        try (InputStream file = DefinitionIT.class.getResourceAsStream(resourceName)) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .map(line -> line.replaceFirst(" .*", ""))
-                    .forEach(known::add);
+                    .forEach(listed::add);
         }
         String table = EngineUnderTest.isMySql()
                 ? "performance_schema.variables_metadata"
@@ -485,24 +490,24 @@ class DefinitionIT {
                                     + " WHERE variable_scope LIKE 'SESSION%'")
                             .stream()
                             .map(row -> row.get(0)))
-                    .as("find out whether it shapes definitions or values, see %s", list)
+                    .as("find out whether it shapes definitions or values, see %s", resourceName)
                     .isNotEmpty()
-                    .isSubsetOf(known);
+                    .isSubsetOf(listed);
         }
     }
 
-    private static Rewriting rewriting(DefinitionDialect dialect, Connection session, String sql) throws SQLException {
+    private static RewriteResult rewrite(DdlDialect dialect, Connection session, String sql) throws SQLException {
         try (Statement statement = session.createStatement();
-                ResultSet answer = statement.executeQuery(dialect.question(sql, true))) {
-            answer.next();
-            String text = answer.getString(1);
+                ResultSet result = statement.executeQuery(dialect.contextQuery(sql, true))) {
+            result.next();
+            String text = result.getString(1);
             return dialect.rewrite(sql, true, text == null ? "" : text, name -> name.equals("OWN"));
         }
     }
 
     /** Rewrites and executes a client's statement as the leader does. */
-    private static void define(ReplicationFixture fixture, Connection session, String sql) throws SQLException {
-        run(session, rewriting(fixture.family.definitions(), session, sql).sql());
+    private static void executeDdl(ReplicationFixture fixture, Connection session, String sql) throws SQLException {
+        run(session, rewrite(fixture.family.ddl(), session, sql).sql());
     }
 
     /**

@@ -6,9 +6,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.archive.TransactionRecord;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.wire.PayloadDecoder;
 import io.shareddb.protocol.wire.SequenceCounter;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class EventStreamTest {
-    private static final MariaDbFamily FAMILY = new MariaDbFamily();
+    private static final MariaDbFlavor FAMILY = new MariaDbFlavor();
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final PacketStream packets = new PacketStream(new WriteWindow(channel, Integer.MAX_VALUE), channel.alloc());
@@ -47,7 +47,7 @@ class EventStreamTest {
         for (ByteBuf sent = channel.readOutbound(); sent != null; sent = channel.readOutbound()) {
             client.writeInbound(sent);
         }
-        List<byte[]> found = new ArrayList<>();
+        List<byte[]> actual = new ArrayList<>();
         for (ByteBuf payload = client.readInbound(); payload != null; payload = client.readInbound()) {
             assertThat(payload.readByte()).isZero();
             byte[] event = ByteBufUtil.getBytes(payload);
@@ -55,9 +55,9 @@ class EventStreamTest {
             CRC32 checksum = new CRC32();
             checksum.update(event, 0, event.length - 4);
             assertThat(Unpooled.wrappedBuffer(event).getIntLE(event.length - 4)).isEqualTo((int) checksum.getValue());
-            found.add(event);
+            actual.add(event);
         }
-        return found;
+        return actual;
     }
 
     private static byte[] event(int type, int bodyBytes) {
@@ -68,16 +68,16 @@ class EventStreamTest {
         return ByteBufUtil.getBytes(event.writeBytes(body).writeIntLE(0xbad));
     }
 
-    private static TransactionRecord transaction(int pieceBytes, byte[]... events) {
+    private static TransactionRecord transaction(int chunkBytes, byte[]... events) {
         ByteBuf all = Unpooled.wrappedBuffer(events);
         List<ByteBuffer> pieces = new ArrayList<>();
         while (all.isReadable()) {
-            pieces.add(ByteBuffer.wrap(ByteBufUtil.getBytes(all.readSlice(Math.min(pieceBytes, all.readableBytes())))));
+            pieces.add(ByteBuffer.wrap(ByteBufUtil.getBytes(all.readSlice(Math.min(chunkBytes, all.readableBytes())))));
         }
-        return new Recorded(pieces);
+        return new FakeTransaction(pieces);
     }
 
-    private record Recorded(List<ByteBuffer> pieces) implements TransactionRecord {
+    private record FakeTransaction(List<ByteBuffer> pieces) implements TransactionRecord {
         @Override
         public long seq() {
             return 1;
@@ -89,8 +89,8 @@ class EventStreamTest {
         }
 
         @Override
-        public Gtid gtid() {
-            return FAMILY.gtid("0-1-1");
+        public TransactionId gtid() {
+            return FAMILY.parseTransactionId("0-1-1");
         }
 
         @Override
@@ -110,26 +110,26 @@ class EventStreamTest {
     }
 
     @Test
-    void opensLikeAServerAndCountsPlaces() throws Exception {
+    void sendsInitialEventsAndTracksPositions() throws Exception {
         ByteBuffer format = ByteBuffer.wrap(event(15, 200));
         events.rotate(format);
-        events.opening(FAMILY.position("0-1-4"));
-        events.transaction(transaction(1000, event(0xa2, 19), event(16, 8)));
-        events.heartbeat();
-        List<byte[]> found = received();
-        assertThat(hex(found.get(0)))
+        events.writeStartPosition(FAMILY.parsePosition("0-1-4"));
+        events.writeTransaction(transaction(1000, event(0xa2, 19), event(16, 8)));
+        events.writeHeartbeat();
+        List<byte[]> actual = received();
+        assertThat(hex(actual.get(0)))
                 .startsWith("00000000" + "04" + "02000000" + "2a000000" + "00000000" + "2000" // header
                         + "0400000000000000" + "726166742e303030303031"); // 4, "raft.000001"
-        assertThat(header(found.get(1))).isEqualTo(new EventHeader(7, 15, 101, EventHeader.BYTES + 204, 0, 8));
-        assertThat(hex(found.get(2)))
+        assertThat(header(actual.get(1))).isEqualTo(new EventHeader(7, 15, 101, EventHeader.BYTES + 204, 0, 8));
+        assertThat(hex(actual.get(2)))
                 .startsWith("00000000" + "a3" + "02000000" + "2b000000" + "00000000" + "2000" + "01000000" + "00000000"
                         + "01000000" + "0400000000000000"); // 0-1-4
-        assertThat(header(found.get(3)).nextPosition()).isEqualTo(4 + 42);
-        assertThat(header(found.get(3)).serverId()).isEqualTo(101);
-        assertThat(header(found.get(4)).nextPosition()).isEqualTo(4 + 42 + 31);
-        assertThat(header(found.get(5)))
+        assertThat(header(actual.get(3)).nextPosition()).isEqualTo(4 + 42);
+        assertThat(header(actual.get(3)).serverId()).isEqualTo(101);
+        assertThat(header(actual.get(4)).nextPosition()).isEqualTo(4 + 42 + 31);
+        assertThat(header(actual.get(5)))
                 .isEqualTo(new EventHeader(0, 27, 2, EventHeader.BYTES + 11 + 4, 4 + 42 + 31, 0));
-        assertThat(found).hasSize(6);
+        assertThat(actual).hasSize(6);
 
         events.rotate(format);
         assertThat(hex(received().get(0))).contains("726166742e303030303032"); // "raft.000002"
@@ -145,13 +145,14 @@ class EventStreamTest {
     }
 
     @Test
-    void piecesMayBeCutAnywhere() throws Exception {
-        for (int pieceBytes : new int[] {1, 2, 18, 19, 20, 22, 23, 24, 100, 5000}) {
-            events.transaction(transaction(pieceBytes, event(0xa2, 19), event(2, 0), event(23, 3000), event(16, 8)));
-            List<byte[]> found = received();
-            assertThat(found).hasSize(4);
-            assertThat(found.get(2)).hasSize(3023);
-            assertThat(hex(found.get(2)).substring(2 * EventHeader.BYTES, 2 * 3019))
+    void eventsMayBeSplitAtAnyOffset() throws Exception {
+        for (int chunkBytes : new int[] {1, 2, 18, 19, 20, 22, 23, 24, 100, 5000}) {
+            events.writeTransaction(
+                    transaction(chunkBytes, event(0xa2, 19), event(2, 0), event(23, 3000), event(16, 8)));
+            List<byte[]> actual = received();
+            assertThat(actual).hasSize(4);
+            assertThat(actual.get(2)).hasSize(3023);
+            assertThat(hex(actual.get(2)).substring(2 * EventHeader.BYTES, 2 * 3019))
                     .isEqualTo(hex(event(23, 3000)).substring(2 * EventHeader.BYTES, 2 * 3019));
         }
     }
@@ -160,10 +161,10 @@ class EventStreamTest {
     void eventsOf16MegabytesAndMoreTakeSeveralPackets() throws Exception {
         int full = 0xffffff - 1 - EventHeader.BYTES - 4;
         for (int body : new int[] {full - 1, full, full + 1, 2 * 0xffffff}) {
-            events.transaction(transaction(1 << 20, event(23, body), event(16, 8)));
-            List<byte[]> found = received();
-            assertThat(found).hasSize(2);
-            assertThat(found.get(0)).hasSize(EventHeader.BYTES + body + 4);
+            events.writeTransaction(transaction(1 << 20, event(23, body), event(16, 8)));
+            List<byte[]> actual = received();
+            assertThat(actual).hasSize(2);
+            assertThat(actual.get(0)).hasSize(EventHeader.BYTES + body + 4);
         }
     }
 }

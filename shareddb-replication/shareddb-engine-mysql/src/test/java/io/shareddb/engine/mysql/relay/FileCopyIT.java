@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
-import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.log.position.EnginePosition;
 import java.io.InputStream;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests file snapshots of a follower that are taken while clients write, and the catch-up from the log afterwards. */
 class FileCopyIT {
-    private static final List<String> DEFINITIONS = List.of(
+    private static final List<String> COMPARISON_QUERIES = List.of(
             "SHOW CREATE TABLE shop.t",
             "SELECT id, v, j, f, b+0, e, g, HEX(bl) FROM shop.t ORDER BY id",
             "SELECT routine_name, routine_definition FROM information_schema.routines WHERE routine_schema='shop'",
@@ -42,46 +42,46 @@ class FileCopyIT {
     Path directory;
 
     @Test
-    void engineOnCopiedFilesContinuesExactlyWhereTheyWereTaken() throws Exception {
+    void engineResumesExactlyAtTheSnapshotPosition() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             TestEngine target = fixture.engine(directory.resolve("c"));
-            makeSchema(leader);
+            createSchema(leader);
             target.execute(
                     EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE leftover");
             for (int round = 0; round < 2; round++) { // the second round overwrites the first snapshot
-                Path copy = copyWhileClientsWrite(leader, follower, directory.resolve("copy" + round));
-                EnginePosition position = load(target, copy);
+                Path snapshot = snapshotWhileClientsWrite(leader, follower, directory.resolve("copy" + round));
+                EnginePosition position = load(target, snapshot);
                 assertThat(position).isNotEqualTo(fixture.archive.committed().position());
                 assertThat(target.administration().state().readOnly()).isTrue();
                 fixture.follow(target, fixture.relay());
                 fixture.awaitApplied(target);
                 fixture.awaitApplied(follower);
-                assertSame(target, leader);
-                assertSame(follower, leader);
+                assertSameData(target, leader);
+                assertSameData(follower, leader);
                 target.administration().stopFollowing();
             }
         }
     }
 
     @Test
-    void copyThatBreaksOffLeavesTheEngineAsItIs() throws Exception {
+    void truncatedSnapshotLeavesTheEngineUnchanged() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY)");
             fixture.awaitApplied(follower);
-            assertThatThrownBy(() -> write(leader, directory.resolve("none")))
+            assertThatThrownBy(() -> writeSnapshot(leader, directory.resolve("none")))
                     .isInstanceOf(EngineException.class)
                     .hasMessageContaining("follower's engine");
             assertThat(directory.resolve("none")).isEmptyFile();
 
-            Path copy = directory.resolve("copy");
-            write(follower, copy);
+            Path snapshot = directory.resolve("copy");
+            writeSnapshot(follower, snapshot);
             Path half = directory.resolve("half");
-            Files.write(half, Arrays.copyOf(Files.readAllBytes(copy), (int) Files.size(copy) / 2));
-            FileCopies files = follower.process().files().orElseThrow();
+            Files.write(half, Arrays.copyOf(Files.readAllBytes(snapshot), (int) Files.size(snapshot) / 2));
+            FileSnapshots files = follower.process().files().orElseThrow();
             assertThatThrownBy(() -> receive(files, half)).isInstanceOf(SnapshotFormatException.class);
             assertThatThrownBy(files::install).hasMessageContaining("no copy was received");
             assertThat(directory.resolve("b").resolve(".incoming.building")).doesNotExist();
@@ -92,14 +92,14 @@ class FileCopyIT {
             run(leader, "CREATE TABLE shop.old(id INT PRIMARY KEY) ENGINE=MyISAM", "INSERT INTO shop.old VALUES (1)");
             fixture.awaitApplied(follower);
             if (EngineUnderTest.isMySql()) {
-                assertThatThrownBy(() -> write(follower, copy)).hasMessageContaining("not an InnoDB table");
+                assertThatThrownBy(() -> writeSnapshot(follower, snapshot)).hasMessageContaining("not an InnoDB table");
             } else {
-                write(follower, copy);
+                writeSnapshot(follower, snapshot);
             }
         }
     }
 
-    private static void makeSchema(TestEngine leader) throws SQLException {
+    private static void createSchema(TestEngine leader) throws SQLException {
         run(
                 leader,
                 "CREATE DATABASE shop",
@@ -116,25 +116,26 @@ class FileCopyIT {
                 "GRANT SELECT ON shop.* TO clerk@'%'");
     }
 
-    private static Path copyWhileClientsWrite(TestEngine leader, TestEngine follower, Path copy) throws Exception {
+    private static Path snapshotWhileClientsWrite(TestEngine leader, TestEngine follower, Path snapshot)
+            throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicInteger written = new AtomicInteger();
-        CompletableFuture<Void> writer =
-                CompletableFuture.runAsync(() -> work(leader, stop, written), command -> new Thread(command).start());
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> runWorkload(leader, stop, written), command -> new Thread(command).start());
         try {
             await("writes", () -> written.get() > 20 || writer.isDone());
-            write(follower, copy);
-            int then = written.get();
-            await("more writes", () -> written.get() > then + 20 || writer.isDone());
+            writeSnapshot(follower, snapshot);
+            int writtenAtSnapshot = written.get();
+            await("more writes", () -> written.get() > writtenAtSnapshot + 20 || writer.isDone());
         } finally {
             stop.set(true);
         }
         writer.join();
-        return copy;
+        return snapshot;
     }
 
-    private static void work(TestEngine leader, AtomicBoolean stop, AtomicInteger written) {
-        try (Connection client = leader.asClient()) {
+    private static void runWorkload(TestEngine leader, AtomicBoolean stop, AtomicInteger written) {
+        try (Connection client = leader.connectAsClient()) {
             while (!stop.get()) {
                 int n = written.incrementAndGet();
                 run(
@@ -153,21 +154,21 @@ class FileCopyIT {
         }
     }
 
-    private static void write(TestEngine source, Path copy) throws Exception {
-        try (OutputStream out = Files.newOutputStream(copy)) {
+    private static void writeSnapshot(TestEngine source, Path snapshot) throws Exception {
+        try (OutputStream out = Files.newOutputStream(snapshot)) {
             source.process().files().orElseThrow().source().writeTo(out, progress -> {});
         }
     }
 
-    private static EnginePosition receive(FileCopies files, Path copy) throws Exception {
-        try (InputStream in = Files.newInputStream(copy)) {
+    private static EnginePosition receive(FileSnapshots files, Path snapshot) throws Exception {
+        try (InputStream in = Files.newInputStream(snapshot)) {
             return files.receive(in, progress -> {});
         }
     }
 
-    private static EnginePosition load(TestEngine target, Path copy) throws Exception {
-        FileCopies files = target.process().files().orElseThrow();
-        EnginePosition position = receive(files, copy);
+    private static EnginePosition load(TestEngine target, Path snapshot) throws Exception {
+        FileSnapshots files = target.process().files().orElseThrow();
+        EnginePosition position = receive(files, snapshot);
         assertThatThrownBy(files::install).hasMessageContaining("its engine is running");
         target.process().kill();
         files.install();
@@ -176,9 +177,9 @@ class FileCopyIT {
         return position;
     }
 
-    private static void assertSame(TestEngine one, TestEngine other) throws Exception {
+    private static void assertSameData(TestEngine one, TestEngine other) throws Exception {
         assertThat(checksums(one)).isEqualTo(checksums(other)).hasSizeGreaterThan(4);
-        for (String sql : DEFINITIONS) {
+        for (String sql : COMPARISON_QUERIES) {
             assertThat(one.query(sql)).as(sql).isEqualTo(other.query(sql)).isNotEmpty();
         }
     }

@@ -42,20 +42,23 @@ final class MySqlAccountSample {
     };
 
     /** Selects the client accounts. {@code root} is excluded, because each engine creates it with a different salt. */
-    private static final String CLIENTS = " WHERE User NOT IN"
+    private static final String CLIENT_FILTER = " WHERE User NOT IN"
             + " ('mysql.sys','mysql.session','mysql.infoschema','shareddb_operator','root') ORDER BY User, Host";
 
     private static final List<String> QUERIES = List.of(
-            "SELECT * FROM mysql.user" + CLIENTS,
-            "SELECT * FROM mysql.db" + CLIENTS + ", Db",
-            "SELECT User, Host, Db, Table_name, Table_priv, Column_priv FROM mysql.tables_priv" + CLIENTS + ", 3, 4",
-            "SELECT User, Host, Db, Table_name, Column_name, Column_priv FROM mysql.columns_priv" + CLIENTS
+            "SELECT * FROM mysql.user" + CLIENT_FILTER,
+            "SELECT * FROM mysql.db" + CLIENT_FILTER + ", Db",
+            "SELECT User, Host, Db, Table_name, Table_priv, Column_priv FROM mysql.tables_priv" + CLIENT_FILTER
+                    + ", 3, 4",
+            "SELECT User, Host, Db, Table_name, Column_name, Column_priv FROM mysql.columns_priv" + CLIENT_FILTER
                     + ", 3, 4, 5",
-            "SELECT User, Host, Db, Routine_name, Routine_type, Proc_priv FROM mysql.procs_priv" + CLIENTS + ", 3, 4",
-            "SELECT User, Host, Proxied_user, Proxied_host, With_grant FROM mysql.proxies_priv" + CLIENTS + ", 3, 4",
-            "SELECT * FROM mysql.global_grants" + CLIENTS + ", 3",
-            "SELECT * FROM mysql.password_history" + CLIENTS + ", 3",
-            "SELECT * FROM mysql.default_roles" + CLIENTS + ", 3, 4",
+            "SELECT User, Host, Db, Routine_name, Routine_type, Proc_priv FROM mysql.procs_priv" + CLIENT_FILTER
+                    + ", 3, 4",
+            "SELECT User, Host, Proxied_user, Proxied_host, With_grant FROM mysql.proxies_priv" + CLIENT_FILTER
+                    + ", 3, 4",
+            "SELECT * FROM mysql.global_grants" + CLIENT_FILTER + ", 3",
+            "SELECT * FROM mysql.password_history" + CLIENT_FILTER + ", 3",
+            "SELECT * FROM mysql.default_roles" + CLIENT_FILTER + ", 3, 4",
             "SELECT * FROM mysql.role_edges ORDER BY 1, 2, 3, 4",
             "SELECT @@GLOBAL.partial_revokes");
 

@@ -23,7 +23,7 @@ class RelayGateTest {
     }
 
     @Test
-    void opensForGoodWhenItsHolderStaysAway() throws InterruptedException {
+    void staysOpenAfterTheLeaseExpires() throws InterruptedException {
         gate.hold(LEASE);
         nanos += LEASE.toNanos();
         assertThat(gate.advance(7, LEASE)).isFalse();

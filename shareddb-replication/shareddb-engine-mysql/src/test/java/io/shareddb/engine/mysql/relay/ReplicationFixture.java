@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A group of engines that share one in-memory log, with one leader and any number of followers. Test thread only. */
 final class ReplicationFixture implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Path directory;
 
@@ -47,7 +47,7 @@ final class ReplicationFixture implements AutoCloseable {
     final EventLoopGroup group = EventLoops.start(2, "test");
     final InMemoryReplicatedLog log = new InMemoryReplicatedLog(logThread);
     final LogArchive archive;
-    final AtomicReference<@Nullable Throwable> ended = new AtomicReference<>();
+    final AtomicReference<@Nullable Throwable> captureFailure = new AtomicReference<>();
     final List<AutoCloseable> resources = new ArrayList<>();
     private final Map<BinlogServer, AtomicReference<@Nullable TestEngine>> followers = new HashMap<>();
 
@@ -62,13 +62,13 @@ final class ReplicationFixture implements AutoCloseable {
     ReplicationFixture(Path directory, MySqlFlavor family) {
         this.directory = directory;
         this.family = family;
-        archive = new LogArchive(directory.resolve("archive"), ManagedEngine.families(), log, new Ignore());
+        archive = new LogArchive(directory.resolve("archive"), ManagedEngine.flavors(), log, new NoOpListener());
         log.start(archive);
     }
 
     TestEngine engine(Path directory) throws Exception {
         TestEngine engine = TestEngine.started(directory);
-        engine.process().knowCommitted(() -> archive.knownPosition(family));
+        engine.process().setCommittedPositionSource(() -> archive.knownPosition(family));
         resources.add(engine);
         return engine;
     }
@@ -76,7 +76,7 @@ final class ReplicationFixture implements AutoCloseable {
     /** Starts an engine in the directory {@code a}, and makes it the leader of term 1. */
     TestEngine leader() throws Exception {
         TestEngine leader = engine(directory.resolve("a"));
-        var unused = lead(leader, 1);
+        var unused = promote(leader, 1);
         return leader;
     }
 
@@ -93,30 +93,30 @@ final class ReplicationFixture implements AutoCloseable {
 
     /** Starts a relay for the engine that is later passed to {@link #follow}. */
     BinlogServer relay(RelayConfig config) throws Exception {
-        AtomicReference<@Nullable TestEngine> fed = new AtomicReference<>();
-        BinlogServer relay = relay(config, new AppliedWait() {
+        AtomicReference<@Nullable TestEngine> follower = new AtomicReference<>();
+        BinlogServer relay = relay(config, new ReplicaProgress() {
             @Override
-            public boolean await(EnginePosition position, Duration timeout) {
-                return Objects.requireNonNull(fed.get()).administration().awaitApplied(position, timeout);
+            public boolean awaitApplied(EnginePosition position, Duration timeout) {
+                return Objects.requireNonNull(follower.get()).administration().awaitApplied(position, timeout);
             }
 
             @Override
-            public long prepareForDefinition(long known) {
-                return Objects.requireNonNull(fed.get()).administration().prepareForDefinition(known);
+            public long prepareForDdl(long variablesVersion) {
+                return Objects.requireNonNull(follower.get()).administration().prepareForDdl(variablesVersion);
             }
         });
-        followers.put(relay, fed);
+        followers.put(relay, follower);
         return relay;
     }
 
-    BinlogServer relay(RelayConfig config, AppliedWait applied) throws Exception {
+    BinlogServer relay(RelayConfig config, ReplicaProgress applied) throws Exception {
         BinlogServer relay = new BinlogServer(config, family, archive, applied, group, new SecureRandom());
         resources.add(relay);
         return relay;
     }
 
     /** Promotes {@code engine}, which must have applied all transactions. */
-    Capture lead(TestEngine engine, long term) throws Exception {
+    Capture promote(TestEngine engine, long term) throws Exception {
         Capture previous = capture;
         if (previous != null) {
             previous.close();
@@ -125,8 +125,8 @@ final class ReplicationFixture implements AutoCloseable {
         log.elect(term);
         engine.administration().stopFollowing();
         engine.administration().prepareToLead(term);
-        Capture next =
-                new Capture(CaptureConfig.of(family, engine.process().access()), group, log, archive, ended::set);
+        Capture next = new Capture(
+                CaptureConfig.of(family, engine.process().access()), group, log, archive, captureFailure::set);
         capture = next;
         resources.add(next);
         next.connect(archive.committed().position()).toCompletableFuture().get(10, TimeUnit.SECONDS);
@@ -140,12 +140,12 @@ final class ReplicationFixture implements AutoCloseable {
     /** Starts replication at the engine's applied position, including any transactions that it wrote as a leader. */
     void follow(TestEngine engine, BinlogServer relay) {
         EngineState state = engine.administration().state();
-        var own = state.originated()
+        var position = state.originated()
                 .filter(gtid -> !state.applied().contains(gtid))
                 .map(gtid -> state.applied().plus(gtid))
                 .orElse(state.applied());
         Objects.requireNonNull(followers.get(relay)).set(engine);
-        engine.administration().follow(relay.address(), own);
+        engine.administration().follow(relay.address(), position);
     }
 
     void awaitApplied(TestEngine engine) {
@@ -156,20 +156,20 @@ final class ReplicationFixture implements AutoCloseable {
         });
     }
 
-    static void await(String what, Callable<Boolean> condition) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+    static void await(String description, Callable<Boolean> condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try {
             while (!condition.call()) {
-                assertThat(System.nanoTime()).as("waiting for " + what).isLessThan(deadline);
+                assertThat(System.nanoTime()).as("waiting for " + description).isLessThan(deadline);
                 TimeUnit.MILLISECONDS.sleep(5);
             }
         } catch (Exception e) {
-            throw new IllegalStateException("waiting for " + what, e);
+            throw new IllegalStateException("waiting for " + description, e);
         }
     }
 
     static void run(TestEngine engine, String... statements) throws SQLException {
-        try (Connection connection = engine.asClient()) {
+        try (Connection connection = engine.connectAsClient()) {
             run(connection, statements);
         }
     }
@@ -214,7 +214,7 @@ final class ReplicationFixture implements AutoCloseable {
         await("the log's thread to end", logThread::isTerminated);
     }
 
-    private static final class Ignore implements LeadershipListener {
+    private static final class NoOpListener implements LeadershipListener {
         @Override
         public void onLeader(long term) {}
 

@@ -45,20 +45,21 @@ class ReplicationIT {
     Path directory;
 
     @Test
-    void everyKindOfTransactionArrives() throws Exception {
+    void replicatesEveryKindOfTransaction() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
             TestEngine follower = fixture.engine(directory.resolve("b"));
-            Capture capture = fixture.lead(leader, 1);
+            Capture capture = fixture.promote(leader, 1);
             BinlogServer relay =
                     fixture.relay(new RelayConfig("127.0.0.1", 0, 20_000, 1 << 20, Duration.ofSeconds(10)));
             fixture.follow(follower, relay);
             writeEverything(leader);
             fixture.awaitApplied(follower);
-            assertSame(leader, follower);
+            assertSameData(leader, follower);
             assertThat(checksums(leader)).hasSizeGreaterThan(5);
-            assertThat(relay.served()).isEqualTo(fixture.archive.committed().seq());
-            assertThat(fixture.ended.get()).isNull();
+            assertThat(relay.lastSentSeq())
+                    .isEqualTo(fixture.archive.committed().seq());
+            assertThat(fixture.captureFailure.get()).isNull();
             assertThat(capture.timings().log().getTotalCount())
                     .isEqualTo(fixture.archive.committed().seq());
 
@@ -66,7 +67,7 @@ class ReplicationIT {
             TestEngine late = fixture.engine(directory.resolve("c"));
             fixture.follow(late, fixture.relay());
             fixture.awaitApplied(late);
-            assertSame(leader, late);
+            assertSameData(leader, late);
         }
     }
 
@@ -75,30 +76,30 @@ class ReplicationIT {
      * position is reported as applied.
      */
     @Test
-    void whatIsSaidToBeAppliedIsThere() throws Exception {
+    void rowsAreVisibleOnceTheirPositionIsApplied() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.rows_of(client INT PRIMARY KEY, n INT)");
             ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
-            List<Future<List<String>>> missed = new ArrayList<>();
+            List<Future<List<String>>> staleReads = new ArrayList<>();
             for (int client = 0; client < CLIENTS; client++) {
-                int own = client;
-                missed.add(clients.submit(() -> writeAndLook(fixture, leader, follower, own)));
+                int clientId = client;
+                staleReads.add(clients.submit(() -> writeAndReadBack(fixture, leader, follower, clientId)));
             }
             clients.shutdown();
-            for (Future<List<String>> future : missed) {
+            for (Future<List<String>> future : staleReads) {
                 assertThat(future.get(2, TimeUnit.MINUTES)).isEmpty();
             }
         }
     }
 
-    private static List<String> writeAndLook(
+    private static List<String> writeAndReadBack(
             ReplicationFixture fixture, TestEngine leader, TestEngine follower, int client) throws SQLException {
-        List<String> missed = new ArrayList<>();
-        try (Connection writer = leader.asClient();
-                Connection reader = follower.asClient();
-                Statement look = reader.createStatement()) {
+        List<String> staleReads = new ArrayList<>();
+        try (Connection writer = leader.connectAsClient();
+                Connection reader = follower.connectAsClient();
+                Statement query = reader.createStatement()) {
             run(writer, "INSERT INTO shop.rows_of VALUES (" + client + ", 0)");
             for (int n = 1; n <= ROUNDS; n++) {
                 run(writer, "UPDATE shop.rows_of SET n = " + n + " WHERE client = " + client);
@@ -106,15 +107,18 @@ class ReplicationIT {
                     run(writer, "DROP TABLE IF EXISTS shop.never");
                 }
                 EnginePosition position = fixture.archive.committed().position();
-                assertThat(value(look, fixture.family.sessions().awaitApplied(position, ReplicationFixture.LIMIT)))
+                assertThat(value(
+                                query,
+                                fixture.family.sessions().awaitAppliedQuery(position, ReplicationFixture.TIMEOUT)))
                         .isEqualTo("0");
-                String found = value(look, "SELECT n FROM shop.rows_of WHERE client = " + client);
+                String found = value(query, "SELECT n FROM shop.rows_of WHERE client = " + client);
                 if (!found.equals(String.valueOf(n))) {
-                    missed.add("client " + client + " wrote " + n + " and found " + found + " at " + position.text());
+                    staleReads.add(
+                            "client " + client + " wrote " + n + " and found " + found + " at " + position.text());
                 }
             }
         }
-        return missed;
+        return staleReads;
     }
 
     private static String value(Statement statement, String query) throws SQLException {
@@ -204,7 +208,7 @@ class ReplicationIT {
         }
         run(leader, statements.toArray(String[]::new));
         loadData(leader);
-        manyRows(leader);
+        insertManyRows(leader);
     }
 
     private void loadData(TestEngine leader) throws Exception {
@@ -216,8 +220,8 @@ class ReplicationIT {
     }
 
     /** Commits one transaction of several megabytes that consists of many events. */
-    private static void manyRows(TestEngine leader) throws SQLException {
-        try (Connection connection = leader.asClient()) {
+    private static void insertManyRows(TestEngine leader) throws SQLException {
+        try (Connection connection = leader.connectAsClient()) {
             connection.setAutoCommit(false);
             try (PreparedStatement insert =
                     connection.prepareStatement("INSERT INTO shop.large VALUES (?, REPEAT('m', 50000))")) {
@@ -230,7 +234,7 @@ class ReplicationIT {
         }
     }
 
-    private static void assertSame(TestEngine one, TestEngine other) throws Exception {
+    private static void assertSameData(TestEngine one, TestEngine other) throws Exception {
         assertThat(checksums(other)).isEqualTo(checksums(one));
         String accounts = EngineUnderTest.isMySql()
                 ? "SELECT user, host, plugin, authentication_string FROM mysql.user WHERE user IN ('someone', 'readers')"
@@ -253,33 +257,33 @@ class ReplicationIT {
     void rowIsInvisibleUntilTheLogHasIt() throws Exception { // DESIGN, promise 2
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
-            fixture.lead(leader, 1);
+            fixture.promote(leader, 1);
             run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY)");
-            fixture.log.automatic(false);
-            CompletableFuture<Void> commit = background(leader, "INSERT INTO shop.t VALUES (1)");
-            await("append", () -> fixture.log.waiting() > 0);
+            fixture.log.autoCommit(false);
+            CompletableFuture<Void> commit = runAsync(leader, "INSERT INTO shop.t VALUES (1)");
+            await("append", () -> fixture.log.pendingCount() > 0);
             await("commit to wait", () -> waitsForAcknowledgement(leader));
-            assertThat(leader.value("SELECT COUNT(*) FROM shop.t")).isEqualTo("0");
+            assertThat(leader.queryValue("SELECT COUNT(*) FROM shop.t")).isEqualTo("0");
             assertThat(commit).isNotDone();
             fixture.log.commit(1);
             commit.get(10, TimeUnit.SECONDS);
-            assertThat(leader.value("SELECT COUNT(*) FROM shop.t")).isEqualTo("1");
+            assertThat(leader.queryValue("SELECT COUNT(*) FROM shop.t")).isEqualTo("1");
 
             // The capture loses its connection before the commit, and the commit succeeds after it reconnects.
-            CompletableFuture<Void> second = background(leader, "INSERT INTO shop.t VALUES (2)");
-            await("append", () -> fixture.log.waiting() > 0);
-            dropCapture(leader);
-            await("new connection", () -> !dumps(leader).isEmpty());
-            assertThat(leader.value("SELECT COUNT(*) FROM shop.t")).isEqualTo("1");
+            CompletableFuture<Void> second = runAsync(leader, "INSERT INTO shop.t VALUES (2)");
+            await("append", () -> fixture.log.pendingCount() > 0);
+            killCaptureConnection(leader);
+            await("new connection", () -> !dumpThreadIds(leader).isEmpty());
+            assertThat(leader.queryValue("SELECT COUNT(*) FROM shop.t")).isEqualTo("1");
             assertThat(second).isNotDone();
             fixture.log.commit(1);
             second.get(10, TimeUnit.SECONDS);
-            assertThat(leader.value("SELECT COUNT(*) FROM shop.t")).isEqualTo("2");
-            assertThat(fixture.ended.get()).isNull();
+            assertThat(leader.queryValue("SELECT COUNT(*) FROM shop.t")).isEqualTo("2");
+            assertThat(fixture.captureFailure.get()).isNull();
         }
     }
 
-    private static CompletableFuture<Void> background(TestEngine engine, String... statements) {
+    private static CompletableFuture<Void> runAsync(TestEngine engine, String... statements) {
         return CompletableFuture.runAsync(() -> {
             try {
                 run(engine, statements);
@@ -295,16 +299,16 @@ class ReplicationIT {
                 .contains("semi-sync ACK");
     }
 
-    private static List<String> dumps(TestEngine engine) throws SQLException {
+    private static List<String> dumpThreadIds(TestEngine engine) throws SQLException {
         return engine.query("SELECT id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'").stream()
                 .map(row -> String.valueOf(row.get(0)))
                 .toList();
     }
 
-    private static void dropCapture(TestEngine leader) throws Exception {
-        for (String id : dumps(leader)) {
+    private static void killCaptureConnection(TestEngine leader) throws Exception {
+        for (String id : dumpThreadIds(leader)) {
             leader.execute("KILL " + id);
-            await("connection " + id + " to end", () -> !dumps(leader).contains(id));
+            await("connection " + id + " to end", () -> !dumpThreadIds(leader).contains(id));
         }
     }
 
@@ -313,13 +317,13 @@ class ReplicationIT {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
             TestEngine follower = fixture.engine(directory.resolve("b"));
-            fixture.lead(leader, 1);
+            fixture.promote(leader, 1);
             BinlogServer relay = fixture.relay();
             fixture.follow(follower, relay);
             Load load = new Load(leader, 4);
             for (int round = 1; round <= 3; round++) {
                 load.awaitMore(50);
-                dropCapture(leader); // the capture reconnects
+                killCaptureConnection(leader); // the capture reconnects
                 load.awaitMore(50);
                 follower.process().kill();
                 load.awaitMore(50);
@@ -329,9 +333,10 @@ class ReplicationIT {
             }
             load.stop();
             fixture.awaitApplied(follower);
-            assertThat(follower.value("SELECT COUNT(*) FROM load_test.t")).isEqualTo(Long.toString(load.written()));
+            assertThat(follower.queryValue("SELECT COUNT(*) FROM load_test.t"))
+                    .isEqualTo(Long.toString(load.written()));
             assertThat(checksums(follower)).isEqualTo(checksums(leader)).isNotEmpty();
-            assertThat(fixture.ended.get()).isNull();
+            assertThat(fixture.captureFailure.get()).isNull();
             assertNoGaps(fixture);
         }
     }
@@ -351,7 +356,7 @@ class ReplicationIT {
     }
 
     @Test
-    void thirdEngineStaysConnectedWhileTheLeadershipGoesToAndFro() throws Exception {
+    void thirdEngineStaysConnectedAcrossLeaderChanges() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine a = fixture.engine(directory.resolve("a"));
             TestEngine b = fixture.engine(directory.resolve("b"));
@@ -359,7 +364,7 @@ class ReplicationIT {
             BinlogServer relayOfA = fixture.relay();
             BinlogServer relayOfB = fixture.relay();
             BinlogServer relayOfC = fixture.relay();
-            fixture.lead(a, 1);
+            fixture.promote(a, 1);
             fixture.follow(b, relayOfB);
             fixture.follow(c, relayOfC);
             run(a, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY AUTO_INCREMENT, v TEXT)");
@@ -373,7 +378,7 @@ class ReplicationIT {
                 assertThat(leader.administration().closeForWrites(Duration.ofSeconds(5)))
                         .isTrue();
                 TestEngine former = leader;
-                fixture.lead(next, term);
+                fixture.promote(next, term);
                 fixture.follow(former, former == a ? relayOfA : relayOfB);
                 leader = next;
                 run(leader, "INSERT INTO shop.t(v) VALUES ('after')");
@@ -388,12 +393,12 @@ class ReplicationIT {
             assertThat(connectionOf(c)).isEqualTo(connection);
             assertThat(checksums(b)).isEqualTo(checksums(a)).isNotEmpty();
             assertThat(checksums(c)).isEqualTo(checksums(a));
-            assertThat(c.value("SELECT COUNT(*) FROM shop.t")).isEqualTo("8");
+            assertThat(c.queryValue("SELECT COUNT(*) FROM shop.t")).isEqualTo("8");
         }
     }
 
     private static int heartbeats(TestEngine engine) throws SQLException {
-        return Integer.parseInt(engine.value("SELECT variable_value FROM information_schema.global_status"
+        return Integer.parseInt(engine.queryValue("SELECT variable_value FROM information_schema.global_status"
                 + " WHERE variable_name = 'SLAVE_RECEIVED_HEARTBEATS'"));
     }
 
@@ -409,16 +414,16 @@ class ReplicationIT {
         }
         return engine.query("SELECT id FROM information_schema.processlist WHERE command = 'Slave_IO'")
                         .toString()
-                + engine.value("SELECT variable_value FROM information_schema.global_status"
+                + engine.queryValue("SELECT variable_value FROM information_schema.global_status"
                         + " WHERE variable_name = 'SLAVE_CONNECTIONS'");
     }
 
     @Test
-    void engineThatHoldsWhatTheHistoryDoesNotIsRefused() throws Exception {
+    void divergedEngineIsRejected() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
             TestEngine follower = fixture.engine(directory.resolve("b"));
-            fixture.lead(leader, 1);
+            fixture.promote(leader, 1);
             run(leader, "CREATE DATABASE shop", "CREATE DATABASE shop2", "CREATE DATABASE shop3");
             BinlogServer relay =
                     fixture.relay(new RelayConfig("127.0.0.1", 0, 1 << 20, 1 << 20, Duration.ofMillis(300)));
@@ -429,7 +434,7 @@ class ReplicationIT {
                     ? List.of(follower.administration().state().applied().text())
                     : List.of("0-9-2", "0-9-3", "0-9-70")) {
                 follower.administration().stopFollowing();
-                follower.administration().follow(relay.address(), fixture.family.position(position));
+                follower.administration().follow(relay.address(), fixture.family.parsePosition(position));
                 await("refusal of " + position, () -> follower.administration()
                         .state()
                         .followError()
@@ -457,7 +462,7 @@ class ReplicationIT {
         }
 
         private void write(TestEngine leader) {
-            try (Connection connection = leader.asClient();
+            try (Connection connection = leader.connectAsClient();
                     PreparedStatement insert = connection.prepareStatement("INSERT INTO load_test.t(v) VALUES (?)")) {
                 while (!stopped) {
                     insert.setBytes(1, ("row " + written.get()).repeat(5).getBytes(StandardCharsets.UTF_8));

@@ -58,11 +58,11 @@ class RowChangesIT {
     Path directory;
 
     @Test
-    void everyTypeIsReadAsTheEngineShowsIt() throws Exception {
+    void everyTypeDecodesToTheValueThatTheEngineReturns() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             run(leader, "CREATE DATABASE d");
-            try (Connection session = leader.asClient()) {
+            try (Connection session = leader.connectAsClient()) {
                 run(session, "USE d", "SET NAMES utf8mb4", "SET time_zone='+00:00'", "SET sql_mode=''");
                 run(session, "CREATE TABLE r (id INT PRIMARY KEY, " + String.join(", ", COLUMNS) + ")");
                 run(session, "BEGIN");
@@ -71,28 +71,28 @@ class RowChangesIT {
                 }
                 run(session, "INSERT INTO r (id, da, dt, ts) VALUES (2, '0000-00-00', '0000-00-00 00:00:00', 0)");
                 run(session, "COMMIT");
-                List<List<@Nullable String>> shown = shown(session);
+                List<List<@Nullable String>> expected = selectRows(session);
 
-                List<RowChange> changes = TransactionDecoder.changes(last(fixture), 0, 100, Long.MAX_VALUE);
-                assertThat(changes).hasSize(shown.size());
-                for (int row = 0; row < shown.size(); row++) {
+                List<RowChange> changes = TransactionDecoder.changes(lastTransaction(fixture), 0, 100, Long.MAX_VALUE);
+                assertThat(changes).hasSize(expected.size());
+                for (int row = 0; row < expected.size(); row++) {
                     RowChange change = changes.get(row);
                     assertThat(change.table().name()).isEqualTo("d.r");
                     assertThat(change.table().key()).containsExactly(0);
                     assertThat(change.change().kind()).isEqualTo(RowsEvent.Kind.INSERT);
-                    compare(change, shown.get(row));
+                    assertRowEquals(change, expected.get(row));
                 }
-                othersOnlyCountWhatTheyDid(fixture, session);
-                special(fixture, session);
+                checkUpdatesDeletesAndDdl(fixture, session);
+                checkFlavorSpecificTypes(fixture, session);
             }
         }
     }
 
-    private static void othersOnlyCountWhatTheyDid(ReplicationFixture fixture, Connection session) throws Exception {
+    private static void checkUpdatesDeletesAndDdl(ReplicationFixture fixture, Connection session) throws Exception {
         run(session, "BEGIN", "UPDATE r SET v='new' WHERE id<2", "DELETE FROM r WHERE id=2", "COMMIT");
-        TransactionOverview overview = TransactionDecoder.overview(last(fixture), Long.MAX_VALUE);
+        TransactionOverview overview = TransactionDecoder.overview(lastTransaction(fixture), Long.MAX_VALUE);
         assertThat(overview.tables()).containsExactly(new TableCounts("d.r", 0, 2, 1));
-        List<RowChange> second = TransactionDecoder.changes(last(fixture), 1, 1, Long.MAX_VALUE);
+        List<RowChange> second = TransactionDecoder.changes(lastTransaction(fixture), 1, 1, Long.MAX_VALUE);
         assertThat(second).hasSize(1);
         int v = second.get(0).table().columns().stream()
                 .map(RowColumn::name)
@@ -103,7 +103,8 @@ class RowChangesIT {
         assertThat(Objects.requireNonNull(second.get(0).change().after()).get(v))
                 .isEqualTo("new");
         run(session, "ALTER TABLE r DROP COLUMN vl");
-        assertThat(TransactionDecoder.overview(last(fixture), Long.MAX_VALUE).statements())
+        assertThat(TransactionDecoder.overview(lastTransaction(fixture), Long.MAX_VALUE)
+                        .statements())
                 .extracting(TransactionOverview.LoggedStatement::text)
                 .first()
                 .asString()
@@ -111,11 +112,11 @@ class RowChangesIT {
     }
 
     /** Checks the column types that exist in only one flavor. */
-    private static void special(ReplicationFixture fixture, Connection session) throws Exception {
+    private static void checkFlavorSpecificTypes(ReplicationFixture fixture, Connection session) throws Exception {
         if (EngineUnderTest.family().name().toLowerCase(Locale.ROOT).contains("maria")) {
             run(session, "CREATE TABLE z (id INT PRIMARY KEY, c TEXT COMPRESSED, v VARCHAR(3000) COMPRESSED)");
             run(session, "INSERT INTO z VALUES (1, REPEAT('long ', 1000), 'short')");
-            assertThat(TransactionDecoder.changes(last(fixture), 0, 1, Long.MAX_VALUE)
+            assertThat(TransactionDecoder.changes(lastTransaction(fixture), 0, 1, Long.MAX_VALUE)
                             .get(0)
                             .change()
                             .after())
@@ -131,7 +132,7 @@ class RowChangesIT {
         try (Statement statement = session.createStatement();
                 ResultSet result = statement.executeQuery("SELECT j FROM j WHERE id=2")) {
             assertThat(result.next()).isTrue();
-            assertThat(TransactionDecoder.changes(last(fixture), 0, 1, Long.MAX_VALUE)
+            assertThat(TransactionDecoder.changes(lastTransaction(fixture), 0, 1, Long.MAX_VALUE)
                             .get(0)
                             .change()
                             .after())
@@ -139,19 +140,19 @@ class RowChangesIT {
         }
     }
 
-    private static TransactionRecord last(ReplicationFixture fixture) throws Exception {
+    private static TransactionRecord lastTransaction(ReplicationFixture fixture) throws Exception {
         try (TransactionCursor cursor =
                 fixture.archive.read(fixture.archive.committed().seq())) {
             return Objects.requireNonNull(cursor.next(Duration.ofSeconds(10)));
         }
     }
 
-    private static void compare(RowChange change, List<@Nullable String> shown) {
+    private static void assertRowEquals(RowChange change, List<@Nullable String> expected) {
         List<@Nullable Object> values = Objects.requireNonNull(change.change().after());
         List<RowColumn> columns = change.table().columns();
         for (int i = 0; i < columns.size(); i++) {
             Object value = values.get(i);
-            String text = shown.get(i);
+            String text = expected.get(i);
             String name = columns.get(i).name();
             if (value instanceof Float || value instanceof Double) {
                 assertThat(Double.parseDouble(value.toString()))
@@ -170,7 +171,7 @@ class RowChangesIT {
         return value instanceof BigDecimal number ? number.toPlainString() : value == null ? null : value.toString();
     }
 
-    private static List<List<@Nullable String>> shown(Connection session) throws SQLException {
+    private static List<List<@Nullable String>> selectRows(Connection session) throws SQLException {
         List<String> names = new ArrayList<>();
         try (Statement statement = session.createStatement()) {
             try (ResultSet columns =

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
@@ -35,13 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
  * afterwards.
  */
 class SnapshotIT {
-    private static final int KEPT = 30;
+    private static final int TABLE_COUNT = 30;
 
     @TempDir
     Path directory;
 
     @Test
-    void copyUnderLoadContinuesExactlyWhereItWasTaken() throws Exception {
+    void engineResumesExactlyAtTheSnapshotPosition() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
@@ -72,22 +72,22 @@ class SnapshotIT {
                 run(leader, MySqlAccountSample.STATEMENTS);
             }
             for (TestEngine source : List.of(follower, leader)) {
-                byte[] copy = copyWhile(leader, source, SnapshotIT::writeRows);
+                byte[] snapshot = snapshotDuring(leader, source, SnapshotIT::writeRows);
                 target.execute(
                         EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1",
                         "CREATE DATABASE IF NOT EXISTS leftover",
                         "CREATE USER leftover@'%'");
-                EnginePosition position = load(target, copy);
+                EnginePosition position = load(target, snapshot);
                 assertThat(target.administration().state().applied()).isEqualTo(position);
                 assertThat(target.administration().state().readOnly()).isTrue();
                 assertThat(position).isNotEqualTo(fixture.archive.committed().position());
                 fixture.follow(target, fixture.relay());
                 fixture.awaitApplied(target);
                 fixture.awaitApplied(follower);
-                assertSame(target, leader);
-                assertThat(target.value("SELECT COUNT(*) FROM mysql.time_zone_name WHERE name='Nowhere/Else'"))
+                assertSameData(target, leader);
+                assertThat(target.queryValue("SELECT COUNT(*) FROM mysql.time_zone_name WHERE name='Nowhere/Else'"))
                         .isEqualTo("1");
-                assertSame(follower, leader);
+                assertSameData(follower, leader);
                 if (EngineUnderTest.isMySql()) {
                     assertThat(MySqlAccountSample.content(target)).isEqualTo(MySqlAccountSample.content(leader));
                     assertThat(MySqlAccountSample.content(follower)).isEqualTo(MySqlAccountSample.content(leader));
@@ -95,42 +95,40 @@ class SnapshotIT {
                 }
                 target.administration().stopFollowing();
             }
-            halfOfACopyIsNeverServed(target, copyWhile(leader, follower, SnapshotIT::writeRows));
+            assertPartialSnapshotIsNeverServed(target, snapshotDuring(leader, follower, SnapshotIT::writeRows));
         }
     }
 
     /** One iteration of a client's workload. */
-    private interface Step {
+    private interface WorkloadStep {
         void run(Statement statement, int number) throws SQLException;
     }
 
-    private static byte[] copyWhile(TestEngine leader, TestEngine source, Step step) throws Exception {
+    private static byte[] snapshotDuring(TestEngine leader, TestEngine source, WorkloadStep step) throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicInteger written = new AtomicInteger();
         CompletableFuture<Void> writer = CompletableFuture.runAsync(
-                () -> work(leader, stop, written, step), command -> new Thread(command).start());
-        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+                () -> runWorkload(leader, stop, written, step), command -> new Thread(command).start());
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         try {
             await("writes", () -> written.get() > 20 || writer.isDone());
-            source.administration().snapshotSource().writeTo(copy, each -> {});
-            int then = written.get();
-            await("more writes", () -> written.get() > then + 20 || writer.isDone());
+            source.administration().snapshotSource().writeTo(snapshot, progress -> {});
+            int writtenAtSnapshot = written.get();
+            await("more writes", () -> written.get() > writtenAtSnapshot + 20 || writer.isDone());
         } finally {
             stop.set(true);
         }
         writer.join();
-        return copy.toByteArray();
+        return snapshot.toByteArray();
     }
 
-    private static void work(TestEngine leader, AtomicBoolean stop, AtomicInteger written, Step step) {
-        try (Connection client = leader.asClient();
+    private static void runWorkload(TestEngine leader, AtomicBoolean stop, AtomicInteger written, WorkloadStep step) {
+        try (Connection client = leader.connectAsClient();
                 Statement statement = client.createStatement()) {
             while (!stop.get()) {
                 try {
                     step.run(statement, written.incrementAndGet());
-                } catch (
-                        SQLTransactionRollbackException
-                                e) { // 10.11 occasionally rolls back a DROP TABLE
+                } catch (SQLTransactionRollbackException e) { // 10.11 occasionally rolls back a DROP TABLE
                     statement.execute("ROLLBACK");
                 }
             }
@@ -147,16 +145,17 @@ class SnapshotIT {
         statement.execute("REPLACE INTO shop.old VALUES (" + number % 7 + ", '" + number + "')");
     }
 
-    private static void define(Statement statement, int number) throws SQLException {
+    private static void runDdl(Statement statement, int number) throws SQLException {
         statement.execute("CREATE OR REPLACE VIEW shop.newest AS SELECT " + number + " AS n");
-        statement.execute("DROP TABLE IF EXISTS shop.made_" + number % KEPT);
-        statement.execute("CREATE TABLE shop.made_" + number % KEPT + " (id INT PRIMARY KEY, c" + number + " INT)");
-        statement.execute("INSERT INTO shop.made_" + number % KEPT + " VALUES (1, " + number + ")");
+        statement.execute("DROP TABLE IF EXISTS shop.made_" + number % TABLE_COUNT);
+        statement.execute(
+                "CREATE TABLE shop.made_" + number % TABLE_COUNT + " (id INT PRIMARY KEY, c" + number + " INT)");
+        statement.execute("INSERT INTO shop.made_" + number % TABLE_COUNT + " VALUES (1, " + number + ")");
     }
 
     /** A snapshot that restarted on every DDL statement would never complete in this test. */
     @Test
-    void copyEndsWhileDefinitionsChangeAllTheTime() throws Exception {
+    void snapshotCompletesDuringContinuousDdl() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
@@ -164,12 +163,12 @@ class SnapshotIT {
             run(leader, "CREATE DATABASE shop");
             for (TestEngine source : List.of(follower, leader)) {
                 target.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1");
-                load(target, copyWhile(leader, source, SnapshotIT::define));
+                load(target, snapshotDuring(leader, source, SnapshotIT::runDdl));
                 fixture.follow(target, fixture.relay());
                 fixture.awaitApplied(target);
                 fixture.awaitApplied(follower);
                 Map<String, String> tables = checksums(leader);
-                assertThat(tables).hasSizeGreaterThan(KEPT / 2);
+                assertThat(tables).hasSizeGreaterThan(TABLE_COUNT / 2);
                 assertThat(checksums(target)).isEqualTo(tables);
                 assertThat(checksums(follower)).isEqualTo(tables);
                 assertThat(target.query("SELECT n FROM shop.newest"))
@@ -184,7 +183,7 @@ class SnapshotIT {
      * completed.
      */
     @Test
-    void copyDoesNotComeToAStandstillWithATableThatIsBeingAltered() throws Exception {
+    void snapshotDoesNotDeadlockWithAlterTable() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
@@ -201,10 +200,10 @@ class SnapshotIT {
             await("the change to arrive", () -> !follower.query(
                             "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'ALTER TABLE shop.large%'")
                     .isEmpty());
-            ByteArrayOutputStream copy = new ByteArrayOutputStream();
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             assertTimeoutPreemptively(
-                    ReplicationFixture.LIMIT.dividedBy(2), // shorter than the lock wait timeout
-                    () -> follower.administration().snapshotSource().writeTo(copy, each -> {}));
+                    ReplicationFixture.TIMEOUT.dividedBy(2), // shorter than the lock wait timeout
+                    () -> follower.administration().snapshotSource().writeTo(snapshot, progress -> {}));
             fixture.awaitApplied(follower);
             assertThat(checksums(follower)).isEqualTo(checksums(leader));
         }
@@ -212,7 +211,7 @@ class SnapshotIT {
 
     /** Any client of an external engine may read the tables while they are being loaded. */
     @Test
-    void readersOfTheEngineThatIsLoadedHoldNothingUp() throws Exception {
+    void readersDoNotBlockSnapshotLoading() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine target = fixture.engine(directory.resolve("c"));
@@ -224,52 +223,52 @@ class SnapshotIT {
             for (int doubled = 0; doubled < 11; doubled++) {
                 run(leader, "INSERT INTO shop.read_meanwhile(v) SELECT v FROM shop.read_meanwhile");
             }
-            ByteArrayOutputStream copy = new ByteArrayOutputStream();
-            leader.administration().snapshotSource().writeTo(copy, each -> {});
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            leader.administration().snapshotSource().writeTo(snapshot, progress -> {});
             target.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1");
             AtomicBoolean stop = new AtomicBoolean();
-            AtomicInteger seen = new AtomicInteger();
-            CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> read(target, stop, seen));
+            AtomicInteger reads = new AtomicInteger();
+            CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> read(target, stop, reads));
             try {
                 for (int round = 0; round < 3; round++) {
-                    assertTimeoutPreemptively(ReplicationFixture.LIMIT, () -> load(target, copy.toByteArray()));
+                    assertTimeoutPreemptively(ReplicationFixture.TIMEOUT, () -> load(target, snapshot.toByteArray()));
                 }
             } finally {
                 stop.set(true);
             }
-            reading.get(ReplicationFixture.LIMIT.toSeconds(), TimeUnit.SECONDS);
-            assertThat(seen.get()).isPositive();
+            reading.get(ReplicationFixture.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(reads.get()).isPositive();
             assertThat(checksums(target)).isEqualTo(checksums(leader));
         }
     }
 
-    private static void read(TestEngine target, AtomicBoolean stop, AtomicInteger seen) {
+    private static void read(TestEngine target, AtomicBoolean stop, AtomicInteger reads) {
         while (!stop.get()) {
             try {
                 target.query("SELECT COUNT(v) FROM shop.read_meanwhile");
-                seen.incrementAndGet();
+                reads.incrementAndGet();
             } catch (SQLException e) {
                 assertThat(e.getMessage()).isNotNull(); // the table is missing, or was just created
             }
         }
     }
 
-    private static void halfOfACopyIsNeverServed(TestEngine target, byte[] copy) throws Exception {
-        assertThatThrownBy(() -> load(target, Arrays.copyOf(copy, copy.length / 2)))
+    private static void assertPartialSnapshotIsNeverServed(TestEngine target, byte[] snapshot) throws Exception {
+        assertThatThrownBy(() -> load(target, Arrays.copyOf(snapshot, snapshot.length / 2)))
                 .hasMessageContaining("truncated");
-        assertThatThrownBy(target.administration()::prepare).isInstanceOf(IncompleteCopyException.class);
+        assertThatThrownBy(target.administration()::prepare).isInstanceOf(IncompleteSnapshotException.class);
         target.process().kill();
         target.process().start();
-        assertThatThrownBy(target.administration()::prepare).isInstanceOf(IncompleteCopyException.class);
-        load(target, copy);
+        assertThatThrownBy(target.administration()::prepare).isInstanceOf(IncompleteSnapshotException.class);
+        load(target, snapshot);
         target.administration().prepare();
     }
 
-    private static EnginePosition load(TestEngine target, byte[] copy) throws Exception {
-        return target.administration().snapshotLoader().load(new ByteArrayInputStream(copy), each -> {});
+    private static EnginePosition load(TestEngine target, byte[] snapshot) throws Exception {
+        return target.administration().snapshotLoader().load(new ByteArrayInputStream(snapshot), progress -> {});
     }
 
-    private static void assertSame(TestEngine one, TestEngine other) throws Exception {
+    private static void assertSameData(TestEngine one, TestEngine other) throws Exception {
         assertThat(checksums(one)).isEqualTo(checksums(other)).hasSize(3);
         for (String sql : List.of(
                 "SHOW CREATE TABLE shop.t",

@@ -53,20 +53,20 @@ final class TestReplica implements AutoCloseable {
     private void logIn(Channel connected, Credentials account) {
         ClientLogin.addTo(connected.pipeline(), ClientLoginConfig.of(account.user(), account.password()))
                 .session()
-                .whenComplete((agreed, failure) -> {
+                .whenComplete((established, failure) -> {
                     if (failure == null) {
-                        connected.pipeline().addLast(new Words());
-                        session.complete(agreed);
+                        connected.pipeline().addLast(new PayloadRecorder());
+                        session.complete(established);
                     } else {
                         session.completeExceptionally(failure);
                     }
                 });
     }
 
-    private final class Words extends SimpleChannelInboundHandler<ByteBuf> {
+    private final class PayloadRecorder extends SimpleChannelInboundHandler<ByteBuf> {
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, ByteBuf payload) {
-            received.add(word(payload));
+            received.add(describe(payload));
         }
 
         @Override
@@ -75,7 +75,7 @@ final class TestReplica implements AutoCloseable {
         }
     }
 
-    private static String word(ByteBuf payload) {
+    private static String describe(ByteBuf payload) {
         if (ErrPacket.matches(payload)) {
             return "error " + ErrPacket.read(payload).number();
         }
@@ -98,13 +98,13 @@ final class TestReplica implements AutoCloseable {
     }
 
     /** Sends a command, and returns the description of the first response payload. */
-    String ask(Payload command) throws InterruptedException {
+    String request(Payload command) throws InterruptedException {
         send(command);
         return next();
     }
 
     String query(String sql) throws InterruptedException {
-        return ask(out -> ByteBufUtil.writeUtf8(out.writeByte(COM_QUERY), sql));
+        return request(out -> ByteBufUtil.writeUtf8(out.writeByte(COM_QUERY), sql));
     }
 
     void dump(String position) throws InterruptedException {
@@ -120,17 +120,17 @@ final class TestReplica implements AutoCloseable {
     }
 
     String next() throws InterruptedException {
-        String word = received.poll(20, TimeUnit.SECONDS);
-        return word == null ? "nothing" : word;
+        String message = received.poll(20, TimeUnit.SECONDS);
+        return message == null ? "nothing" : message;
     }
 
-    boolean hasNothing() {
+    boolean hasNoMessages() {
         return received.isEmpty();
     }
 
     /** Pauses or resumes reading. */
-    void reading(boolean value) {
-        channel.config().setAutoRead(value);
+    void setAutoRead(boolean autoRead) {
+        channel.config().setAutoRead(autoRead);
     }
 
     @Override

@@ -32,7 +32,7 @@ class RestoreJournalIT {
                     RestoreStep.of(RestoreDatabases.DROP_STAGING + "0")));
 
             assertThat(journal.execute(true)).hasSize(2).last().asString().contains("remain in " + staging);
-            assertThat(engine.value("SELECT id FROM " + staging + ".t")).isEqualTo("1");
+            assertThat(engine.queryValue("SELECT id FROM " + staging + ".t")).isEqualTo("1");
         }
     }
 }

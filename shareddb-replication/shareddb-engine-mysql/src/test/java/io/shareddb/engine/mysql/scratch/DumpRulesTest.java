@@ -16,7 +16,7 @@ class DumpRulesTest {
                 "BEGIN NOT ATOMIC CALL p(); END",
                 "CREATE DEFINER='shareddb_o\\perator'@localhost VIEW v AS SELECT 1"
             })
-    void waysToAMightierAccountAreRefused(String sql) {
+    void privilegeEscalationIsRefused(String sql) {
         assertThat(DumpRules.refusal(sql)).isPresent();
     }
 
@@ -31,9 +31,9 @@ class DumpRulesTest {
                 "ANALYZE TABLE `calls`",
                 "SET @GTID_EXECUTED = 1"
             })
-    void whatDumpsUsuallyHoldIsExecuted(String sql) {
+    void typicalDumpStatementsAreExecuted(String sql) {
         assertThat(DumpRules.refusal(sql)).isEmpty();
-        assertThat(DumpRules.passesOver(sql, false)).isFalse();
+        assertThat(DumpRules.shouldSkip(sql, false)).isFalse();
     }
 
     @ParameterizedTest
@@ -44,8 +44,8 @@ class DumpRulesTest {
                 "/*!40000 DROP DATABASE IF EXISTS `mysql`*/",
                 "grant all on *.* to x"
             })
-    void whatConcernsTheServerIsPassedOver(String sql) {
-        assertThat(DumpRules.passesOver(sql, false)).isTrue();
+    void serverLevelStatementsAreSkipped(String sql) {
+        assertThat(DumpRules.shouldSkip(sql, false)).isTrue();
     }
 
     @ParameterizedTest
@@ -55,7 +55,7 @@ class DumpRulesTest {
                 "SET CHARACTER/**/SET gbk",
                 "SET @a = '\\', CHARACTER /*!40101 SET gbk */"
             })
-    void charsetChangeIsNoticedInEverySqlMode(String sql) {
+    void charsetChangeIsDetectedInEverySqlMode(String sql) {
         assertThat(DumpRules.mayChangeCharset(sql)).isTrue();
     }
 }

@@ -3,8 +3,8 @@ package io.shareddb.engine.mysql.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
-import io.shareddb.engine.mysql.flavor.mysql.MySqlFamily;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.engine.mysql.flavor.mysql.OracleMySqlFlavor;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,12 +12,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the statements on cluster-managed state in full server dumps, exactly as the dump programs write them. */
 class DumpStatementsTest {
-    private static final StatementPolicy MARIADB = new MariaDbFamily().statements();
-    private static final StatementPolicy MYSQL = new MySqlFamily().statements();
+    private static final StatementPolicy MARIADB = new MariaDbFlavor().statements();
+    private static final StatementPolicy MYSQL = new OracleMySqlFlavor().statements();
 
-    private static Optional<String> passOver(StatementPolicy policy, String sql) {
-        assertThat(policy.refuse(sql, true)).as(sql).isPresent();
-        return policy.passOver(sql, true, "mysql");
+    private static Optional<String> replaceSkipped(StatementPolicy policy, String sql) {
+        assertThat(policy.findRefusal(sql, true)).as(sql).isPresent();
+        return policy.skipReservedStatements(sql, true, "mysql");
     }
 
     @ParameterizedTest
@@ -36,8 +36,8 @@ class DumpStatementsTest {
                 "/*!80001 ALTER USER 'shareddb_operator'@'localhost' DEFAULT ROLE NONE */",
                 "INSTALL PLUGIN `ed25519`  SONAME 'auth_ed25519.so'"
             })
-    void mariaDbsDumpIsLoadedWithoutTheClustersOwn(String statement) {
-        assertThat(passOver(MARIADB, statement)).get().asString().startsWith("SIGNAL SQLSTATE '01000'");
+    void skipsClusterManagedStatementsInMariaDbDump(String statement) {
+        assertThat(replaceSkipped(MARIADB, statement)).get().asString().startsWith("SIGNAL SQLSTATE '01000'");
     }
 
     @ParameterizedTest
@@ -51,8 +51,8 @@ class DumpStatementsTest {
                 "DROP TABLE IF EXISTS `slave_worker_info`",
                 "GRANT SELECT, EVENT, TRIGGER ON *.* TO `shareddb_operator`@`localhost` WITH GRANT OPTION"
             })
-    void mySqlsDumpIsLoadedWithoutTheClustersOwn(String statement) {
-        assertThat(passOver(MYSQL, statement)).get().asString().startsWith("SIGNAL SQLSTATE '01000'");
+    void skipsClusterManagedStatementsInMySqlDump(String statement) {
+        assertThat(replaceSkipped(MYSQL, statement)).get().asString().startsWith("SIGNAL SQLSTATE '01000'");
     }
 
     @ParameterizedTest
@@ -68,29 +68,30 @@ class DumpStatementsTest {
                 "GRANT ALL ON *.* TO shareddb_operator@localhost, app@localhost",
                 "INSTALL PLUGIN ed25519 SONAME 'auth_ed25519.so'"
             })
-    void whatNoDumpHoldsStaysRefused(String statement) {
-        assertThat(passOver(MARIADB, statement)).isEmpty();
+    void statementsThatNoDumpContainsAreStillRefused(String statement) {
+        assertThat(replaceSkipped(MARIADB, statement)).isEmpty();
     }
 
     @Test
-    void ofSeveralStatementsTheOthersAreExecuted() {
-        assertThat(passOver(MARIADB, "DROP TABLE IF EXISTS `func`;DROP TABLE IF EXISTS `gtid_slave_pos`;SELECT 1"))
+    void remainingStatementsOfABatchAreExecuted() {
+        assertThat(replaceSkipped(
+                        MARIADB, "DROP TABLE IF EXISTS `func`;DROP TABLE IF EXISTS `gtid_slave_pos`;SELECT 1"))
                 .get()
                 .asString()
                 .matches("DROP TABLE IF EXISTS `func`;SIGNAL SQLSTATE [^;]*;SELECT 1");
-        assertThat(passOver(MARIADB, "DROP TABLE IF EXISTS `gtid_slave_pos`; SET sql_log_bin = 0"))
+        assertThat(replaceSkipped(MARIADB, "DROP TABLE IF EXISTS `gtid_slave_pos`; SET sql_log_bin = 0"))
                 .isEmpty();
     }
 
     @Test
-    void rightsAreReadAnewOnAllNodes() {
-        assertThat(passOver(MARIADB, "FLUSH LOCAL PRIVILEGES")).contains("FLUSH PRIVILEGES");
-        assertThat(passOver(MYSQL, "flush no_write_to_binlog privileges")).contains("FLUSH PRIVILEGES");
+    void privilegesAreFlushedOnAllNodes() {
+        assertThat(replaceSkipped(MARIADB, "FLUSH LOCAL PRIVILEGES")).contains("FLUSH PRIVILEGES");
+        assertThat(replaceSkipped(MYSQL, "flush no_write_to_binlog privileges")).contains("FLUSH PRIVILEGES");
     }
 
     @Test
-    void aWarningFitsIntoWhatMySqlAllows() {
-        String warning = passOver(
+    void warningFitsMySqlLengthLimit() {
+        String warning = replaceSkipped(
                         MYSQL,
                         "CREATE USER `shareddb_operator`@`localhost` IDENTIFIED WITH 'caching_sha2_password' AS '"
                                 + "x".repeat(200) + "'")

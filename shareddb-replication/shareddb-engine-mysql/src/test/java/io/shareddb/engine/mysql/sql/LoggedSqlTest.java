@@ -31,7 +31,7 @@ class LoggedSqlTest {
     }
 
     @Test
-    void passwordsAreLeftOutAndTheRestStays() {
+    void onlyPasswordsAreRedacted() {
         String table = "CREATE TABLE t (password TEXT DEFAULT 'none') CONNECTION=";
         assertThat(new LoggedSql("", table + "'mysql://a:secret@host' COMMENT 'c'").withoutPasswords())
                 .isEqualTo(table + "'…' COMMENT 'c'");

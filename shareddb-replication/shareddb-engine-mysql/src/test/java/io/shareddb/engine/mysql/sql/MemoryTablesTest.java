@@ -17,7 +17,7 @@ class MemoryTablesTest {
             DO 1; ALTER TABLE t ADD b INT, ENGINE=%s; SELECT 'ENGINE=MEMORY'              | MEMORY
             CREATE PROCEDURE p() BEGIN DROP TABLE t; CREATE TABLE t (a INT) ENGINE=%s; END | MEMORY
             """)
-    void permanentTablesGetInnoDb(String template, String engine) {
+    void permanentTablesUseInnoDb(String template, String engine) {
         assertThat(rewritten(template.formatted(engine))).isEqualTo(template.formatted("`InnoDB`"));
     }
 
@@ -27,7 +27,7 @@ class MemoryTablesTest {
                 "CREATE TABLE t (a INT) ENGINE=MEMORY ROW_FORMAT=FIXED",
                 "CREATE TABLE t (a INT) ROW_FORMAT FIXED, ENGINE=MEMORY"
             })
-    void theRowFormatIsOneThatInnoDbHas(String sql) {
+    void fixedRowFormatBecomesDynamic(String sql) {
         assertThat(rewritten(sql)).isEqualTo(sql.replace("MEMORY", "`InnoDB`").replace("FIXED", "DYNAMIC"));
     }
 
@@ -42,7 +42,7 @@ class MemoryTablesTest {
                 "CREATE VIEW v AS TABLE s ORDER BY engine = 'MEMORY'",
                 "CREATE TABLE t (engine memory"
             })
-    void everythingElseStays(String sql) {
+    void otherStatementsAreUnchanged(String sql) {
         assertThat(rewritten(sql)).isEqualTo(sql);
     }
 

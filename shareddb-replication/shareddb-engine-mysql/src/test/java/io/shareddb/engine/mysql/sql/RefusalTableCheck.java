@@ -12,11 +12,13 @@ public final class RefusalTableCheck {
      * Returns the example statements that {@code policy} fails to refuse, for instance because they contain no hint
      * word.
      */
-    public static List<String> letThrough(RefusalTable table, StatementPolicy policy) {
+    public static List<String> findUnrefused(RefusalTable table, StatementPolicy policy) {
         List<String> examples = new ArrayList<>();
         for (RefusalTable.Statement statement : table.statements()) {
             for (String second : statement.second()) {
-                String rest = second.equals(RefusalTable.TEXT) ? "'x'" : second.equals("ALL") ? "ALL SLAVES" : second;
+                String rest = second.equals(RefusalTable.STRING_OR_VARIABLE)
+                        ? "'x'"
+                        : second.equals("ALL") ? "ALL SLAVES" : second;
                 examples.add(statement.first() + " " + rest);
             }
         }
@@ -26,7 +28,7 @@ public final class RefusalTableCheck {
         for (String name : table.tables()) {
             examples.add("DELETE FROM mysql." + name);
         }
-        examples.removeIf(sql -> policy.refuse(sql, true).isPresent());
+        examples.removeIf(sql -> policy.findRefusal(sql, true).isPresent());
         return examples;
     }
 }

@@ -10,7 +10,7 @@ class VersionCommentsTest {
     @ParameterizedTest
     @ValueSource(strings = {"/*!50700 a */", "/*!80023 it's */ /*!99999 b */", "/*M!999999\\- sandbox */", "/*!80000"})
     void skippedCommentsBecomeOrdinaryOnes(String sql) {
-        assertThat(VersionComments.asMariaDbReads(sql, true)).isEqualTo(sql.replace('!', ' '));
+        assertThat(VersionComments.disableSkippedByMariaDb(sql, true)).isEqualTo(sql.replace('!', ' '));
     }
 
     @ParameterizedTest
@@ -22,19 +22,21 @@ class VersionCommentsTest {
                 "-- /*!80000\n",
                 "/* /*!80000 */"
             })
-    void everythingElseStays(String sql) {
-        assertThat(VersionComments.asMariaDbReads(sql, true)).isEqualTo(sql);
+    void otherTextIsUnchanged(String sql) {
+        assertThat(VersionComments.disableSkippedByMariaDb(sql, true)).isEqualTo(sql);
     }
 
     @Test
-    void aLongStringTakesNoStack() {
+    void longStringDoesNotOverflowTheStack() {
         String string = "'" + "a\\n".repeat(300_000) + "'";
 
-        assertThat(VersionComments.asMariaDbReads(string + "/*!80000 */", true)).isEqualTo(string + "/* 80000 */");
+        assertThat(VersionComments.disableSkippedByMariaDb(string + "/*!80000 */", true))
+                .isEqualTo(string + "/* 80000 */");
     }
 
     @Test
     void emptyLineCommentEndsAtItsLineFeed() {
-        assertThat(VersionComments.asMariaDbReads("--\n/*!80000 a */", true)).isEqualTo("--\n/* 80000 a */");
+        assertThat(VersionComments.disableSkippedByMariaDb("--\n/*!80000 a */", true))
+                .isEqualTo("--\n/* 80000 a */");
     }
 }

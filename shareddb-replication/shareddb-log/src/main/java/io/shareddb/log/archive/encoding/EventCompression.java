@@ -39,7 +39,7 @@ public final class EventCompression {
     /** Returns a compressed copy, or empty if the copy would not be shorter. Does not modify {@code events}. */
     public static Optional<ByteBuffer> compress(ByteBuffer events) {
         int length = events.remaining();
-        ByteBuffer source = onHeap(events);
+        ByteBuffer source = withAccessibleArray(events);
         // Use a pooled buffer. Otherwise, each fragment would produce garbage of the same size as its events.
         ByteBuf target = PooledByteBufAllocator.DEFAULT.heapBuffer((int) Zstd.compressBound(length));
         try {
@@ -69,7 +69,7 @@ public final class EventCompression {
      */
     public static ByteBuffer decompress(ByteBuffer compressed, int length) {
         byte[] target = new byte[length];
-        ByteBuffer source = onHeap(compressed);
+        ByteBuffer source = withAccessibleArray(compressed);
         try {
             long count = Zstd.decompressByteArray(
                     target, 0, length, source.array(), source.arrayOffset() + source.position(), source.remaining());
@@ -86,7 +86,7 @@ public final class EventCompression {
      * Returns the bytes in a buffer with an accessible array. A buffer without one, such as a read-only buffer, is
      * copied.
      */
-    private static ByteBuffer onHeap(ByteBuffer bytes) {
+    private static ByteBuffer withAccessibleArray(ByteBuffer bytes) {
         return bytes.hasArray()
                 ? bytes
                 : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();

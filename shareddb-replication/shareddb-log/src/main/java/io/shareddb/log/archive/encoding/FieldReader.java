@@ -44,12 +44,12 @@ public final class FieldReader {
         return slice;
     }
 
-    public boolean atEnd() {
+    public boolean isAtEnd() {
         return !source.hasRemaining();
     }
 
-    public void end() {
-        if (!atEnd()) {
+    public void requireEnd() {
+        if (!isAtEnd()) {
             throw new LogCorruptException("record has " + source.remaining() + " bytes after its end");
         }
     }

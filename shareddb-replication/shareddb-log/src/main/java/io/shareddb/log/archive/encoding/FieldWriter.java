@@ -12,17 +12,17 @@ public final class FieldWriter {
     }
 
     public FieldWriter int1(int value) {
-        room(1).put((byte) value);
+        ensureCapacity(1).put((byte) value);
         return this;
     }
 
     public FieldWriter int4(int value) {
-        room(4).putInt(value);
+        ensureCapacity(4).putInt(value);
         return this;
     }
 
     public FieldWriter int8(long value) {
-        room(8).putLong(value);
+        ensureCapacity(8).putLong(value);
         return this;
     }
 
@@ -33,7 +33,7 @@ public final class FieldWriter {
     /** Writes a length-prefixed field without changing the position or the limit of {@code value}. */
     public FieldWriter bytes(ByteBuffer value) {
         int4(value.remaining());
-        room(value.remaining()).put(value.duplicate());
+        ensureCapacity(value.remaining()).put(value.duplicate());
         return this;
     }
 
@@ -42,7 +42,7 @@ public final class FieldWriter {
         return target.flip();
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (target.remaining() < bytes) {
             int needed = Math.addExact(target.position(), bytes);
             ByteBuffer larger = ByteBuffer.allocate(Math.max(needed, (int) Math.min(2L * target.capacity(), 1 << 30)));

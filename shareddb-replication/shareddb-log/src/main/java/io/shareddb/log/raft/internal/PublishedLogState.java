@@ -23,49 +23,49 @@ public final class PublishedLogState {
     private boolean ready;
     private long commitIndex;
     private long appliedIndex;
-    private Members members = Members.voting(List.of());
+    private Members members = Members.ofVoters(List.of());
     private Members committedMembers = members;
     private Map<NodeId, Long> matchIndex = Map.of();
-    private int waiting;
+    private int waiterCount;
     private boolean closed;
 
-    public void role(long nowTerm, @Nullable NodeId nowLeader, boolean nowReady) {
+    public void updateRole(long newTerm, @Nullable NodeId newLeader, boolean newReady) {
         lock.lock();
         try {
-            term = nowTerm;
-            leader = nowLeader;
-            ready = nowReady;
+            term = newTerm;
+            leader = newLeader;
+            ready = newReady;
         } finally {
             lock.unlock();
         }
     }
 
-    public void members(Members now, Members nowCommitted) {
+    public void updateMembers(Members latest, Members committed) {
         lock.lock();
         try {
-            members = now;
-            committedMembers = nowCommitted;
+            members = latest;
+            committedMembers = committed;
         } finally {
             lock.unlock();
         }
     }
 
-    public void matches(Map<NodeId, Long> nowMatchIndex) {
+    public void updateMatchIndexes(Map<NodeId, Long> newMatchIndex) {
         lock.lock();
         try {
-            matchIndex = nowMatchIndex;
+            matchIndex = newMatchIndex;
         } finally {
             lock.unlock();
         }
     }
 
     /** Advances the commit index and the applied index. Neither index ever decreases. */
-    public void progress(long nowCommitted, long nowApplied) {
+    public void advanceIndexes(long committed, long applied) {
         lock.lock();
         try {
-            commitIndex = Math.max(commitIndex, nowCommitted);
-            appliedIndex = Math.max(appliedIndex, nowApplied);
-            if (waiting > 0) {
+            commitIndex = Math.max(commitIndex, committed);
+            appliedIndex = Math.max(appliedIndex, applied);
+            if (waiterCount > 0) {
                 changed.signalAll();
             }
         } finally {
@@ -107,15 +107,15 @@ public final class PublishedLogState {
      */
     long awaitCommitted(long index, long nanos) throws InterruptedException {
         lock.lockInterruptibly();
-        long left = nanos;
+        long remainingNanos = nanos;
         try {
-            waiting++;
-            while (commitIndex < index && !closed && left > 0) {
-                left = changed.awaitNanos(left);
+            waiterCount++;
+            while (commitIndex < index && !closed && remainingNanos > 0) {
+                remainingNanos = changed.awaitNanos(remainingNanos);
             }
-            return left;
+            return remainingNanos;
         } finally {
-            waiting--;
+            waiterCount--;
             lock.unlock();
         }
     }
@@ -125,8 +125,8 @@ public final class PublishedLogState {
      * of {@code nanos}.
      */
     long awaitBriefly(long nanos) throws InterruptedException {
-        long brief = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(1));
-        return nanos - brief + awaitCommitted(Long.MAX_VALUE, brief);
+        long waitNanos = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(1));
+        return nanos - waitNanos + awaitCommitted(Long.MAX_VALUE, waitNanos);
     }
 
     public LogState state(long firstIndex, long lastIndex) {

@@ -18,7 +18,7 @@ public final class RecordedTimings implements LogTimings {
             recorder.recordValue(Math.max(0, Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos))));
         }
 
-        synchronized Histogram copy() {
+        synchronized Histogram snapshot() {
             total.add(recorder.getIntervalHistogram());
             return total.copy();
         }
@@ -31,21 +31,21 @@ public final class RecordedTimings implements LogTimings {
 
     @Override
     public Histogram queue() {
-        return queue.copy();
+        return queue.snapshot();
     }
 
     @Override
     public Histogram write() {
-        return write.copy();
+        return write.snapshot();
     }
 
     @Override
     public Histogram sync() {
-        return sync.copy();
+        return sync.snapshot();
     }
 
     @Override
     public Histogram quorum() {
-        return quorum.copy();
+        return quorum.snapshot();
     }
 }

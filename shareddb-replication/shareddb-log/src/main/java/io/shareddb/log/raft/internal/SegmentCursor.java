@@ -18,18 +18,21 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentCursor implements LogCursor {
     private final SegmentLog segments;
     private final SegmentReader reader;
-    private final PublishedLogState board;
-    private final Consumer<LogCorruptException> onDamage;
+    private final PublishedLogState logState;
+    private final Consumer<LogCorruptException> onCorruption;
 
     /**
-     * Creates a cursor. If an entry is corrupt, {@code onDamage} is called on the reading thread before the exception
+     * Creates a cursor. If an entry is corrupt, {@code onCorruption} is called on the reading thread before the exception
      * is thrown.
      */
     public SegmentCursor(
-            SegmentLog segments, PublishedLogState board, long fromIndex, Consumer<LogCorruptException> onDamage) {
+            SegmentLog segments,
+            PublishedLogState logState,
+            long fromIndex,
+            Consumer<LogCorruptException> onCorruption) {
         this.segments = segments;
-        this.board = board;
-        this.onDamage = onDamage;
+        this.logState = logState;
+        this.onCorruption = onCorruption;
         this.reader = segments.reader(fromIndex);
     }
 
@@ -43,32 +46,32 @@ public final class SegmentCursor implements LogCursor {
     @Override
     public @Nullable LogEntry next(Duration timeout) throws InterruptedException {
         long index = reader.nextIndex();
-        long left = timeout.toNanos();
-        while (board.commitIndex() < index) {
-            if (left <= 0 || board.isClosed()) {
+        long remainingNanos = timeout.toNanos();
+        while (logState.commitIndex() < index) {
+            if (remainingNanos <= 0 || logState.isClosed()) {
                 return null;
             }
-            left = board.awaitCommitted(index, left);
+            remainingNanos = logState.awaitCommitted(index, remainingNanos);
         }
         // A leader can learn that an entry is committed before it has written the entry itself.
         while (segments.writtenIndex() < index) {
-            if (left <= 0 || board.isClosed()) {
+            if (remainingNanos <= 0 || logState.isClosed()) {
                 return null;
             }
-            left = board.awaitBriefly(left);
+            remainingNanos = logState.awaitBriefly(remainingNanos);
         }
         try {
             LogRecord entry = reader.next();
-            return entry == null ? null : entry(entry);
+            return entry == null ? null : toLogEntry(entry);
         } catch (LogCorruptException e) {
-            onDamage.accept(e);
+            onCorruption.accept(e);
             throw e;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read entry " + index, e);
         }
     }
 
-    private static LogEntry entry(LogRecord entry) {
+    private static LogEntry toLogEntry(LogRecord entry) {
         ByteBuffer payload = entry.kind() == EntryKind.APPLICATION
                 ? entry.payload()
                 : ByteBuffer.allocate(0).asReadOnlyBuffer();

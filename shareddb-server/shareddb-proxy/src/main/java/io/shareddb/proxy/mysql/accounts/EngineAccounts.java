@@ -52,30 +52,30 @@ import org.slf4j.LoggerFactory;
 public final class EngineAccounts implements Accounts, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EngineAccounts.class);
     private static final int THREADS = 2;
-    private static final int MAX_WAITING = 1000;
-    private static final int QUERY_SECONDS = 5;
+    private static final int MAX_QUEUED_LOOKUPS = 1000;
+    private static final int QUERY_TIMEOUT_SECONDS = 5;
 
     /** The delay before another node is queried too. A healthy engine responds within a few milliseconds. */
-    private static final int PATIENCE_MILLIS = 500;
+    private static final int FALLBACK_DELAY_MILLIS = 500;
 
-    private static final ErrPacket NO_ANSWER = new ErrPacket(
+    private static final ErrPacket LOOKUP_UNAVAILABLE = new ErrPacket(
             1290,
             "HY000",
             "cannot check the login: neither this node's engine nor another node is available;"
                     + " try again, or use another node");
 
     /** The privileges that allow killing other accounts' sessions: MariaDB's, MySQL's, and the legacy one of both. */
-    private static final Set<String> ENDS_SESSIONS = Set.of("CONNECTION ADMIN", "CONNECTION_ADMIN", "SUPER");
+    private static final Set<String> KILL_PRIVILEGES = Set.of("CONNECTION ADMIN", "CONNECTION_ADMIN", "SUPER");
 
     /** In MySQL, only an account with this privilege may kill the sessions of an account that has it. */
     private static final String SYSTEM_USER = "SYSTEM_USER";
 
-    private final Predicate<String> admitted;
+    private final Predicate<String> userFilter;
     private final Supplier<Optional<Source>> engine;
-    private final Elsewhere elsewhere;
-    private final KnownPasswords known = new KnownPasswords();
+    private final RemoteLookup remoteLookup;
+    private final PasswordCache passwordCache = new PasswordCache();
     private final ThreadPoolExecutor executor;
-    private final ThreadPoolExecutor remote;
+    private final ThreadPoolExecutor remoteExecutor;
 
     /**
      * The engine from which accounts are read.
@@ -87,14 +87,15 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
      */
     public record Source(DataSource administration, AccountDialect dialect, String host, Optional<String> await) {
         /** Returns the statements to execute before reading accounts. */
-        List<String> preparations() {
-            return Stream.concat(dialect.showHashes().stream(), await.stream()).toList();
+        List<String> setupStatements() {
+            return Stream.concat(dialect.showHashesStatement().stream(), await.stream())
+                    .toList();
         }
     }
 
     /** Looks up accounts on another node. */
     @FunctionalInterface
-    public interface Elsewhere {
+    public interface RemoteLookup {
         /** Calls {@link AccountReader#find} on another node. Blocks. */
         List<AccountReader.Account> find(String user) throws IOException;
     }
@@ -102,26 +103,26 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     /**
      * Creates the account lookup for an engine.
      *
-     * @param admitted tests whether a user name may log in
+     * @param userFilter tests whether a user name may log in
      * @param engine supplies this node's engine, or empty while it is not running; called for each login on a thread of
      *     this object
-     * @param elsewhere the fallback for when this node's engine does not respond
+     * @param remoteLookup the fallback for when this node's engine does not respond
      */
-    public EngineAccounts(Predicate<String> admitted, Supplier<Optional<Source>> engine, Elsewhere elsewhere) {
-        this.admitted = admitted;
+    public EngineAccounts(Predicate<String> userFilter, Supplier<Optional<Source>> engine, RemoteLookup remoteLookup) {
+        this.userFilter = userFilter;
         this.engine = engine;
-        this.elsewhere = elsewhere;
-        executor = threads("accounts");
-        remote = threads("accounts-elsewhere");
+        this.remoteLookup = remoteLookup;
+        executor = newExecutor("accounts");
+        remoteExecutor = newExecutor("accounts-elsewhere");
     }
 
-    private static ThreadPoolExecutor threads(String name) {
+    private static ThreadPoolExecutor newExecutor(String name) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS,
                 THREADS,
                 10,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_WAITING),
+                new LinkedBlockingQueue<>(MAX_QUEUED_LOOKUPS),
                 new DefaultThreadFactory(name, true));
         threads.allowCoreThreadTimeOut(true);
         return threads;
@@ -139,7 +140,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                     if (source.isPresent()) {
                         try (Connection connection =
                                 source.get().administration().getConnection()) {
-                            trust(connection, source.get());
+                            trustProxy(connection, source.get());
                         }
                     }
                 } catch (SQLException | IOException | RuntimeException e) {
@@ -147,19 +148,19 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException e) {
-            log.debug("{} logins wait already, each of which does it", MAX_WAITING);
+            log.debug("{} logins wait already, each of which does it", MAX_QUEUED_LOOKUPS);
         }
     }
 
     @Override
     public CompletionStage<Optional<Entry>> find(String user, InetAddress address) {
-        if (user.equalsIgnoreCase(EngineAccess.OPERATOR) || !admitted.test(user)) {
+        if (user.equalsIgnoreCase(EngineAccess.OPERATOR) || !userFilter.test(user)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return ask(user).handle((found, failure) -> {
+        return lookUp(user).handle((found, failure) -> {
             if (failure != null) {
                 log.warn("accounts cannot be read: {}", FailureText.of(failure));
-                throw new CompletionException(new SqlException(NO_ANSWER));
+                throw new CompletionException(new SqlException(LOOKUP_UNAVAILABLE));
             }
             List<StoredAccount> stored = found.stream().map(StoredAccount::of).toList();
             return choose(stored, address).flatMap(account -> entry(account, user, address));
@@ -171,80 +172,83 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
      * hanging or starting. The first result wins.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The outcomes of both lookups complete the returned future.
-    private CompletableFuture<List<AccountReader.Account>> ask(String user) {
-        CompletableFuture<List<AccountReader.Account>> answer = new CompletableFuture<>();
-        CompletableFuture<List<AccountReader.Account>> here = new CompletableFuture<>();
-        CompletableFuture<List<AccountReader.Account>> there = new CompletableFuture<>();
-        AtomicBoolean asked = new AtomicBoolean();
-        Runnable askThere = () -> {
-            if (!answer.isDone() && asked.compareAndSet(false, true)) {
-                complete(there, answer, remote, () -> elsewhere.find(user));
+    private CompletableFuture<List<AccountReader.Account>> lookUp(String user) {
+        CompletableFuture<List<AccountReader.Account>> result = new CompletableFuture<>();
+        CompletableFuture<List<AccountReader.Account>> localResult = new CompletableFuture<>();
+        CompletableFuture<List<AccountReader.Account>> remoteResult = new CompletableFuture<>();
+        AtomicBoolean attempted = new AtomicBoolean();
+        Runnable startRemoteLookup = () -> {
+            if (!result.isDone() && attempted.compareAndSet(false, true)) {
+                submitLookup(remoteResult, result, remoteExecutor, () -> remoteLookup.find(user));
             }
         };
-        here.whenComplete((found, failure) -> settle(answer, found, failure, there));
-        there.whenComplete((found, failure) -> settle(answer, found, failure, here));
-        complete(here, answer, executor, () -> readHere(user));
-        here.exceptionally(failure -> {
-            askThere.run();
+        localResult.whenComplete((found, failure) -> settle(result, found, failure, remoteResult));
+        remoteResult.whenComplete((found, failure) -> settle(result, found, failure, localResult));
+        submitLookup(localResult, result, executor, () -> readLocally(user));
+        localResult.exceptionally(failure -> {
+            startRemoteLookup.run();
             return List.of();
         });
-        CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(askThere);
-        return answer;
+        CompletableFuture.delayedExecutor(FALLBACK_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(startRemoteLookup);
+        return result;
     }
 
     /**
-     * Completes {@code answer} with the outcome of one lookup. A failure counts only if {@code other} has failed too.
+     * Completes {@code result} with the outcome of one lookup. A failure counts only if {@code other} has failed too.
      */
     private static <T> void settle(
-            CompletableFuture<T> answer, T found, @Nullable Throwable failure, CompletableFuture<T> other) {
+            CompletableFuture<T> result, T found, @Nullable Throwable failure, CompletableFuture<T> other) {
         if (failure == null) {
-            answer.complete(found);
+            result.complete(found);
         } else if (other.isCompletedExceptionally()) {
-            answer.completeExceptionally(failure);
+            result.completeExceptionally(failure);
         }
     }
 
     /**
-     * Runs {@code question} on {@code threads} and completes {@code asked}. Skips it if {@code answer} is already done.
+     * Runs {@code lookup} on {@code threads} and completes {@code attempted}. Skips it if {@code result} is already done.
      */
-    private static <T> void complete(
-            CompletableFuture<T> asked, CompletableFuture<T> answer, ThreadPoolExecutor threads, Callable<T> question) {
+    private static <T> void submitLookup(
+            CompletableFuture<T> attempted,
+            CompletableFuture<T> result,
+            ThreadPoolExecutor threads,
+            Callable<T> lookup) {
         try {
             threads.execute(() -> {
-                if (answer.isDone()) {
+                if (result.isDone()) {
                     return;
                 }
                 try {
-                    asked.complete(question.call());
+                    attempted.complete(lookup.call());
                 } catch (Exception e) {
-                    asked.completeExceptionally(e);
+                    attempted.completeExceptionally(e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            asked.completeExceptionally(e);
+            attempted.completeExceptionally(e);
         }
     }
 
     @Override
     public CompletionStage<Boolean> mayKill(Account killer, Account owner) {
-        return judge(() -> isGranted(killer, owner));
+        return checkAsync(() -> hasKillPrivilege(killer, owner));
     }
 
     @Override
-    public CompletionStage<Boolean> mayWatch(Account account) {
-        return judge(() -> maySeeAll(account));
+    public CompletionStage<Boolean> maySeeAllSessions(Account account) {
+        return checkAsync(() -> hasProcessPrivilege(account));
     }
 
-    private CompletionStage<Boolean> judge(Supplier<Boolean> judgement) {
+    private CompletionStage<Boolean> checkAsync(Supplier<Boolean> check) {
         try {
-            return CompletableFuture.supplyAsync(judgement, executor);
+            return CompletableFuture.supplyAsync(check, executor);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(false);
         }
     }
 
-    private boolean maySeeAll(Account account) {
+    private boolean hasProcessPrivilege(Account account) {
         Optional<Source> source = engine.get();
         if (source.isEmpty()) {
             return false;
@@ -258,16 +262,16 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     /** Applies the engines' rules for {@code KILL}. Only the account's own privileges count, not those of its roles. */
-    private boolean isGranted(Account killer, Account owner) {
+    private boolean hasKillPrivilege(Account killer, Account owner) {
         Optional<Source> source = engine.get();
         if (source.isEmpty()) {
             return false;
         }
         try (Connection connection = source.get().administration().getConnection()) {
-            Set<String> rights = privileges(connection, killer);
-            boolean others = rights.stream().anyMatch(ENDS_SESSIONS::contains);
-            return others
-                    && (rights.contains(SYSTEM_USER)
+            Set<String> killerPrivileges = privileges(connection, killer);
+            boolean mayKillOthers = killerPrivileges.stream().anyMatch(KILL_PRIVILEGES::contains);
+            return mayKillOthers
+                    && (killerPrivileges.contains(SYSTEM_USER)
                             || !privileges(connection, owner).contains(SYSTEM_USER));
         } catch (SQLException e) {
             log.warn("privileges cannot be read: {}", FailureText.of(e));
@@ -277,24 +281,25 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
 
     @Override
     public CompletionStage<Set<String>> privileges(Account account) {
-        CompletableFuture<Set<String>> answer = new CompletableFuture<>();
-        complete(answer, answer, executor, () -> {
+        CompletableFuture<Set<String>> result = new CompletableFuture<>();
+        submitLookup(result, result, executor, () -> {
             Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
             try (Connection connection = source.administration().getConnection()) {
                 return privileges(connection, account);
             }
         });
-        return answer;
+        return result;
     }
 
     private static Set<String> privileges(Connection connection, Account account) throws SQLException {
         String identity = account.identity().orElse(account.user() + "@%");
-        int at = identity.lastIndexOf('@');
+        int atSignIndex = identity.lastIndexOf('@');
         Set<String> found = new HashSet<>();
         try (PreparedStatement query = connection.prepareStatement(
                 "SELECT privilege_type FROM information_schema.user_privileges WHERE grantee = ?")) {
-            query.setQueryTimeout(QUERY_SECONDS);
-            query.setString(1, "'" + identity.substring(0, at) + "'@'" + identity.substring(at + 1) + "'");
+            query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+            query.setString(
+                    1, "'" + identity.substring(0, atSignIndex) + "'@'" + identity.substring(atSignIndex + 1) + "'");
             try (ResultSet rows = query.executeQuery()) {
                 while (rows.next()) {
                     found.add(rows.getString(1));
@@ -304,14 +309,14 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         return found;
     }
 
-    private List<AccountReader.Account> readHere(String user) throws SQLException, IOException {
+    private List<AccountReader.Account> readLocally(String user) throws SQLException, IOException {
         Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
         return read(source, user);
     }
 
     private static List<AccountReader.Account> read(Source source, String user) throws SQLException, IOException {
         try (Connection connection = source.administration().getConnection()) {
-            trust(connection, source);
+            trustProxy(connection, source);
             return read(connection, source, user);
         }
     }
@@ -320,25 +325,25 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     public static List<AccountReader.Account> read(Connection connection, Source source, String user)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            for (String first : source.preparations()) {
-                statement.execute(first);
+            for (String setupSql : source.setupStatements()) {
+                statement.execute(setupSql);
             }
         }
         return AccountReader.find(connection, user);
     }
 
-    private static void trust(Connection connection, Source source) throws SQLException, IOException {
-        Optional<String> statement = source.dialect().trust();
+    private static void trustProxy(Connection connection, Source source) throws SQLException, IOException {
+        Optional<String> statement = source.dialect().trustProxyStatement();
         if (statement.isPresent()) {
             try (PreparedStatement trust = connection.prepareStatement(statement.get())) {
-                trust.setString(1, addressTowards(source.host()));
+                trust.setString(1, localAddressFor(source.host()));
                 trust.execute();
             }
         }
     }
 
     /** Returns the local address through which this machine reaches {@code host}. No packet is sent. */
-    private static String addressTowards(String host) throws IOException {
+    private static String localAddressFor(String host) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(InetAddress.getByName(host), 9);
             return NetUtil.toAddressString(socket.getLocalAddress());
@@ -353,7 +358,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     private Optional<Entry> entry(StoredAccount stored, String user, InetAddress address) {
-        if (!stored.checkable()) {
+        if (!stored.hasSupportedPlugin()) {
             throw new CompletionException(new SqlException(new ErrPacket(
                     1045,
                     "28000",
@@ -363,22 +368,24 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                             + " caching_sha2_password)")));
         }
         Account account =
-                new Account(user, Optional.of(stored.identity()), stored.host().local());
-        Optional<Credential> credential = known.find(stored)
+                new Account(user, Optional.of(stored.identity()), stored.host().isLocal());
+        Optional<Credential> credential = passwordCache
+                .find(stored)
                 .<Credential>map(password -> new Credential.PlainPassword(password.text()))
                 .or(stored::credential);
-        return credential.map(found -> new Entry(account, found, shown -> learn(stored, shown)));
+        return credential.map(found -> new Entry(account, found, presented -> cachePassword(stored, presented)));
     }
 
-    private void learn(StoredAccount stored, LoginSecret shown) {
-        if (shown instanceof LoginSecret.Password password && !password.text().isEmpty()) {
-            known.add(stored, password);
+    private void cachePassword(StoredAccount stored, LoginSecret presented) {
+        if (presented instanceof LoginSecret.Password password
+                && !password.text().isEmpty()) {
+            passwordCache.add(stored, password);
         }
     }
 
     @Override
     public void close() {
         executor.shutdownNow();
-        remote.shutdownNow();
+        remoteExecutor.shutdownNow();
     }
 }

@@ -15,7 +15,7 @@ record HostPattern(String text) {
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1");
 
     /** Returns whether the pattern matches only the engine's own machine. */
-    boolean local() {
+    boolean isLocal() {
         return text.equalsIgnoreCase(LOCAL);
     }
 
@@ -24,7 +24,7 @@ record HostPattern(String text) {
         if (text.isEmpty() || text.equals("%")) {
             return true;
         }
-        if (local()) {
+        if (isLocal()) {
             return LOOPBACK.contains(NetUtil.toAddressString(address));
         }
         int slash = text.indexOf('/');
@@ -60,18 +60,18 @@ record HostPattern(String text) {
     }
 
     private static boolean inNetwork(InetAddress address, String network, String mask) {
-        byte[] theirs = address.getAddress();
-        byte[] ours = bytes(network);
-        if (ours.length != theirs.length) {
+        byte[] addressBytes = address.getAddress();
+        byte[] networkBytes = parseAddress(network);
+        if (networkBytes.length != addressBytes.length) {
             return false;
         }
-        byte[] bits = mask.indexOf('.') >= 0 ? bytes(mask) : prefix(mask, ours.length);
-        if (bits.length != ours.length) {
+        byte[] maskBytes = mask.indexOf('.') >= 0 ? parseAddress(mask) : prefixMask(mask, networkBytes.length);
+        if (maskBytes.length != networkBytes.length) {
             return false;
         }
-        for (int i = 0; i < ours.length; i++) {
+        for (int i = 0; i < networkBytes.length; i++) {
             // As in the engines, a network with bits set outside its mask matches no address.
-            if ((theirs[i] & bits[i]) != ours[i]) {
+            if ((addressBytes[i] & maskBytes[i]) != networkBytes[i]) {
                 return false;
             }
         }
@@ -79,33 +79,33 @@ record HostPattern(String text) {
     }
 
     /** Parses an IP address. Returns an empty array if it is invalid. */
-    private static byte[] bytes(String address) {
+    private static byte[] parseAddress(String address) {
         byte[] parsed = NetUtil.createByteArrayFromIpAddressString(address);
         return parsed == null ? new byte[0] : parsed;
     }
 
-    private static byte[] prefix(String digits, int length) {
+    private static byte[] prefixMask(String digits, int length) {
         if (digits.isEmpty() || digits.length() > 3 || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
             return new byte[0];
         }
-        int left = Integer.parseInt(digits);
-        if (left > length * 8) {
+        int remainingBits = Integer.parseInt(digits);
+        if (remainingBits > length * 8) {
             return new byte[0];
         }
         byte[] mask = new byte[length];
-        for (int i = 0; i < length; i++, left -= 8) {
-            mask[i] = (byte) (left >= 8 ? 0xff : left <= 0 ? 0 : 0xff << (8 - left));
+        for (int i = 0; i < length; i++, remainingBits -= 8) {
+            mask[i] = (byte) (remainingBits >= 8 ? 0xff : remainingBits <= 0 ? 0 : 0xff << (8 - remainingBits));
         }
         return mask;
     }
 
     /** Matches like SQL's {@code LIKE}, starting at the given offsets. */
-    private static boolean like(String pattern, String value, int at, int from) {
-        int p = at;
-        int v = from;
+    private static boolean like(String pattern, String value, int patternOffset, int valueOffset) {
+        int p = patternOffset;
+        int v = valueOffset;
         while (p < pattern.length()) {
-            char wanted = pattern.charAt(p);
-            if (wanted == '%') {
+            char expected = pattern.charAt(p);
+            if (expected == '%') {
                 for (int rest = v; rest <= value.length(); rest++) {
                     if (like(pattern, value, p + 1, rest)) {
                         return true;
@@ -113,12 +113,12 @@ record HostPattern(String text) {
                 }
                 return false;
             }
-            if (wanted == '\\' && p + 1 < pattern.length()) {
-                wanted = pattern.charAt(++p);
-            } else if (wanted == '_') {
-                wanted = v < value.length() ? value.charAt(v) : wanted;
+            if (expected == '\\' && p + 1 < pattern.length()) {
+                expected = pattern.charAt(++p);
+            } else if (expected == '_') {
+                expected = v < value.length() ? value.charAt(v) : expected;
             }
-            if (v >= value.length() || value.charAt(v) != wanted) {
+            if (v >= value.length() || value.charAt(v) != expected) {
                 return false;
             }
             p++;

@@ -17,40 +17,41 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class LeaderOnlyAccounts implements Accounts {
-    private static final int OPTION_PREVENTS = 1290;
+    private static final int ER_OPTION_PREVENTS_STATEMENT = 1290;
 
     /** The SQLSTATE for a rejected connection. A driver with several hosts then tries the next one. */
-    private static final String REJECTED = "08004";
+    private static final String SQLSTATE_REJECTED = "08004";
 
     private final Accounts accounts;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
     private final Supplier<Optional<InetSocketAddress>> leader;
 
     /**
      * Wraps {@code accounts}. Both suppliers are called during a login, on its event loop.
      *
-     * @param leads supplies whether this node is the leader
+     * @param isLeader supplies whether this node is the leader
      * @param leader supplies the leader's MySQL endpoint, or empty if the leader is unknown or is this node
      */
-    public LeaderOnlyAccounts(Accounts accounts, BooleanSupplier leads, Supplier<Optional<InetSocketAddress>> leader) {
+    public LeaderOnlyAccounts(
+            Accounts accounts, BooleanSupplier isLeader, Supplier<Optional<InetSocketAddress>> leader) {
         this.accounts = accounts;
-        this.leads = leads;
+        this.isLeader = isLeader;
         this.leader = leader;
     }
 
     @Override
     public CompletionStage<Optional<Entry>> find(String user, InetAddress address) {
-        if (leads.getAsBoolean()) {
+        if (isLeader.getAsBoolean()) {
             return accounts.find(user, address);
         }
-        String where = leader.get()
+        String advice = leader.get()
                 .map(endpoint -> "connect to " + endpoint.getHostString() + ":" + endpoint.getPort())
                 .orElse("no leader is known now, try again");
         return CompletableFuture.failedFuture(new SqlException(new ErrPacket(
-                OPTION_PREVENTS,
-                REJECTED,
+                ER_OPTION_PREVENTS_STATEMENT,
+                SQLSTATE_REJECTED,
                 "this node is not the leader, and only the leader accepts clients" + " (LOGIN_ON_LEADER_ONLY): "
-                        + where)));
+                        + advice)));
     }
 
     @Override
@@ -64,8 +65,8 @@ public final class LeaderOnlyAccounts implements Accounts {
     }
 
     @Override
-    public CompletionStage<Boolean> mayWatch(Account account) {
-        return accounts.mayWatch(account);
+    public CompletionStage<Boolean> maySeeAllSessions(Account account) {
+        return accounts.maySeeAllSessions(account);
     }
 
     @Override

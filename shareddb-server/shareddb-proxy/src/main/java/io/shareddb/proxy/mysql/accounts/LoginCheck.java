@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class LoginCheck implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoginCheck.class);
-    private static final int LOOK_SECONDS = 2;
-    private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "::1");
+    private static final int POLL_SECONDS = 2;
+    private static final Set<String> LOCAL_HOSTS = Set.of("localhost", "127.0.0.1", "::1");
 
-    private final Predicate<String> admitted;
-    private final BooleanSupplier remoteClients;
+    private final Predicate<String> userFilter;
+    private final BooleanSupplier allowsRemoteClients;
     private final Supplier<Optional<EngineAccounts.Source>> engine;
     private final LongSupplier accountsSeq;
-    private final ScheduledExecutorService thread =
+    private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("login-check", true));
     private long checkedSeq = -1; // Accessed only by the polling thread.
-    private volatile Optional<Problem> trouble = Optional.empty();
+    private volatile Optional<Problem> problem = Optional.empty();
 
     /** A reason why clients cannot log in. */
     public enum Problem {
@@ -46,37 +46,37 @@ public final class LoginCheck implements AutoCloseable {
     /**
      * Starts polling.
      *
-     * @param admitted tests whether a user name may log in
-     * @param remoteClients supplies whether clients on other machines may connect
+     * @param userFilter tests whether a user name may log in
+     * @param allowsRemoteClients supplies whether clients on other machines may connect
      * @param engine supplies this node's engine, or empty while it is not running
      * @param accountsSeq supplies the sequence number of the last account change
      */
     public LoginCheck(
-            Predicate<String> admitted,
-            BooleanSupplier remoteClients,
+            Predicate<String> userFilter,
+            BooleanSupplier allowsRemoteClients,
             Supplier<Optional<EngineAccounts.Source>> engine,
             LongSupplier accountsSeq) {
-        this.admitted = admitted;
-        this.remoteClients = remoteClients;
+        this.userFilter = userFilter;
+        this.allowsRemoteClients = allowsRemoteClients;
         this.engine = engine;
         this.accountsSeq = accountsSeq;
-        var unused = thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        var unused = scheduler.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
-    public Optional<Problem> trouble() {
-        return trouble;
+    public Optional<Problem> problem() {
+        return problem;
     }
 
-    private void look() {
+    private void poll() {
         long seq = accountsSeq.getAsLong();
-        if (seq == checkedSeq && trouble.isEmpty()) {
+        if (seq == checkedSeq && problem.isEmpty()) {
             return;
         }
         try {
             Optional<EngineAccounts.Source> source = engine.get();
             if (source.isPresent()) {
-                trouble = find(source.get());
+                problem = findProblem(source.get());
                 checkedSeq = seq;
             }
         } catch (SQLException | RuntimeException e) { // The engine is shutting down.
@@ -84,24 +84,24 @@ public final class LoginCheck implements AutoCloseable {
         }
     }
 
-    private Optional<Problem> find(EngineAccounts.Source source) throws SQLException {
+    private Optional<Problem> findProblem(EngineAccounts.Source source) throws SQLException {
         try (Connection connection = source.administration().getConnection()) {
             prepare(connection, source);
-            if (!AccountReader.any(connection, this::isUsable)) {
+            if (!AccountReader.anyMatch(connection, this::isUsable)) {
                 return Optional.of(Problem.NO_USABLE_ACCOUNT);
             }
-            return !remoteClients.getAsBoolean()
-                            || AccountReader.any(
-                                    connection, account -> isUsable(account) && !THIS_MACHINE.contains(account.host()))
+            return !allowsRemoteClients.getAsBoolean()
+                            || AccountReader.anyMatch(
+                                    connection, account -> isUsable(account) && !LOCAL_HOSTS.contains(account.host()))
                     ? Optional.empty()
                     : Optional.of(Problem.LOCAL_ACCOUNTS_ONLY);
         }
     }
 
     private static void prepare(Connection connection, EngineAccounts.Source source) throws SQLException {
-        for (String first : source.preparations()) {
+        for (String setupSql : source.setupStatements()) {
             try (Statement statement = connection.createStatement()) {
-                statement.execute(first);
+                statement.execute(setupSql);
             }
         }
     }
@@ -110,13 +110,13 @@ public final class LoginCheck implements AutoCloseable {
         StoredAccount stored = StoredAccount.of(account);
         return !account.locked()
                 && !account.user().equals(EngineAccess.OPERATOR)
-                && admitted.test(account.user())
-                && stored.checkable()
+                && userFilter.test(account.user())
+                && stored.hasSupportedPlugin()
                 && stored.credential().isPresent();
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

@@ -15,16 +15,17 @@ import java.util.Optional;
  * @param host the client hosts that the account matches
  * @param user the user name; empty for an anonymous account, which matches every name
  * @param method the authentication plugin
- * @param stored the stored password hash; empty for the empty password
+ * @param passwordHash the stored password hash; empty for the empty password
  */
-record StoredAccount(HostPattern host, String user, String method, Bytes stored) {
+record StoredAccount(HostPattern host, String user, String method, Bytes passwordHash) {
     /** The engines' sort order. A client gets the first account that matches. */
     static final Comparator<StoredAccount> ORDER = Comparator.<StoredAccount>comparingInt(
                     account -> -account.host().specificity())
             .thenComparing(account -> account.user().isEmpty());
 
     static StoredAccount of(AccountReader.Account account) {
-        return new StoredAccount(new HostPattern(account.host()), account.user(), account.method(), account.stored());
+        return new StoredAccount(
+                new HostPattern(account.host()), account.user(), account.method(), account.passwordHash());
     }
 
     /** Returns the account name in the format of {@code CURRENT_USER()}. */
@@ -33,7 +34,7 @@ record StoredAccount(HostPattern host, String user, String method, Bytes stored)
     }
 
     /** Returns whether the proxy supports the account's authentication plugin. */
-    boolean checkable() {
+    boolean hasSupportedPlugin() {
         return method.equals(NativePassword.NAME) || method.equals(CachingSha2Password.NAME);
     }
 
@@ -42,14 +43,14 @@ record StoredAccount(HostPattern host, String user, String method, Bytes stored)
      * matches no password.
      */
     Optional<Credential> credential() {
-        if (stored.isEmpty()) {
+        if (passwordHash.isEmpty()) {
             return Optional.of(new Credential.PlainPassword(""));
         }
         try {
             return Optional.of(
                     method.equals(NativePassword.NAME)
-                            ? Credential.NativeHash.parse(stored.toString(StandardCharsets.ISO_8859_1))
-                            : Credential.SaltedHash.parse(stored));
+                            ? Credential.NativeHash.parse(passwordHash.toString(StandardCharsets.ISO_8859_1))
+                            : Credential.SaltedHash.parse(passwordHash));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

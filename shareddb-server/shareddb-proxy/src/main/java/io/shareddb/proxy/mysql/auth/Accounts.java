@@ -43,7 +43,7 @@ public interface Accounts {
      *
      * @return a stage that completes on any thread
      */
-    default CompletionStage<Boolean> mayWatch(Account account) {
+    default CompletionStage<Boolean> maySeeAllSessions(Account account) {
         return CompletableFuture.completedFuture(account.identity().isEmpty());
     }
 
@@ -61,7 +61,7 @@ public interface Accounts {
         Entry entry = new Entry(
                 new Account(credentials.user(), Optional.empty(), false),
                 new Credential.PlainPassword(credentials.password()),
-                shown -> {});
+                presented -> {});
         return (user, address) -> CompletableFuture.completedFuture(
                 user.equals(entry.account().user()) ? Optional.of(entry) : Optional.empty());
     }
@@ -80,7 +80,7 @@ public interface Accounts {
      * An account together with the data to authenticate it.
      *
      * @param credential the credential to verify the password against
-     * @param shown receives the secret that a successful login presented, on any thread
+     * @param onVerified receives the secret that a successful login presented, on any thread
      */
-    record Entry(Account account, Credential credential, Consumer<LoginSecret> shown) {}
+    record Entry(Account account, Credential credential, Consumer<LoginSecret> onVerified) {}
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record ApiLogin(String key) {
     /** The name under which the API logs in as the cluster itself; the password is {@link #key}. */
-    public static final String CLUSTER = EngineAccess.OPERATOR;
+    public static final String CLUSTER_USER = EngineAccess.OPERATOR;
 
     /** The connection attribute that requests permission to send {@code BINLOG} statements. */
     public static final String REPLAY_ATTRIBUTE = "shareddb_api_replay";
@@ -54,14 +54,14 @@ public record ApiLogin(String key) {
     }
 
     /** Returns whether {@code attributes} belong to a login of this node's API. */
-    public boolean isOwn(Map<String, String> attributes) {
-        byte[] shown = attributes.getOrDefault(KEY_ATTRIBUTE, "").getBytes(StandardCharsets.UTF_8);
-        return MessageDigest.isEqual(shown, key.getBytes(StandardCharsets.UTF_8));
+    public boolean isApiLogin(Map<String, String> attributes) {
+        byte[] presented = attributes.getOrDefault(KEY_ATTRIBUTE, "").getBytes(StandardCharsets.UTF_8);
+        return MessageDigest.isEqual(presented, key.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the client's address. That is the caller's address for an API login, and {@code peer} otherwise. */
-    public InetAddress client(Map<String, String> attributes, InetAddress peer) {
-        return isOwn(attributes)
+    public InetAddress clientAddress(Map<String, String> attributes, InetAddress peer) {
+        return isApiLogin(attributes)
                 ? Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(
                                 attributes.getOrDefault(CLIENT_ATTRIBUTE, "")))
                         .orElse(peer)
@@ -69,23 +69,23 @@ public record ApiLogin(String key) {
     }
 
     public boolean isReadOnly(Map<String, String> attributes) {
-        return isOwn(attributes) && attributes.containsKey(READ_ONLY_ATTRIBUTE);
+        return isApiLogin(attributes) && attributes.containsKey(READ_ONLY_ATTRIBUTE);
     }
 
     /**
      * Returns whether {@link #REPLAY_ATTRIBUTE} was set by this node's API, or by another node's API through a peer.
      */
     public boolean replaysRows(Map<String, String> attributes, boolean peer) {
-        return attributes.containsKey(REPLAY_ATTRIBUTE) && (peer || isOwn(attributes));
+        return attributes.containsKey(REPLAY_ATTRIBUTE) && (peer || isApiLogin(attributes));
     }
 
     /** Returns the cluster's own account if the API logs in with it. */
-    public Optional<Accounts.Entry> cluster(String user, Map<String, String> attributes) {
-        return user.equals(CLUSTER) && isOwn(attributes)
+    public Optional<Accounts.Entry> clusterAccount(String user, Map<String, String> attributes) {
+        return user.equals(CLUSTER_USER) && isApiLogin(attributes)
                 ? Optional.of(new Accounts.Entry(
-                        new Accounts.Account(CLUSTER, Optional.empty(), false),
+                        new Accounts.Account(CLUSTER_USER, Optional.empty(), false),
                         new Credential.PlainPassword(key),
-                        shown -> {}))
+                        presented -> {}))
                 : Optional.empty();
     }
 

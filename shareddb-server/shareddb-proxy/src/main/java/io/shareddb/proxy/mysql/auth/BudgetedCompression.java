@@ -30,15 +30,15 @@ record BudgetedCompression(Compression algorithm, Semaphore memory, int stateKil
 
     @Override
     public Decompressor decompressor() {
-        return new Counted(algorithm.decompressor());
+        return new BudgetedDecompressor(algorithm.decompressor());
     }
 
-    private final class Counted implements Decompressor {
+    private final class BudgetedDecompressor implements Decompressor {
         private final Decompressor decompressor;
         private long windowBytes;
         private int permits;
 
-        Counted(Decompressor decompressor) {
+        BudgetedDecompressor(Decompressor decompressor) {
             this.decompressor = decompressor;
         }
 

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param context the server-side context; {@code null} if TLS is not offered
  * @param required whether clients without TLS are rejected with error 3159
  * @param peers the client-side context for connections to other nodes' proxies; {@code null} for no TLS
- * @param bare tests whether a peer address may be reached without TLS
+ * @param allowsPlaintext tests whether a peer address may be reached without TLS
  */
 public record ClientTls(
         @Nullable SslContext context,
         boolean required,
         @Nullable SslContext peers,
-        Predicate<InetAddress> bare) {
+        Predicate<InetAddress> allowsPlaintext) {
     /** The settings that offer no TLS. */
     public static final ClientTls NONE = of(null, false);
 
@@ -37,9 +37,9 @@ public record ClientTls(
 
     /** Returns the context for a connection to the node at {@code address}, or {@code null} for no TLS. */
     @Nullable
-    public SslContext towards(InetSocketAddress address) {
+    public SslContext contextForPeer(InetSocketAddress address) {
         InetAddress host = address.getAddress();
-        return host != null && bare.test(host) ? null : peers;
+        return host != null && allowsPlaintext.test(host) ? null : peers;
     }
 
     public ClientTls {

@@ -9,25 +9,25 @@ import java.util.function.LongSupplier;
 
 /**
  * Slows down password guessing by delaying the error for a wrong password. The first failure of a user from an address
- * is delayed by {@value #FIRST_MILLIS} ms. Each further failure doubles the delay, up to {@value #MAX_MILLIS} ms. A
- * successful login, or {@value #FORGET_MINUTES} minutes without a failure, resets the delay. The next attempt waits for
+ * is delayed by {@value #INITIAL_DELAY_MILLIS} ms. Each further failure doubles the delay, up to {@value #MAX_DELAY_MILLIS} ms. A
+ * successful login, or {@value #EXPIRY_MINUTES} minutes without a failure, resets the delay. The next attempt waits for
  * any remainder of the delay. Thread-safe.
  */
 public final class FailedLogins {
-    static final long FIRST_MILLIS = 100;
-    static final long MAX_MILLIS = 5_000;
-    static final long FORGET_MINUTES = 10;
+    static final long INITIAL_DELAY_MILLIS = 100;
+    static final long MAX_DELAY_MILLIS = 5_000;
+    static final long EXPIRY_MINUTES = 10;
     private static final int MAX_ENTRIES = 20_000;
 
     private record Key(InetAddress address, String user) {}
 
     private record Failures(int count, long lastNanos) {
         Duration delay() {
-            return Duration.ofMillis(Math.min(MAX_MILLIS, FIRST_MILLIS << Math.min(count - 1, 20)));
+            return Duration.ofMillis(Math.min(MAX_DELAY_MILLIS, INITIAL_DELAY_MILLIS << Math.min(count - 1, 20)));
         }
     }
 
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
 
     private final Map<Key, Failures> failures = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -41,31 +41,33 @@ public final class FailedLogins {
     /**
      * Creates an empty record of failures.
      *
-     * @param nanos a monotonic clock such as {@link System#nanoTime}
+     * @param nanoClock a monotonic clock such as {@link System#nanoTime}
      */
-    public FailedLogins(LongSupplier nanos) {
-        this.nanos = nanos;
+    public FailedLogins(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
     }
 
     /** Records a failure and returns how long to delay the error. */
-    public synchronized Duration failed(InetAddress address, String user) {
-        long now = nanos.getAsLong();
-        Failures next = failures.compute(new Key(address, user), (key, known) -> {
-            boolean recent = known != null && now - known.lastNanos() < TimeUnit.MINUTES.toNanos(FORGET_MINUTES);
-            return new Failures(recent ? Math.min(known.count() + 1, 30) : 1, now);
+    public synchronized Duration recordFailure(InetAddress address, String user) {
+        long now = nanoClock.getAsLong();
+        Failures next = failures.compute(new Key(address, user), (key, previous) -> {
+            boolean recent = previous != null && now - previous.lastNanos() < TimeUnit.MINUTES.toNanos(EXPIRY_MINUTES);
+            return new Failures(recent ? Math.min(previous.count() + 1, 30) : 1, now);
         });
         return next.delay();
     }
 
     /** Returns how long the next attempt must wait. Part of the last delay remains if the client disconnected early. */
     public synchronized Duration remainingDelay(InetAddress address, String user) {
-        Failures known = failures.get(new Key(address, user));
-        Duration left = known == null ? Duration.ZERO : known.delay().minusNanos(nanos.getAsLong() - known.lastNanos());
-        return left.isNegative() ? Duration.ZERO : left;
+        Failures previous = failures.get(new Key(address, user));
+        Duration remaining = previous == null
+                ? Duration.ZERO
+                : previous.delay().minusNanos(nanoClock.getAsLong() - previous.lastNanos());
+        return remaining.isNegative() ? Duration.ZERO : remaining;
     }
 
     /** Resets the delay after a successful login. */
-    public synchronized void succeeded(InetAddress address, String user) {
+    public synchronized void recordSuccess(InetAddress address, String user) {
         failures.remove(new Key(address, user));
     }
 }

@@ -45,7 +45,7 @@ public record PeerCredentials(String key, List<String> accepted) {
     static final String TLS_ATTRIBUTE = "shareddb_client_tls";
 
     /** The connection attribute that marks a control connection, which needs no engine. */
-    static final String ERRAND_ATTRIBUTE = "shareddb_errand";
+    static final String CONTROL_ATTRIBUTE = "shareddb_errand";
 
     private static final String ATTRIBUTE_PREFIX = "shareddb_";
 
@@ -67,56 +67,57 @@ public record PeerCredentials(String key, List<String> accepted) {
     public Optional<String> keyOf(String user, Map<String, String> attributes) {
         return user.equals(USER)
                 ? accepted.stream()
-                        .filter(candidate -> secret(attributes, candidate).isPresent())
+                        .filter(candidate ->
+                                decryptSecret(attributes, candidate).isPresent())
                         .findFirst()
                 : Optional.empty();
     }
 
-    private static Optional<LoginSecret> secret(Map<String, String> attributes, String key) {
+    private static Optional<LoginSecret> decryptSecret(Map<String, String> attributes, String key) {
         return SealedSecret.open(
                 attributes.getOrDefault(SECRET_ATTRIBUTE, ""), attributes.getOrDefault(ACCOUNT_ATTRIBUTE, ""), key);
     }
 
     /** Returns {@code attributes} without those that only peers may set. */
-    public static Map<String, String> clients(Map<String, String> attributes) {
+    public static Map<String, String> withoutPeerAttributes(Map<String, String> attributes) {
         if (attributes.keySet().stream().noneMatch(name -> name.startsWith(ATTRIBUTE_PREFIX))) {
             return attributes;
         }
-        Map<String, String> others = new HashMap<>(attributes);
-        others.keySet().removeIf(name -> name.startsWith(ATTRIBUTE_PREFIX));
-        return others;
+        Map<String, String> filtered = new HashMap<>(attributes);
+        filtered.keySet().removeIf(name -> name.startsWith(ATTRIBUTE_PREFIX));
+        return filtered;
     }
 
     /** Returns whether these attributes mark a control connection, which needs no engine. */
-    public static boolean isErrand(Map<String, String> attributes) {
-        return attributes.containsKey(ERRAND_ATTRIBUTE);
+    public static boolean isControlConnection(Map<String, String> attributes) {
+        return attributes.containsKey(CONTROL_ATTRIBUTE);
     }
 
-    /** Returns the connection attributes that describe {@code holder} to another node. */
-    Map<String, String> attributes(SessionLogin.Holder holder) {
-        Accounts.Account account = holder.account();
-        Map<String, String> about = new HashMap<>(Map.of(
+    /** Returns the connection attributes that describe {@code principal} to another node. */
+    Map<String, String> attributes(SessionLogin.Principal principal) {
+        Accounts.Account account = principal.account();
+        Map<String, String> result = new HashMap<>(Map.of(
                 ACCOUNT_ATTRIBUTE,
                 account.user(),
                 SECRET_ATTRIBUTE,
-                SealedSecret.seal(holder.secret(), account.user(), key),
+                SealedSecret.seal(principal.secret(), account.user(), key),
                 ADDRESS_ATTRIBUTE,
-                holder.address().getHostAddress()));
-        account.identity().ifPresent(name -> about.put(IDENTITY_ATTRIBUTE, name));
+                principal.address().getHostAddress()));
+        account.identity().ifPresent(name -> result.put(IDENTITY_ATTRIBUTE, name));
         if (account.local()) {
-            about.put(LOCAL_ATTRIBUTE, "1");
+            result.put(LOCAL_ATTRIBUTE, "1");
         }
-        if (holder.encrypted()) {
-            about.put(TLS_ATTRIBUTE, "1");
+        if (principal.encrypted()) {
+            result.put(TLS_ATTRIBUTE, "1");
         }
-        return about;
+        return result;
     }
 
     /**
      * Returns the principal on whose behalf the peer {@code user} acts. The result is empty if the attributes are
      * incomplete or were not created with a peer's key.
      */
-    public Optional<SessionLogin.Holder> holder(String user, Map<String, String> attributes) {
+    public Optional<SessionLogin.Principal> principal(String user, Map<String, String> attributes) {
         String name = attributes.getOrDefault(ACCOUNT_ATTRIBUTE, "");
         Accounts.Account account = new Accounts.Account(
                 name, Optional.ofNullable(attributes.get(IDENTITY_ATTRIBUTE)), attributes.containsKey(LOCAL_ATTRIBUTE));
@@ -125,9 +126,9 @@ public record PeerCredentials(String key, List<String> accepted) {
             return Optional.empty();
         }
         return keyOf(user, attributes)
-                .flatMap(peerKey -> secret(attributes, peerKey))
-                .map(secret ->
-                        new SessionLogin.Holder(account, secret, inet(address), attributes.containsKey(TLS_ATTRIBUTE)));
+                .flatMap(peerKey -> decryptSecret(attributes, peerKey))
+                .map(secret -> new SessionLogin.Principal(
+                        account, secret, inet(address), attributes.containsKey(TLS_ATTRIBUTE)));
     }
 
     private static InetAddress inet(byte[] address) {

@@ -31,16 +31,16 @@ final class SealedSecret {
     private SealedSecret() {}
 
     static String seal(LoginSecret secret, String user, String peerKey) {
-        Bytes plain = secret instanceof LoginSecret.NativeKey key
-                ? Bytes.of(new byte[] {NATIVE_KEY}).plus(key.once())
-                : Bytes.of(new byte[] {PASSWORD}).plus(Bytes.utf8(((LoginSecret.Password) secret).text()));
+        Bytes plaintext = secret instanceof LoginSecret.NativeKey key
+                ? Bytes.of(new byte[] {NATIVE_KEY}).concat(key.passwordHash())
+                : Bytes.of(new byte[] {PASSWORD}).concat(Bytes.utf8(((LoginSecret.Password) secret).text()));
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         try {
-            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, nonce, user, peerKey).doFinal(plain.toByteArray());
+            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, nonce, user, peerKey).doFinal(plaintext.toByteArray());
             return Base64.getEncoder()
                     .withoutPadding()
-                    .encodeToString(Bytes.of(nonce).plus(Bytes.of(encrypted)).toByteArray());
+                    .encodeToString(Bytes.of(nonce).concat(Bytes.of(encrypted)).toByteArray());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Java platform without " + TRANSFORMATION, e);
         }
@@ -49,15 +49,15 @@ final class SealedSecret {
     /** Decrypts a secret. Returns empty if it was not sealed with this key for this user. */
     static Optional<LoginSecret> open(String sealed, String user, String peerKey) {
         try {
-            Bytes all = Bytes.of(Base64.getDecoder().decode(sealed));
-            if (all.length() <= NONCE_BYTES + TAG_BITS / 8) {
+            Bytes decoded = Bytes.of(Base64.getDecoder().decode(sealed));
+            if (decoded.length() <= NONCE_BYTES + TAG_BITS / 8) {
                 return Optional.empty();
             }
-            byte[] nonce = all.slice(0, NONCE_BYTES).toByteArray();
-            Bytes plain = Bytes.of(cipher(Cipher.DECRYPT_MODE, nonce, user, peerKey)
-                    .doFinal(all.slice(NONCE_BYTES, all.length()).toByteArray()));
-            Bytes secret = plain.slice(1, plain.length());
-            return switch (plain.at(0)) {
+            byte[] nonce = decoded.slice(0, NONCE_BYTES).toByteArray();
+            Bytes plaintext = Bytes.of(cipher(Cipher.DECRYPT_MODE, nonce, user, peerKey)
+                    .doFinal(decoded.slice(NONCE_BYTES, decoded.length()).toByteArray()));
+            Bytes secret = plaintext.slice(1, plaintext.length());
+            return switch (plaintext.unsignedByteAt(0)) {
                 case PASSWORD -> Optional.of(new LoginSecret.Password(secret.toString(StandardCharsets.UTF_8)));
                 case NATIVE_KEY -> Optional.of(new LoginSecret.NativeKey(secret));
                 default -> Optional.empty();

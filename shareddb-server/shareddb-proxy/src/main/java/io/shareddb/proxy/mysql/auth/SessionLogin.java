@@ -14,9 +14,10 @@ import java.util.Optional;
  * @param capabilities the capabilities negotiated with the client
  * @param attributes the client's connection attributes, which appear in the engine's {@code session_connect_attrs}
  * @param collation the session's collation id, 1 to 255, or 0 for the engine's default
- * @param holder the principal whose privileges the session has
+ * @param principal the principal whose privileges the session has
  */
-public record SessionLogin(Capabilities capabilities, Map<String, String> attributes, int collation, Holder holder) {
+public record SessionLogin(
+        Capabilities capabilities, Map<String, String> attributes, int collation, Principal principal) {
     /** The highest collation id that fits into a login packet. */
     public static final int MAX_COLLATION = 255;
 
@@ -27,7 +28,7 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
      * @param address the client's address
      * @param encrypted whether the client uses TLS
      */
-    public record Holder(Accounts.Account account, LoginSecret secret, InetAddress address, boolean encrypted) {}
+    public record Principal(Accounts.Account account, LoginSecret secret, InetAddress address, boolean encrypted) {}
 
     /** Returns the program name that the client reported, or an empty string. */
     public String program() {
@@ -35,23 +36,26 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
     }
 
     /** Returns a copy that uses the engine's default character set and collation. */
-    public SessionLogin withEnginesCollation() {
-        return new SessionLogin(capabilities, attributes, 0, holder);
+    public SessionLogin withDefaultCollation() {
+        return new SessionLogin(capabilities, attributes, 0, principal);
     }
 
-    /** Returns a copy with a different account. Each engine has its own password for {@link ApiLogin#CLUSTER}. */
-    public SessionLogin as(String user, LoginSecret secret) {
+    /** Returns a copy with a different account. Each engine has its own password for {@link ApiLogin#CLUSTER_USER}. */
+    public SessionLogin withAccount(String user, LoginSecret secret) {
         Accounts.Account account = new Accounts.Account(user, Optional.empty(), false);
         return new SessionLogin(
-                capabilities, attributes, collation, new Holder(account, secret, holder.address(), holder.encrypted()));
+                capabilities,
+                attributes,
+                collation,
+                new Principal(account, secret, principal.address(), principal.encrypted()));
     }
 
     /**
      * Returns the configuration for a login to this node's engine. {@code database} is empty for no default database.
      */
-    public ClientLoginConfig atEngine(String database) {
-        return with(
-                ClientLoginConfig.of(holder.account().user(), holder.secret())
+    public ClientLoginConfig engineConfig(String database) {
+        return applyOptions(
+                ClientLoginConfig.of(principal.account().user(), principal.secret())
                         .withAttributes(attributes)
                         .withRequestPublicKey(true),
                 database);
@@ -60,26 +64,26 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
     /**
      * Returns the configuration for a login to another node's proxy. {@code database} is empty for no default database.
      */
-    public ClientLoginConfig atPeer(PeerCredentials peers, String database) {
-        Map<String, String> all = new HashMap<>(attributes);
-        all.putAll(peers.attributes(holder));
-        return with(
+    public ClientLoginConfig peerConfig(PeerCredentials peers, String database) {
+        Map<String, String> merged = new HashMap<>(attributes);
+        merged.putAll(peers.attributes(principal));
+        return applyOptions(
                 ClientLoginConfig.of(PeerCredentials.USER, peers.key())
-                        .withAttributes(all)
+                        .withAttributes(merged)
                         .withRequestPublicKey(false),
                 database);
     }
 
     /** Returns the configuration for a control connection to another node's proxy, which needs no engine. */
-    public ClientLoginConfig onErrandAt(PeerCredentials peers) {
-        ClientLoginConfig config = atPeer(peers, "");
-        Map<String, String> all = new HashMap<>(config.attributes());
-        all.put(PeerCredentials.ERRAND_ATTRIBUTE, "1");
-        return config.withAttributes(all);
+    public ClientLoginConfig controlConfig(PeerCredentials peers) {
+        ClientLoginConfig config = peerConfig(peers, "");
+        Map<String, String> merged = new HashMap<>(config.attributes());
+        merged.put(PeerCredentials.CONTROL_ATTRIBUTE, "1");
+        return config.withAttributes(merged);
     }
 
-    private ClientLoginConfig with(ClientLoginConfig config, String database) {
-        return config.withCapabilities(ClientCapabilities.atEngine(capabilities))
+    private ClientLoginConfig applyOptions(ClientLoginConfig config, String database) {
+        return config.withCapabilities(ClientCapabilities.forBackend(capabilities))
                 .withCollation(collation)
                 .withDatabase(database.isEmpty() ? null : database);
     }

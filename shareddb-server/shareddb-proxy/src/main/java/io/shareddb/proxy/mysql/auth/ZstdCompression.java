@@ -25,8 +25,8 @@ record ZstdCompression(int level) implements Compression {
     private static final ByteBuffer NO_INPUT = ByteBuffer.allocateDirect(1).limit(0);
 
     /** Returns a compression with the level that the client requested, capped at {@value #MAX_LEVEL}. */
-    static ZstdCompression ofLevel(int wanted) {
-        return new ZstdCompression(Math.max(1, Math.min(MAX_LEVEL, wanted)));
+    static ZstdCompression ofLevel(int requested) {
+        return new ZstdCompression(Math.max(1, Math.min(MAX_LEVEL, requested)));
     }
 
     @Override
@@ -34,7 +34,7 @@ record ZstdCompression(int level) implements Compression {
         int length = in.readableBytes();
         int bound = (int) Zstd.compressBound(length);
         out.ensureWritable(bound);
-        ByteBuf source = direct(out.alloc(), in);
+        ByteBuf source = toDirectBuffer(out.alloc(), in);
         ByteBuf target = out.alloc().directBuffer(bound);
         try {
             ByteBuffer from = source.nioBuffer();
@@ -70,15 +70,15 @@ record ZstdCompression(int level) implements Compression {
 
     /** Decompresses into {@code out}, which must be a direct buffer. Returns true at the end of the frame. */
     private static boolean decompress(ZstdDecompressCtx context, ByteBuf in, ByteBuf out) {
-        ByteBuf source = direct(out.alloc(), in);
+        ByteBuf source = toDirectBuffer(out.alloc(), in);
         try {
             ByteBuffer from = source.isReadable() ? source.nioBuffer().slice() : NO_INPUT.duplicate();
             ByteBuffer to =
                     out.nioBuffer(out.writerIndex(), out.writableBytes()).slice();
-            boolean ended = context.decompressDirectByteBufferStream(to, from);
+            boolean frameComplete = context.decompressDirectByteBufferStream(to, from);
             in.skipBytes(from.position());
             out.writerIndex(out.writerIndex() + to.position());
-            return ended;
+            return frameComplete;
         } catch (ZstdException e) {
             throw new MalformedPacketException("compressed packet is not valid zstd data: " + e.getMessage());
         } finally {
@@ -87,7 +87,7 @@ record ZstdCompression(int level) implements Compression {
     }
 
     /** Returns the bytes of {@code in} in one direct buffer, which the caller releases. */
-    private static ByteBuf direct(ByteBufAllocator allocator, ByteBuf in) {
+    private static ByteBuf toDirectBuffer(ByteBufAllocator allocator, ByteBuf in) {
         if (in.isDirect() && in.nioBufferCount() == 1) {
             return in.retainedSlice();
         }

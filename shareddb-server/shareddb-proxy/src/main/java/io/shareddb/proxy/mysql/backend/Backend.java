@@ -30,13 +30,13 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 public final class Backend extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(Backend.class);
-    private static final int CLOSE_BYTES = Packets.HEADER_BYTES + 1 + 4;
-    private static final byte[] QUIT = {1, 0, 0, 0, 1};
+    private static final int STMT_CLOSE_BYTES = Packets.HEADER_BYTES + 1 + 4;
+    private static final byte[] QUIT_PACKET = {1, 0, 0, 0, 1};
 
     /** Receives the events of a backend. */
     public interface Owner {
         /** Ignores all events. A pending response is still cancelled if the connection is lost. */
-        Owner NOBODY = new Owner() {
+        Owner NONE = new Owner() {
             @Override
             public void lost(Backend backend) {}
 
@@ -70,7 +70,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      * @param epoch this node's epoch when the backend was opened
      * @param leader the leader at that time
      */
-    public record Route(ConnectionRole link, boolean local, long epoch, Optional<NodeId> leader) {}
+    public record Route(ConnectionRole role, boolean local, long epoch, Optional<NodeId> leader) {}
 
     /**
      * The parameters with which a backend was opened.
@@ -86,28 +86,28 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      * @param id the server's statement id
      * @param typesVersion the version of the parameter types that the server last received; 0 for none
      */
-    public record Installed(long id, long typesVersion) {}
+    public record ServerStatement(long id, long typesVersion) {}
 
-    private final Map<Long, Installed> installed = new HashMap<>(0);
+    private final Map<Long, ServerStatement> serverStatement = new HashMap<>(0);
     private final Route route;
     private final Channel channel;
-    private final ClientSession agreed;
+    private final ClientSession handshake;
     private final long openedNanos = System.nanoTime();
     private Owner owner;
     private @Nullable Origin origin;
     private @Nullable ResponseStream response;
-    private long journalVersion;
+    private long variablesVersion;
     private String database = "";
     private Charset charset = StandardCharsets.UTF_8;
     private boolean restoresSettings;
-    private boolean preparedSinceHeard;
+    private boolean preparedSinceLastOk;
     private boolean closed;
     private boolean lost;
 
-    public Backend(Route route, Channel channel, ClientSession agreed, Owner owner) {
+    public Backend(Route route, Channel channel, ClientSession handshake, Owner owner) {
         this.route = route;
         this.channel = channel;
-        this.agreed = agreed;
+        this.handshake = handshake;
         this.owner = owner;
     }
 
@@ -115,13 +115,13 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return route;
     }
 
-    public ClientSession agreed() {
-        return agreed;
+    public ClientSession handshake() {
+        return handshake;
     }
 
     /** Returns the server's id for this connection. */
     public long threadId() {
-        return agreed.greeting().threadId();
+        return handshake.greeting().threadId();
     }
 
     public Channel channel() {
@@ -143,25 +143,25 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     }
 
     /** Allows other sessions with the same login to reuse this backend later. */
-    public void reusable(Origin same) {
-        origin = same;
+    public void markReusable(Origin newOrigin) {
+        origin = newOrigin;
     }
 
     /** Prevents other sessions from reusing this backend, because its statement is about to be killed. */
-    public void useNoMore() {
+    public void markNotReusable() {
         origin = null;
     }
 
     /**
-     * Transfers this backend to {@code next}. All tracked state of the former owner is cleared, except the default
+     * Transfers this backend to {@code newOwner}. All tracked state of the former owner is cleared, except the default
      * database.
      */
-    public void owner(Owner next) {
-        owner = next;
+    public void transferTo(Owner newOwner) {
+        owner = newOwner;
         channel.config().setAutoRead(true);
-        installed.clear();
-        journalVersion = 0;
-        preparedSinceHeard = false;
+        serverStatement.clear();
+        variablesVersion = 0;
+        preparedSinceLastOk = false;
         restoresSettings = false;
     }
 
@@ -176,7 +176,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether a response is pending. */
-    public boolean busy() {
+    public boolean isBusy() {
         return response != null;
     }
 
@@ -185,12 +185,12 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return response;
     }
 
-    public long journalVersion() {
-        return journalVersion;
+    public long variablesVersion() {
+        return variablesVersion;
     }
 
-    public void journalVersion(long version) {
-        journalVersion = version;
+    public void variablesVersion(long version) {
+        variablesVersion = version;
     }
 
     /** Returns the default database, or an empty string for none. */
@@ -207,23 +207,23 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return charset;
     }
 
-    public void charset(Charset taken) {
-        charset = taken;
+    public void charset(Charset newCharset) {
+        charset = newCharset;
     }
 
     /**
      * Returns whether a statement was prepared or closed since the last OK. MariaDB reports that as a session state
      * change in the response to the next command.
      */
-    public boolean preparedSinceHeard() {
-        return preparedSinceHeard;
+    public boolean preparedSinceLastOk() {
+        return preparedSinceLastOk;
     }
 
     /**
      * Records that the backend has executed {@code SET STATEMENT … FOR}. The server reports the restored variables as a
      * state change in the response to a later command.
      */
-    public void restoresSettings() {
+    public void expectSettingsRestore() {
         restoresSettings = true;
     }
 
@@ -233,8 +233,8 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     }
 
     /** Applies the session changes that the server reported for a command. */
-    public void heard(List<SessionChange> changes) {
-        preparedSinceHeard = false;
+    public void applySessionChanges(List<SessionChange> changes) {
+        preparedSinceLastOk = false;
         for (SessionChange change : changes) {
             restoresSettings &= !(change instanceof SessionChange.StateChange);
             if (change instanceof SessionChange.Schema schema) {
@@ -246,9 +246,9 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Sends a command or its first part, and feeds the response to {@code answer}. This method owns {@code packet}. */
-    public void send(@Nullable ByteBuf packet, ResponseStream answer) {
-        response = answer;
+    /** Sends a command or its first part, and feeds the response to {@code stream}. This method owns {@code packet}. */
+    public void send(@Nullable ByteBuf packet, ResponseStream stream) {
+        response = stream;
         if (packet != null) {
             channel.writeAndFlush(packet, channel.voidPromise());
         }
@@ -260,7 +260,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     }
 
     /** Ends the command, and resumes reading if a slow client paused the last part of the response. */
-    public void answered() {
+    public void endResponse() {
         response = null;
         channel.config().setAutoRead(true);
     }
@@ -269,33 +269,34 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      * Records that the client's statement {@code clientId} is prepared on this backend as {@code id}. The server has no
      * parameter types for it yet.
      */
-    public void install(long clientId, long id) {
-        installed.put(clientId, new Installed(id, 0));
-        preparedSinceHeard = true;
+    public void addStatement(long clientId, long id) {
+        serverStatement.put(clientId, new ServerStatement(id, 0));
+        preparedSinceLastOk = true;
     }
 
     /** Records that the server has received this version of the statement's parameter types. */
-    public void installedTypes(long clientId, long typesVersion) {
-        installed.computeIfPresent(clientId, (key, known) -> new Installed(known.id(), typesVersion));
+    public void recordTypesSent(long clientId, long typesVersion) {
+        serverStatement.computeIfPresent(
+                clientId, (key, statement) -> new ServerStatement(statement.id(), typesVersion));
     }
 
     /** Returns the server's counterpart of a client's statement, or null if it is not prepared on this backend. */
     @Nullable
-    public Installed installed(long clientId) {
-        return installed.get(clientId);
+    public ServerStatement serverStatement(long clientId) {
+        return serverStatement.get(clientId);
     }
 
     /** Closes the client's statement on this backend, if it is prepared. */
-    public void uninstall(long clientId) {
-        Installed known = installed.remove(clientId);
-        if (known != null) {
-            preparedSinceHeard = true;
+    public void closeStatement(long clientId) {
+        ServerStatement statement = serverStatement.remove(clientId);
+        if (statement != null) {
+            preparedSinceLastOk = true;
             write(channel.alloc()
-                    .buffer(CLOSE_BYTES)
-                    .writeMediumLE(CLOSE_BYTES - Packets.HEADER_BYTES)
+                    .buffer(STMT_CLOSE_BYTES)
+                    .writeMediumLE(STMT_CLOSE_BYTES - Packets.HEADER_BYTES)
                     .writeByte(0)
                     .writeByte(CommandCode.STMT_CLOSE)
-                    .writeIntLE((int) known.id()));
+                    .writeIntLE((int) statement.id()));
         }
     }
 
@@ -318,14 +319,14 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             return;
         }
         closed = true;
-        ResponseStream open = response;
+        ResponseStream pending = response;
         response = null;
-        if (open == null && channel.isActive()) {
-            channel.writeAndFlush(channel.alloc().buffer(QUIT.length).writeBytes(QUIT))
+        if (pending == null && channel.isActive()) {
+            channel.writeAndFlush(channel.alloc().buffer(QUIT_PACKET.length).writeBytes(QUIT_PACKET))
                     .addListener(ChannelFutureListener.CLOSE);
         } else {
-            if (open != null) {
-                open.cancel();
+            if (pending != null) {
+                pending.cancel();
             }
             channel.close();
         }
@@ -334,8 +335,8 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf chunk = (ByteBuf) message;
-        ResponseStream open = response;
-        if (open == null) {
+        ResponseStream pending = response;
+        if (pending == null) {
             boolean killed = isKilled(chunk);
             chunk.release(); // An engine sends an error before it closes the connection.
             if (killed) {
@@ -343,15 +344,15 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             }
             return;
         }
-        open.feed(chunk);
+        pending.feed(chunk);
     }
 
     /** Returns whether {@code packet} is an error packet with number 1927. */
     private static boolean isKilled(ByteBuf packet) {
-        int at = packet.readerIndex() + Packets.HEADER_BYTES;
-        return packet.writerIndex() >= at + 3
-                && packet.getUnsignedByte(at) == ErrPacket.HEADER
-                && packet.getUnsignedShortLE(at + 1) == ProxyErrors.killed().number();
+        int offset = packet.readerIndex() + Packets.HEADER_BYTES;
+        return packet.writerIndex() >= offset + 3
+                && packet.getUnsignedByte(offset) == ErrPacket.HEADER
+                && packet.getUnsignedShortLE(offset + 1) == ProxyErrors.killed().number();
     }
 
     @Override
@@ -370,10 +371,10 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             closed = true;
             lost = true;
             owner.lost(this);
-            ResponseStream open = response;
+            ResponseStream pending = response;
             response = null;
-            if (open != null) {
-                open.cancel();
+            if (pending != null) {
+                pending.cancel();
             }
         }
     }

@@ -9,7 +9,7 @@ import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.handshake.ClientLogin;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.handshake.ClientSession;
-import io.shareddb.protocol.transport.Connecting;
+import io.shareddb.protocol.transport.SocketConnector;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.PayloadDecoder;
 import io.shareddb.protocol.wire.PayloadEncoder;
@@ -42,23 +42,23 @@ public final class BackendConnector {
             Backend.Route route,
             Backend.Owner owner) {
         CompletableFuture<Backend> result = new CompletableFuture<>();
-        Connecting.toFirst(loop, List.of(address), CONNECT_TIMEOUT, new Connecting.Listener() {
+        SocketConnector.connectToFirst(loop, List.of(address), CONNECT_TIMEOUT, new SocketConnector.Listener() {
             @Override
-            public void connected(Channel channel) {
+            public void onConnected(Channel channel) {
                 if (!header.isEmpty()) {
-                    channel.pipeline().addLast(new HeaderFirst(header));
+                    channel.pipeline().addLast(new HeaderWriter(header));
                 }
-                ClientLogin.addTo(channel.pipeline(), login).session().whenComplete((agreed, failure) -> {
+                ClientLogin.addTo(channel.pipeline(), login).session().whenComplete((handshake, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);
                         return;
                     }
-                    loggedIn(channel, login, route, owner, agreed, result);
+                    onLoggedIn(channel, login, route, owner, handshake, result);
                 });
             }
 
             @Override
-            public void notConnected(Throwable failure) {
+            public void onConnectFailed(Throwable failure) {
                 result.completeExceptionally(failure);
             }
         });
@@ -66,10 +66,10 @@ public final class BackendConnector {
     }
 
     /** Sends the header as soon as the channel is active, and then removes itself from the pipeline. */
-    private static final class HeaderFirst extends ChannelInboundHandlerAdapter {
+    private static final class HeaderWriter extends ChannelInboundHandlerAdapter {
         private final Bytes header;
 
-        HeaderFirst(Bytes header) {
+        HeaderWriter(Bytes header) {
             this.header = header;
         }
 
@@ -81,14 +81,14 @@ public final class BackendConnector {
         }
     }
 
-    private static void loggedIn(
+    private static void onLoggedIn(
             Channel channel,
             ClientLoginConfig login,
             Backend.Route route,
             Backend.Owner owner,
-            ClientSession agreed,
+            ClientSession handshake,
             CompletableFuture<Backend> result) {
-        long missing = login.capabilities().bits() & ~agreed.capabilities().bits();
+        long missing = login.capabilities().bits() & ~handshake.capabilities().bits();
         if (missing != 0) {
             result.completeExceptionally(
                     new IOException("it lacks the capabilities " + new Capabilities(missing).flags()
@@ -97,7 +97,7 @@ public final class BackendConnector {
             return;
         }
         ChannelPipeline pipeline = channel.pipeline();
-        Backend backend = new Backend(route, channel, agreed, owner);
+        Backend backend = new Backend(route, channel, handshake, owner);
         pipeline.addLast(backend);
         pipeline.remove(PayloadEncoder.class);
         pipeline.remove(PayloadDecoder.class);

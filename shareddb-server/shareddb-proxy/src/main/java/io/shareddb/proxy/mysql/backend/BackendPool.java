@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>A backend has the privileges from the time of its login. The pool therefore keeps none that is older than a minute
  * or that predates an account change in the transaction history.
  *
- * <p>Thread-safe. {@link #take} and {@link #give} must be called on the backend's event loop.
+ * <p>Thread-safe. {@link #acquire} and {@link #release} must be called on the backend's event loop.
  */
 public final class BackendPool implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(BackendPool.class);
@@ -42,13 +42,13 @@ public final class BackendPool implements Backend.Owner {
     private static final int MAX_LOGINS = 10_000;
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
-    private final Duration maxIdle;
+    private final Duration idleTimeout;
     private final ProxyMetrics metrics;
     private final LongSupplier accountsSeq;
-    private final Map<EventLoop, Map<Key, Deque<Idle>>> loops = new ConcurrentHashMap<>();
-    private final Map<Integer, String> charsets = new ConcurrentHashMap<>();
-    private final Map<SessionLogin.Holder, Login> logins = new ConcurrentHashMap<>();
-    private final AtomicInteger idle = new AtomicInteger();
+    private final Map<EventLoop, Map<Key, Deque<IdleBackend>>> idleByLoop = new ConcurrentHashMap<>();
+    private final Map<Integer, String> setNamesByCollation = new ConcurrentHashMap<>();
+    private final Map<SessionLogin.Principal, Login> logins = new ConcurrentHashMap<>();
+    private final AtomicInteger idleCount = new AtomicInteger();
 
     /**
      * The properties that two backends must share to be interchangeable after a reset.
@@ -72,52 +72,52 @@ public final class BackendPool implements Backend.Owner {
 
     private record Login(long sinceNanos, long seq) {}
 
-    private record Idle(Backend backend, long sinceNanos) {}
+    private record IdleBackend(Backend backend, long sinceNanos) {}
 
     /**
      * Creates an empty pool.
      *
-     * @param maxIdle how long an idle backend is kept
+     * @param idleTimeout how long an idle backend is kept
      * @param accountsSeq supplies the sequence number of the last account change
      */
-    public BackendPool(Duration maxIdle, ProxyMetrics metrics, LongSupplier accountsSeq) {
-        this.maxIdle = maxIdle;
+    public BackendPool(Duration idleTimeout, ProxyMetrics metrics, LongSupplier accountsSeq) {
+        this.idleTimeout = idleTimeout;
         this.accountsSeq = accountsSeq;
         this.metrics = metrics;
     }
 
     private static Key key(SocketAddress address, Backend.Route route, SessionLogin login, String database) {
-        SessionLogin.Holder holder = login.holder();
+        SessionLogin.Principal principal = login.principal();
         return new Key(
                 address,
-                route.link() == ConnectionRole.READER
-                        ? new Backend.Route(route.link(), route.local(), 0, Optional.empty())
+                route.role() == ConnectionRole.READER
+                        ? new Backend.Route(route.role(), route.local(), 0, Optional.empty())
                         : route,
                 login.capabilities(),
                 login.attributes(),
                 login.collation(),
-                holder.account(),
-                holder.secret(),
-                holder.encrypted(),
-                route.local() && holder.account().identity().isEmpty() ? null : holder.address(),
+                principal.account(),
+                principal.secret(),
+                principal.encrypted(),
+                route.local() && principal.account().identity().isEmpty() ? null : principal.address(),
                 database);
     }
 
-    /** Removes and returns a matching backend, if there is one. The caller owns it and must {@link #renew reset} it. */
-    public Optional<Backend> take(
+    /** Removes and returns a matching backend, if there is one. The caller owns it and must {@link #reset reset} it. */
+    public Optional<Backend> acquire(
             EventLoop loop, SocketAddress address, Backend.Route route, SessionLogin login, String database) {
-        Map<Key, Deque<Idle>> mine = loops.getOrDefault(loop, Map.of());
+        Map<Key, Deque<IdleBackend>> idleByKey = idleByLoop.getOrDefault(loop, Map.of());
         Key key = key(address, route, login, database);
-        Deque<Idle> fitting = mine.get(key);
-        if (fitting == null) {
+        Deque<IdleBackend> candidates = idleByKey.get(key);
+        if (candidates == null) {
             return Optional.empty();
         }
-        Backend found = fitting.removeLast().backend();
-        idle.decrementAndGet();
-        if (fitting.isEmpty()) {
-            mine.remove(key);
+        Backend found = candidates.removeLast().backend();
+        idleCount.decrementAndGet();
+        if (candidates.isEmpty()) {
+            idleByKey.remove(key);
         }
-        if (!hasPresentRights(found)) {
+        if (!hasCurrentPrivileges(found)) {
             found.close();
             return Optional.empty();
         }
@@ -126,42 +126,47 @@ public final class BackendPool implements Backend.Owner {
     }
 
     /** Adds {@code backend} to the pool if another session can reuse it, and otherwise closes it. */
-    public void give(Backend backend) {
+    public void release(Backend backend) {
         Backend.Origin origin = backend.origin();
-        boolean young = System.nanoTime() - backend.openedNanos() < MAX_AGE.toNanos();
-        if (origin == null || !hasPresentRights(backend) || !backend.isIdle() || !young || idle.get() >= MAX_IDLE) {
+        boolean withinMaxAge = System.nanoTime() - backend.openedNanos() < MAX_AGE.toNanos();
+        if (origin == null
+                || !hasCurrentPrivileges(backend)
+                || !backend.isIdle()
+                || !withinMaxAge
+                || idleCount.get() >= MAX_IDLE) {
             backend.close();
             return;
         }
-        idle.incrementAndGet();
-        backend.owner(this);
+        idleCount.incrementAndGet();
+        backend.transferTo(this);
         Key key = key(origin.address(), backend.route(), origin.login(), backend.database());
-        loops.computeIfAbsent(backend.channel().eventLoop(), loop -> new HashMap<>())
-                .computeIfAbsent(key, anew -> new ArrayDeque<>())
-                .addLast(new Idle(backend, System.nanoTime()));
+        idleByLoop
+                .computeIfAbsent(backend.channel().eventLoop(), loop -> new HashMap<>())
+                .computeIfAbsent(key, unusedKey -> new ArrayDeque<>())
+                .addLast(new IdleBackend(backend, System.nanoTime()));
     }
 
-    /** Records that the engine accepted a login of {@code holder} when it had applied up to {@code seq}. Any thread. */
-    public void loggedIn(SessionLogin.Holder holder, long seq) {
+    /** Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. Any thread. */
+    public void recordLogin(SessionLogin.Principal principal, long seq) {
         if (logins.size() >= MAX_LOGINS) {
             logins.clear();
         }
-        logins.put(holder, new Login(System.nanoTime(), seq));
+        logins.put(principal, new Login(System.nanoTime(), seq));
     }
 
     /**
-     * Returns whether the engine accepted {@code holder} recently and no account has changed since, so that another
+     * Returns whether the engine accepted {@code principal} recently and no account has changed since, so that another
      * login would succeed. Any thread.
      */
-    public boolean wouldLogIn(SessionLogin.Holder holder) {
-        Login last = logins.get(holder);
+    public boolean hasValidRecentLogin(SessionLogin.Principal principal) {
+        Login last = logins.get(principal);
         return last != null
                 && System.nanoTime() - last.sinceNanos() < MAX_AGE.toNanos()
                 && last.seq() >= accountsSeq.getAsLong();
     }
 
     /** Returns whether no account has changed since {@code backend} logged in. */
-    private boolean hasPresentRights(Backend backend) {
+    private boolean hasCurrentPrivileges(Backend backend) {
         Backend.Origin origin = backend.origin();
         return origin != null && origin.seq() >= accountsSeq.getAsLong();
     }
@@ -172,28 +177,29 @@ public final class BackendPool implements Backend.Owner {
      * @param forgetsCharset whether a reset selects the engine's default character set instead of the login's
      * @return whether the backend is usable; if not, it has been closed
      */
-    public CompletionStage<Boolean> renew(Backend backend, SessionLogin login, boolean forgetsCharset) {
+    public CompletionStage<Boolean> reset(Backend backend, SessionLogin login, boolean forgetsCharset) {
         String database = backend.database();
-        return step(backend, InternalQuery.reset(backend))
-                .thenCompose(well -> !well || !forgetsCharset || login.collation() == 0
-                        ? CompletableFuture.completedFuture(well)
+        return closeOnError(backend, InternalQuery.reset(backend))
+                .thenCompose(succeeded -> !succeeded || !forgetsCharset || login.collation() == 0
+                        ? CompletableFuture.completedFuture(succeeded)
                         : setCharset(backend, login.collation()))
                 .thenCompose(well -> !well || database.isEmpty()
                         ? CompletableFuture.completedFuture(well)
-                        : step(backend, inDatabase(backend, database)));
+                        : closeOnError(backend, checkDatabase(backend, database)));
     }
 
     /**
      * Checks that the default database still exists. Another node's proxy selects the database on the first statement
      * other than {@code USE}.
      */
-    private static CompletionStage<InternalQuery.Answer> inDatabase(Backend backend, String database) {
+    private static CompletionStage<InternalQuery.Result> checkDatabase(Backend backend, String database) {
         return backend.route().local() ? InternalQuery.use(backend, database) : InternalQuery.run(backend, "DO 0");
     }
 
-    private static CompletionStage<Boolean> step(Backend backend, CompletionStage<InternalQuery.Answer> answer) {
-        return answer.thenApply(told -> {
-            Optional<ErrPacket> error = told.error();
+    private static CompletionStage<Boolean> closeOnError(
+            Backend backend, CompletionStage<InternalQuery.Result> response) {
+        return response.thenApply(result -> {
+            Optional<ErrPacket> error = result.error();
             if (error.isPresent()) {
                 log.debug("a connection cannot be used again: {}", error.get().message());
                 backend.close();
@@ -203,64 +209,65 @@ public final class BackendPool implements Backend.Owner {
     }
 
     private CompletionStage<Boolean> setCharset(Backend backend, int collation) {
-        String known = charsets.get(collation);
-        if (known != null) {
-            return step(backend, InternalQuery.run(backend, known));
+        String cachedSql = setNamesByCollation.get(collation);
+        if (cachedSql != null) {
+            return closeOnError(backend, InternalQuery.run(backend, cachedSql));
         }
-        String question = "SELECT CONCAT('SET NAMES ', CHARACTER_SET_NAME, ' COLLATE ', COLLATION_NAME)"
+        String sql = "SELECT CONCAT('SET NAMES ', CHARACTER_SET_NAME, ' COLLATE ', COLLATION_NAME)"
                 + " FROM information_schema.COLLATIONS WHERE ID = " + collation;
-        return InternalQuery.run(backend, question).thenCompose(answer -> {
-            Optional<String> statement = answer.value();
+        return InternalQuery.run(backend, sql).thenCompose(response -> {
+            Optional<String> statement = response.value();
             if (statement.isEmpty()) {
                 backend.close();
                 return CompletableFuture.completedFuture(false);
             }
-            charsets.put(collation, statement.get());
-            return step(backend, InternalQuery.run(backend, statement.get()));
+            setNamesByCollation.put(collation, statement.get());
+            return closeOnError(backend, InternalQuery.run(backend, statement.get()));
         });
     }
 
     /** Closes the backends that have been idle too long or are too old. Any thread. */
-    public void look() {
+    public void evictExpired() {
         long now = System.nanoTime();
-        onEachLoop(kept -> now - kept.sinceNanos() > maxIdle.toNanos()
-                || now - kept.backend().openedNanos() > MAX_AGE.toNanos());
+        closeIf(pooled -> now - pooled.sinceNanos() > idleTimeout.toNanos()
+                || now - pooled.backend().openedNanos() > MAX_AGE.toNanos());
     }
 
     /** Closes all pooled backends, because the engine is out of connections or the role has changed. Any thread. */
     public void clear() {
-        onEachLoop(kept -> true);
+        closeIf(pooled -> true);
     }
 
-    private void onEachLoop(Predicate<Idle> closed) {
-        loops.forEach((loop, kept) -> loop.execute(() -> {
-            List<Idle> all = new ArrayList<>();
-            kept.values().forEach(all::addAll);
-            all.stream().filter(closed).map(Idle::backend).forEach(backend -> {
-                forget(backend);
+    private void closeIf(Predicate<IdleBackend> shouldClose) {
+        idleByLoop.forEach((loop, pooled) -> loop.execute(() -> {
+            List<IdleBackend> all = new ArrayList<>();
+            pooled.values().forEach(all::addAll);
+            all.stream().filter(shouldClose).map(IdleBackend::backend).forEach(backend -> {
+                remove(backend);
                 backend.close();
             });
         }));
     }
 
-    private void forget(Backend backend) {
-        Map<Key, Deque<Idle>> mine = loops.getOrDefault(backend.channel().eventLoop(), Map.of());
-        for (Deque<Idle> kept : mine.values()) {
-            if (kept.removeIf(one -> one.backend() == backend)) {
-                idle.decrementAndGet();
+    private void remove(Backend backend) {
+        Map<Key, Deque<IdleBackend>> idleByKey =
+                idleByLoop.getOrDefault(backend.channel().eventLoop(), Map.of());
+        for (Deque<IdleBackend> pooled : idleByKey.values()) {
+            if (pooled.removeIf(entry -> entry.backend() == backend)) {
+                idleCount.decrementAndGet();
             }
         }
-        mine.values().removeIf(Deque::isEmpty);
+        idleByKey.values().removeIf(Deque::isEmpty);
     }
 
     @Override
     public void lost(Backend backend) {
-        forget(backend);
+        remove(backend);
     }
 
     @Override
     public void killed(Backend backend) {
-        forget(backend);
+        remove(backend);
         backend.close();
     }
 

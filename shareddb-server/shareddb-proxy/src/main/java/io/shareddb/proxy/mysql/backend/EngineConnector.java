@@ -27,10 +27,10 @@ public final class EngineConnector {
      * How long an account keeps using the fallback route. An account that also exists at {@code localhost} is rejected
      * on the Unix socket, and each rejection adds a line to the engine's log.
      */
-    private static final long ROUNDABOUT_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long FALLBACK_TTL_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private final Map<Accounts.Account, Long> roundabout = new ConcurrentHashMap<>();
-    private final Map<Accounts.Account, Long> requiresTls = new ConcurrentHashMap<>();
+    private final Map<Accounts.Account, Long> fallbackRouteSinceNanos = new ConcurrentHashMap<>();
+    private final Map<Accounts.Account, Long> requiresTlsSinceNanos = new ConcurrentHashMap<>();
 
     /**
      * Connects and logs in on {@code loop}, where the result also completes.
@@ -47,25 +47,25 @@ public final class EngineConnector {
             String database,
             Backend.Route route,
             Backend.Owner owner) {
-        List<EngineRoute> ways = EngineRoute.of(login.holder(), engine);
-        List<EngineRoute> last = ways.subList(ways.size() - 1, ways.size());
-        Accounts.Account account = login.holder().account();
-        boolean encrypted = login.holder().encrypted();
-        Attempt plain = new Attempt(loop, atEngine(login, engine), database, route, null);
-        CompletionStage<Backend> connection = encrypted && isRecent(requiresTls.get(account))
-                ? connect(plain.withTls(), last)
-                : connect(plain, isRecent(roundabout.get(account)) ? last : ways)
-                        .exceptionallyCompose(failure -> encrypted && isDenied(cause(failure))
-                                ? retryWithTls(plain, last, cause(failure))
-                                : CompletableFuture.failedFuture(cause(failure)));
+        List<EngineRoute> routes = EngineRoute.of(login.principal(), engine);
+        List<EngineRoute> fallbackRoute = routes.subList(routes.size() - 1, routes.size());
+        Accounts.Account account = login.principal().account();
+        boolean encrypted = login.principal().encrypted();
+        Attempt plain = new Attempt(loop, resolveLogin(login, engine), database, route, null);
+        CompletionStage<Backend> connection = encrypted && isRecent(requiresTlsSinceNanos.get(account))
+                ? connect(plain.withTls(), fallbackRoute)
+                : connect(plain, isRecent(fallbackRouteSinceNanos.get(account)) ? fallbackRoute : routes)
+                        .exceptionallyCompose(failure -> encrypted && isAccessDenied(unwrap(failure))
+                                ? retryWithTls(plain, fallbackRoute, unwrap(failure))
+                                : CompletableFuture.failedFuture(unwrap(failure)));
         return connection.thenApply(backend -> {
-            backend.owner(owner);
+            backend.transferTo(owner);
             return backend;
         });
     }
 
     private static boolean isRecent(@Nullable Long sinceNanos) {
-        return sinceNanos != null && System.nanoTime() - sinceNanos <= ROUNDABOUT_NANOS;
+        return sinceNanos != null && System.nanoTime() - sinceNanos <= FALLBACK_TTL_NANOS;
     }
 
     /**
@@ -74,21 +74,22 @@ public final class EngineConnector {
      *
      * @param denial the error for the client if the engine does not offer TLS
      */
-    private CompletionStage<Backend> retryWithTls(Attempt plain, List<EngineRoute> ways, Throwable denial) {
-        return connect(plain.withTls(), ways)
+    private CompletionStage<Backend> retryWithTls(Attempt plain, List<EngineRoute> routes, Throwable denial) {
+        return connect(plain.withTls(), routes)
                 .thenApply(backend -> {
-                    requiresTls.put(plain.login().holder().account(), System.nanoTime());
+                    requiresTlsSinceNanos.put(plain.login().principal().account(), System.nanoTime());
                     return backend;
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        cause(failure) instanceof SqlException refused ? refused : denial));
+                        unwrap(failure) instanceof SqlException refused ? refused : denial));
     }
 
     /** Substitutes the engine's operator account if the login is the cluster's own. */
-    private static SessionLogin atEngine(SessionLogin login, LocalEngine engine) {
-        return login.holder().account().user().equals(ApiLogin.CLUSTER)
+    private static SessionLogin resolveLogin(SessionLogin login, LocalEngine engine) {
+        return login.principal().account().user().equals(ApiLogin.CLUSTER_USER)
                 ? engine.operator()
-                        .map(operator -> login.as(operator.user(), new LoginSecret.Password(operator.password())))
+                        .map(operator ->
+                                login.withAccount(operator.user(), new LoginSecret.Password(operator.password())))
                         .orElse(login)
                 : login;
     }
@@ -104,38 +105,39 @@ public final class EngineConnector {
         }
     }
 
-    private CompletionStage<Backend> connect(Attempt attempt, List<EngineRoute> ways) {
-        EngineRoute way = ways.get(0);
+    private CompletionStage<Backend> connect(Attempt attempt, List<EngineRoute> routes) {
+        EngineRoute engineRoute = routes.get(0);
         return BackendConnector.connect(
                         attempt.loop(),
-                        way.address(),
-                        way.header(),
-                        attempt.login().atEngine(attempt.database()).withTls(attempt.tls()),
+                        engineRoute.address(),
+                        engineRoute.header(),
+                        attempt.login().engineConfig(attempt.database()).withTls(attempt.tls()),
                         attempt.route(),
-                        Backend.Owner.NOBODY)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(way.explain(cause(failure))))
-                .thenCompose(way::check)
+                        Backend.Owner.NONE)
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(engineRoute.translateFailure(unwrap(failure))))
+                .thenCompose(engineRoute::verifyAccount)
                 .exceptionallyCompose(failure -> {
-                    Throwable cause = cause(failure);
-                    if (ways.size() == 1 || isFull(cause)) {
+                    Throwable cause = unwrap(failure);
+                    if (routes.size() == 1 || isTooManyConnections(cause)) {
                         return CompletableFuture.failedFuture(cause);
                     }
-                    return connect(attempt, ways.subList(1, ways.size())).thenApply(backend -> {
-                        roundabout.put(attempt.login().holder().account(), System.nanoTime());
+                    return connect(attempt, routes.subList(1, routes.size())).thenApply(backend -> {
+                        fallbackRouteSinceNanos.put(attempt.login().principal().account(), System.nanoTime());
                         return backend;
                     });
                 });
     }
 
-    private static Throwable cause(Throwable failure) {
+    private static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    private static boolean isFull(Throwable cause) {
+    private static boolean isTooManyConnections(Throwable cause) {
         return cause instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error());
     }
 
-    private static boolean isDenied(Throwable cause) {
+    private static boolean isAccessDenied(Throwable cause) {
         return cause instanceof SqlException refused && ProxyErrors.isAccessDenied(refused.error());
     }
 }

@@ -23,35 +23,35 @@ import java.util.stream.Stream;
  * name. Immutable.
  *
  * @param header the bytes to send before the handshake; empty for none
- * @param expected the account identity to verify with {@code CURRENT_USER()}; empty if no verification is needed
+ * @param expectedIdentity the account identity to verify with {@code CURRENT_USER()}; empty if no verification is needed
  */
-record EngineRoute(SocketAddress address, Bytes header, String expected) {
+record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity) {
     /**
-     * Returns at least one route to {@code engine} for {@code holder}, in order of preference. The Unix socket comes
+     * Returns at least one route to {@code engine} for {@code principal}, in order of preference. The Unix socket comes
      * first, because TCP costs both sides 50% more for a short statement.
      *
      * <p>An engine that trusts the PROXY protocol header selects the account by the address in it. Other engines use
      * the node's address, or {@code localhost} for a connection on the Unix socket. MariaDB uses {@code localhost} on
      * the socket even if the header has another address, so the account is always verified on that route.
      */
-    static List<EngineRoute> of(SessionLogin.Holder holder, LocalEngine engine) {
-        Accounts.Account account = holder.account();
-        if (account.user().equals(ApiLogin.CLUSTER)) {
+    static List<EngineRoute> of(SessionLogin.Principal principal, LocalEngine engine) {
+        Accounts.Account account = principal.account();
+        if (account.user().equals(ApiLogin.CLUSTER_USER)) {
             return List.of(new EngineRoute(engine.address(), Bytes.EMPTY, ""));
         }
         Optional<String> identity = account.identity();
-        boolean told = engine.family().accounts().trust().isPresent();
+        boolean trustsHeader = engine.flavor().accounts().trustProxyStatement().isPresent();
         Optional<SocketAddress> socket = engine.socket().map(UnixDomainSocketAddress::of);
         if (identity.isEmpty()) {
             // Simulates a TCP connection.
-            Bytes header = told ? ClientAddressHeader.of(NetUtil.LOCALHOST4) : Bytes.EMPTY;
-            return ways(
+            Bytes header = trustsHeader ? ProxyProtocolHeader.of(NetUtil.LOCALHOST4) : Bytes.EMPTY;
+            return inOrder(
                     socket.map(path -> new EngineRoute(path, header, account.user() + "@%")),
                     new EngineRoute(engine.address(), Bytes.EMPTY, ""));
         }
-        if (told) {
-            Bytes header = account.local() ? ClientAddressHeader.local() : ClientAddressHeader.of(holder.address());
-            return ways(
+        if (trustsHeader) {
+            Bytes header = account.local() ? ProxyProtocolHeader.local() : ProxyProtocolHeader.of(principal.address());
+            return inOrder(
                     socket.map(path -> new EngineRoute(path, header, identity.get())),
                     new EngineRoute(engine.address(), header, ""));
         }
@@ -60,21 +60,21 @@ record EngineRoute(SocketAddress address, Bytes header, String expected) {
         if (account.local()) {
             return List.of(local.orElse(tcp));
         }
-        return ways(local.filter(way -> way.expected().endsWith("@%")), tcp);
+        return inOrder(local.filter(route -> route.expectedIdentity().endsWith("@%")), tcp);
     }
 
-    private static List<EngineRoute> ways(Optional<EngineRoute> first, EngineRoute second) {
+    private static List<EngineRoute> inOrder(Optional<EngineRoute> first, EngineRoute second) {
         return Stream.concat(first.stream(), Stream.of(second)).toList();
     }
 
     /**
      * Returns the error to report to the client when the engine rejects a login whose password the proxy has verified.
      */
-    Throwable explain(Throwable failure) {
-        return !expected.isEmpty()
+    Throwable translateFailure(Throwable failure) {
+        return !expectedIdentity.isEmpty()
                         && failure instanceof SqlException refused
                         && ProxyErrors.isAccessDenied(refused.error())
-                ? new SqlException(ProxyErrors.accountUnreachable(expected, "another account or none"))
+                ? new SqlException(ProxyErrors.accountUnreachable(expectedIdentity, "another account or none"))
                 : failure;
     }
 
@@ -82,14 +82,14 @@ record EngineRoute(SocketAddress address, Bytes header, String expected) {
      * Verifies the account of a backend that has just logged in. If the engine selected another account, the backend is
      * closed and the result fails with {@link SqlException}.
      */
-    CompletionStage<Backend> check(Backend backend) {
-        if (expected.isEmpty()) {
+    CompletionStage<Backend> verifyAccount(Backend backend) {
+        if (expectedIdentity.isEmpty()) {
             return CompletableFuture.completedFuture(backend);
         }
         return InternalQuery.run(backend, "SELECT CURRENT_USER()").thenCompose(answer -> {
             Optional<ErrPacket> error = answer.error().or(() -> answer.value()
-                    .filter(found -> !found.equals(expected))
-                    .map(found -> ProxyErrors.accountUnreachable(expected, found)));
+                    .filter(actual -> !actual.equals(expectedIdentity))
+                    .map(found -> ProxyErrors.accountUnreachable(expectedIdentity, found)));
             if (error.isEmpty()) {
                 return CompletableFuture.completedFuture(backend);
             }

@@ -33,45 +33,45 @@ import org.jspecify.annotations.Nullable;
  * A query that the proxy itself sends. Except with {@link #rows(Backend, String)}, the result is at most one row with
  * one column. Event loop only.
  */
-public final class InternalQuery implements ResponseStream.Sink {
+public final class InternalQuery implements ResponseStream.Listener {
     /** The error that a query reports if the proxy itself closed the connection. */
-    private static final ErrPacket GIVEN_UP = new ErrPacket(1927, "70100", "the connection was closed");
+    private static final ErrPacket CLOSED_BY_PROXY = new ErrPacket(1927, "70100", "the connection was closed");
 
-    private static final Set<Integer> NUMBERS =
+    private static final Set<Integer> NUMERIC_TYPES =
             Set.of(ColumnType.TINY, ColumnType.LONG, ColumnType.LONGLONG, ColumnType.DOUBLE, ColumnType.NEWDECIMAL);
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     /** Encodes zero query attributes in one parameter set. */
     private static final byte[] NO_ATTRIBUTES = {0, 1};
 
     private final Backend backend;
     private final CompositeByteBuf packets; // Owned by this query until it completes or fails.
-    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final CompletableFuture<Result> resultFuture = new CompletableFuture<>();
     private boolean rows;
-    private boolean number;
+    private boolean numeric;
     private long statementId;
     private ServerStatus status = ServerStatus.AUTOCOMMIT;
-    private @Nullable List<TextRow> table; // Non-null if the caller needs all rows.
+    private @Nullable List<TextRow> allRows; // Non-null if the caller needs all rows.
 
     /**
      * The result of a query.
      *
      * @param error the error, if the query failed
      * @param value the single value; empty if there is no row or the value is NULL
-     * @param number whether the column is numeric
+     * @param numeric whether the column is numeric
      * @param statementId the id of the prepared statement, or 0
      * @param status the session's status after the query; undefined after an error
      */
-    public record Answer(
-            Optional<ErrPacket> error, Optional<String> value, boolean number, long statementId, ServerStatus status) {
-        static Answer of(ErrPacket error) {
-            return new Answer(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
+    public record Result(
+            Optional<ErrPacket> error, Optional<String> value, boolean numeric, long statementId, ServerStatus status) {
+        static Result of(ErrPacket error) {
+            return new Result(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
         }
 
         /** Returns whether the connection closed before the response arrived. */
         public boolean isLost() {
-            return error.filter(told -> told.equals(GIVEN_UP) || ProxyErrors.isConnectionLost(told))
+            return error.filter(packet -> packet.equals(CLOSED_BY_PROXY) || ProxyErrors.isConnectionLost(packet))
                     .isPresent();
         }
     }
@@ -86,10 +86,10 @@ public final class InternalQuery implements ResponseStream.Sink {
      *
      * @param sql the statement; each character up to 255 is sent as one byte
      */
-    public static CompletionStage<Answer> run(Backend backend, String sql) {
+    public static CompletionStage<Result> run(Backend backend, String sql) {
         ByteBuf packet =
-                queryPacket(backend.channel().alloc(), sql, backend.agreed().capabilities());
-        return run(backend, packet, ResponseStream.Form.RESULTS);
+                queryPacket(backend.channel().alloc(), sql, backend.handshake().capabilities());
+        return run(backend, packet, ResponseStream.ResponseType.RESULTS);
     }
 
     /**
@@ -97,57 +97,58 @@ public final class InternalQuery implements ResponseStream.Sink {
      */
     public static CompletionStage<List<TextRow>> rows(Backend backend, String sql) {
         ByteBuf packet =
-                queryPacket(backend.channel().alloc(), sql, backend.agreed().capabilities());
+                queryPacket(backend.channel().alloc(), sql, backend.handshake().capabilities());
         InternalQuery query = new InternalQuery(backend);
-        query.table = new ArrayList<>();
-        return run(backend, packet, ResponseStream.Form.RESULTS, query).thenApply(answer -> {
-            answer.error().ifPresent(error -> {
+        query.allRows = new ArrayList<>();
+        return run(backend, packet, ResponseStream.ResponseType.RESULTS, query).thenApply(result -> {
+            result.error().ifPresent(error -> {
                 throw new CompletionException(new SqlException(error));
             });
-            return query.table == null ? List.of() : query.table;
+            return query.allRows == null ? List.of() : query.allRows;
         });
     }
 
     /** Selects {@code database} as the default database of {@code backend}, which must be idle. */
-    public static CompletionStage<Answer> use(Backend backend, String database) {
+    public static CompletionStage<Result> use(Backend backend, String database) {
         byte[] sql = ("USE `" + database.replace("`", "``") + "`").getBytes(backend.charset());
         return run(backend, new String(sql, StandardCharsets.ISO_8859_1));
     }
 
     /** Sends {@code COM_RESET_CONNECTION} to {@code backend}, which must be idle. */
-    static CompletionStage<Answer> reset(Backend backend) {
-        ByteBuf packet = packet(backend.channel().alloc(), CommandCode.RESET_CONNECTION, NOTHING, NOTHING);
-        return run(backend, packet, ResponseStream.Form.RESULTS);
+    static CompletionStage<Result> reset(Backend backend) {
+        ByteBuf packet = packet(backend.channel().alloc(), CommandCode.RESET_CONNECTION, EMPTY, EMPTY);
+        return run(backend, packet, ResponseStream.ResponseType.RESULTS);
     }
 
     /** Sends {@code COM_PING} to {@code backend}, which must be idle. The session keeps its warnings. */
-    public static CompletionStage<Answer> ping(Backend backend) {
-        ByteBuf packet = packet(backend.channel().alloc(), CommandCode.PING, NOTHING, NOTHING);
-        return run(backend, packet, ResponseStream.Form.RESULTS);
+    public static CompletionStage<Result> ping(Backend backend) {
+        ByteBuf packet = packet(backend.channel().alloc(), CommandCode.PING, EMPTY, EMPTY);
+        return run(backend, packet, ResponseStream.ResponseType.RESULTS);
     }
 
     /** Prepares {@code sql} on {@code backend}, which must be idle. */
-    public static CompletionStage<Answer> prepare(Backend backend, byte[] sql) {
-        ByteBuf packet = packet(backend.channel().alloc(), CommandCode.STMT_PREPARE, NOTHING, sql);
-        return run(backend, packet, ResponseStream.Form.PREPARED);
+    public static CompletionStage<Result> prepare(Backend backend, byte[] sql) {
+        ByteBuf packet = packet(backend.channel().alloc(), CommandCode.STMT_PREPARE, EMPTY, sql);
+        return run(backend, packet, ResponseStream.ResponseType.PREPARED);
     }
 
-    private static CompletionStage<Answer> run(Backend backend, ByteBuf packet, ResponseStream.Form form) {
-        return run(backend, packet, form, new InternalQuery(backend));
+    private static CompletionStage<Result> run(
+            Backend backend, ByteBuf packet, ResponseStream.ResponseType responseType) {
+        return run(backend, packet, responseType, new InternalQuery(backend));
     }
 
-    private static CompletionStage<Answer> run(
-            Backend backend, ByteBuf packet, ResponseStream.Form form, InternalQuery query) {
+    private static CompletionStage<Result> run(
+            Backend backend, ByteBuf packet, ResponseStream.ResponseType responseType, InternalQuery query) {
         ByteBufAllocator allocator = backend.channel().alloc();
         ResponseStream stream = new ResponseStream(
-                form,
-                backend.agreed().capabilities(),
-                backend.agreed().capabilities(),
+                responseType,
+                backend.handshake().capabilities(),
+                backend.handshake().capabilities(),
                 ServerStatus.AUTOCOMMIT,
                 allocator,
                 query);
         backend.send(packet, stream);
-        return query.answer;
+        return query.resultFuture;
     }
 
     /**
@@ -158,7 +159,7 @@ public final class InternalQuery implements ResponseStream.Sink {
         byte[] text = sql.getBytes(StandardCharsets.ISO_8859_1);
         return capabilities.has(Capability.QUERY_ATTRIBUTES)
                 ? packet(allocator, CommandCode.QUERY, NO_ATTRIBUTES, text)
-                : packet(allocator, CommandCode.QUERY, NOTHING, text);
+                : packet(allocator, CommandCode.QUERY, EMPTY, text);
     }
 
     private static ByteBuf packet(ByteBufAllocator allocator, int command, byte[] first, byte[] rest) {
@@ -173,8 +174,8 @@ public final class InternalQuery implements ResponseStream.Sink {
     }
 
     @Override
-    public void bytes(ByteBuf bytes) {
-        if (answer.isDone()) {
+    public void onData(ByteBuf bytes) {
+        if (resultFuture.isDone()) {
             bytes.release(); // These bytes preceded the error in the same read.
         } else {
             packets.addComponent(true, bytes);
@@ -182,49 +183,49 @@ public final class InternalQuery implements ResponseStream.Sink {
     }
 
     @Override
-    public boolean result(OkPacket ok) {
+    public boolean onResult(OkPacket ok) {
         rows = ok.endOfRows();
         status = ok.status();
-        backend.heard(ok.changes());
+        backend.applySessionChanges(ok.changes());
         return true;
     }
 
     @Override
-    public boolean error(ErrPacket error, boolean untouched) {
-        backend.answered();
+    public boolean onError(ErrPacket error, boolean untouched) {
+        backend.endResponse();
         packets.release();
-        answer.complete(Answer.of(error));
+        resultFuture.complete(Result.of(error));
         return false;
     }
 
     @Override
-    public void localInfile() {}
+    public void onLocalInfile() {}
 
     @Override
-    public long prepared(long id, int parameters) {
+    public long onPrepared(long id, int parameters) {
         statementId = id;
         return id;
     }
 
     @Override
-    public void done() {
-        backend.answered();
+    public void onComplete() {
+        backend.endResponse();
         Optional<String> value;
         try {
-            if (table != null) {
-                readRows(table);
+            if (allRows != null) {
+                readRows(allRows);
             }
-            value = rows && table == null ? firstValue() : Optional.empty();
+            value = rows && allRows == null ? firstValue() : Optional.empty();
         } finally {
             packets.release();
         }
-        answer.complete(new Answer(Optional.empty(), value, number, statementId, status));
+        resultFuture.complete(new Result(Optional.empty(), value, numeric, statementId, status));
     }
 
     @Override
-    public void cancelled() {
+    public void onCancelled() {
         packets.release();
-        answer.complete(Answer.of(backend.isLost() ? ProxyErrors.connectionLost() : GIVEN_UP));
+        resultFuture.complete(Result.of(backend.isLost() ? ProxyErrors.connectionLost() : CLOSED_BY_PROXY));
     }
 
     /** Reads the column count, the column definitions and all rows. */
@@ -254,8 +255,8 @@ public final class InternalQuery implements ResponseStream.Sink {
         int length = packets.readUnsignedMediumLE();
         packets.skipBytes(1);
         ColumnDefinition column = ColumnDefinition.read(
-                packets.readSlice(length), backend.agreed().capabilities());
-        number = NUMBERS.contains(column.type());
+                packets.readSlice(length), backend.handshake().capabilities());
+        numeric = NUMERIC_TYPES.contains(column.type());
         packets.skipBytes(HEADER_BYTES);
         int first = packets.getUnsignedByte(packets.readerIndex());
         if (first == Fields.NULL || first == EofPacket.HEADER) {

@@ -14,7 +14,7 @@ final class SessionCharset {
      * @return the equivalent character set, or UTF-8 if Java has none
      */
     static Charset of(String name) {
-        String known =
+        String javaName =
                 switch (name) {
                     case "utf8mb3", "utf8mb4" -> "UTF-8";
                     case "latin1" -> "windows-1252"; // The engines' latin1 is really this code page.
@@ -27,7 +27,7 @@ final class SessionCharset {
                     default -> name;
                 };
         try {
-            return Charset.forName(known);
+            return Charset.forName(javaName);
         } catch (IllegalArgumentException e) { // Java has no character set with this name.
             return StandardCharsets.UTF_8;
         }

@@ -11,23 +11,24 @@ import java.util.concurrent.TimeUnit;
 /** The threads that read the Raft log for a node's binlog readers. They are never interrupted. Thread-safe. */
 public final class BinlogReaders {
     /** The maximum number of readers. Each one holds several log entries in memory, and the heap is small. */
-    public static final int MAX = 8;
+    public static final int MAX_READERS = 8;
 
-    private final Semaphore free = new Semaphore(MAX);
-    private final ThreadFactory threads = new DefaultThreadFactory("binlog-reader", true);
+    private final Semaphore permits = new Semaphore(MAX_READERS);
+    private final ThreadFactory threadFactory = new DefaultThreadFactory("binlog-reader", true);
     private final Executor lookups =
-            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(1000), threads);
+            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(1000), threadFactory);
 
     /** Runs {@code dump} on a new thread. Returns false if the maximum number of readers is already running. */
     public boolean start(Runnable dump) {
-        if (!free.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             return false;
         }
-        threads.newThread(() -> {
+        threadFactory
+                .newThread(() -> {
                     try {
                         dump.run();
                     } finally {
-                        free.release();
+                        permits.release();
                     }
                 })
                 .start();

@@ -50,10 +50,10 @@ public final class ClientConnection {
     private volatile boolean peer;
     private boolean killed;
     private boolean dumping; // Another thread writes the binlog to the client.
-    private boolean ending;
-    private boolean withholds;
+    private boolean closing;
+    private boolean withholding;
     private boolean closed;
-    private boolean answered; // The last response is complete, and the next command has not begun.
+    private boolean readyForCommand; // The last response is complete, and the next command has not begun.
 
     public ClientConnection(Channel channel, CommandStream commands, Listener listener) {
         this.channel = channel;
@@ -94,11 +94,11 @@ public final class ClientConnection {
 
     /** Returns whether a command has begun and the next one cannot begin yet. */
     public boolean isBusy() {
-        return answered || dumping || commands.isBusy();
+        return readyForCommand || dumping || commands.isBusy();
     }
 
     /** Restarts the idle timer. */
-    public void active() {
+    public void recordActivity() {
         lastActivityNanos = System.nanoTime();
     }
 
@@ -110,7 +110,7 @@ public final class ClientConnection {
 
     /** Consumes bytes from the client. This method owns {@code bytes}. */
     public void read(ByteBuf bytes) {
-        active();
+        recordActivity();
         commands.feed(bytes);
         if (commands.isFull()) {
             channel.config().setAutoRead(false);
@@ -119,15 +119,15 @@ public final class ClientConnection {
 
     /** Allows {@link #nextCommand} to begin another command. */
     public void expectCommand() {
-        answered = true;
+        readyForCommand = true;
     }
 
     /** Begins the next command if the last response is complete and the client's channel is writable. */
     public void nextCommand() {
-        if (answered && !closed && channel.isWritable()) {
-            answered = false;
+        if (readyForCommand && !closed && channel.isWritable()) {
+            readyForCommand = false;
             commands.next();
-            updateReading();
+            updateAutoRead();
         }
     }
 
@@ -135,10 +135,10 @@ public final class ClientConnection {
      * Pauses reading while the command buffer is full, and otherwise resumes it. While a long command is being
      * streamed, the backend controls reading instead.
      */
-    public void updateReading() {
+    public void updateAutoRead() {
         if (commands.isFull()) {
             channel.config().setAutoRead(false);
-        } else if (!closed && !commands.passing() && !channel.config().isAutoRead()) {
+        } else if (!closed && !commands.isForwarding() && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
     }
@@ -147,10 +147,10 @@ public final class ClientConnection {
     public void resumeLater() {
         try {
             channel.eventLoop().execute(() -> {
-                active();
+                recordActivity();
                 commands.resume();
                 listener.memoryGranted();
-                updateReading();
+                updateAutoRead();
                 flush();
             });
         } catch (RejectedExecutionException e) {
@@ -165,31 +165,31 @@ public final class ClientConnection {
         writer.write(packets);
     }
 
-    public void write(Payload payload, int number) {
+    public void write(Payload payload, int sequenceId) {
         SequenceCounter sequence = new SequenceCounter();
-        sequence.set(number);
+        sequence.set(sequenceId);
         writer.write(PayloadEncoder.frame(channel.alloc(), payload, sequence));
     }
 
     public void flush() {
-        if (!withholds) {
+        if (!withholding) {
             writer.flush();
         }
     }
 
     /** Delays the end of a response until the session state has been read back. */
     public void withhold() {
-        withholds = true;
+        withholding = true;
     }
 
     public boolean isWithholding() {
-        return withholds;
+        return withholding;
     }
 
     /** Sends the bytes that {@link #withhold} delayed, and ends the command. */
     public void finishWithheld() {
-        if (withholds) {
-            withholds = false;
+        if (withholding) {
+            withholding = false;
             flush();
         }
         finish();
@@ -204,9 +204,9 @@ public final class ClientConnection {
 
     /** Responds to the current command with {@code payloads}, in order. */
     public void reply(List<Payload> payloads) {
-        int number = commands.lastSequence() + 1;
+        int sequenceId = commands.lastSequence() + 1;
         for (Payload payload : payloads) {
-            write(payload, number++ & 0xff);
+            write(payload, sequenceId++ & 0xff);
         }
         writer.flush();
         finish();
@@ -217,7 +217,7 @@ public final class ClientConnection {
         if (closed) {
             return;
         }
-        if (killed || ending) {
+        if (killed || closing) {
             close();
         } else {
             listener.commandAnswered();
@@ -238,20 +238,20 @@ public final class ClientConnection {
     }
 
     public void completeLogin(OkPacket ok) {
-        CompletableFuture<OkPacket> waiting = Objects.requireNonNull(pendingLogin);
+        CompletableFuture<OkPacket> pending = Objects.requireNonNull(pendingLogin);
         pendingLogin = null;
-        waiting.complete(ok);
+        pending.complete(ok);
     }
 
     /** Fails the pending login. Returns false if there is none. */
     public boolean failLogin(ErrPacket error) {
-        CompletableFuture<OkPacket> waiting = pendingLogin;
-        if (waiting == null) {
+        CompletableFuture<OkPacket> pending = pendingLogin;
+        if (pending == null) {
             return false;
         }
         pendingLogin = null;
         listener.loginFailed();
-        waiting.completeExceptionally(new SqlException(error));
+        pending.completeExceptionally(new SqlException(error));
         return true;
     }
 
@@ -268,15 +268,15 @@ public final class ClientConnection {
     }
 
     /** Closes the connection after the response to the current command has been sent. */
-    public void endAfterCommand() {
-        ending = true;
+    public void closeAfterCommand() {
+        closing = true;
     }
 
     public void refuseAndClose(ErrPacket error) {
         refuseAndClose(error, (commands.lastSequence() + 1) & 0xff);
     }
 
-    public void refuseAndClose(ErrPacket error, int number) {
+    public void refuseAndClose(ErrPacket error, int sequenceId) {
         if (dumping) {
             channel.close(); // An error packet could end up in the middle of a binlog event.
             return;
@@ -285,7 +285,7 @@ public final class ClientConnection {
             return;
         }
         if (peer || !ProxyErrors.isConnectionLost(error)) {
-            write(error, number);
+            write(error, sequenceId);
         }
         close();
     }
@@ -295,11 +295,11 @@ public final class ClientConnection {
         commands.close();
         channel.config().setAutoRead(false);
         writer.close();
-        closed();
+        markClosed();
     }
 
     /** Ends the session without sending anything more. Idempotent. */
-    public void closed() {
+    public void markClosed() {
         if (!closed) {
             closed = true;
             listener.closed();

@@ -81,11 +81,11 @@ public record ProcessEntry(
     }
 
     /** Returns a copy that shows this session as running {@code statement}, its own request for the process list. */
-    public ProcessEntry asking(@Nullable String statement) {
+    public ProcessEntry asRequester(@Nullable String statement) {
         return new ProcessEntry(id, peer, user, host, database, "Query", 0, "starting", statement, 0);
     }
 
-    public ProcessEntry in(String known) {
-        return new ProcessEntry(id, peer, user, host, database, command, millis, known, info, executedBy);
+    public ProcessEntry withState(String newState) {
+        return new ProcessEntry(id, peer, user, host, database, command, millis, newState, info, executedBy);
     }
 }

@@ -3,8 +3,8 @@ package io.shareddb.proxy.mysql.client;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.config.ProxyMetrics;
-import io.shareddb.proxy.core.CrashSuspects;
 import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
 import io.shareddb.proxy.mysql.auth.FailedLogins;
@@ -14,7 +14,7 @@ import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
-import io.shareddb.proxy.mysql.sql.StatementShapes;
+import io.shareddb.proxy.mysql.sql.ClassificationCache;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
@@ -30,7 +30,7 @@ public record ProxyContext(
         ClusterAccess cluster,
         EngineCache engine,
         EngineConnector connector,
-        StatementShapes shapes,
+        ClassificationCache classifications,
         CommitGate gate,
         Accounts accounts,
         PeerCredentials peers,
@@ -39,14 +39,14 @@ public record ProxyContext(
         StatementStatistics statistics,
         SessionRegistry sessions,
         NodeMemory memory,
-        ReadProgress progress,
-        CrashSuspects suspects,
+        AppliedWatermark watermark,
+        PoisonQueryGuard poisonQueries,
         BackendPool pool,
-        IdleWatch idle,
+        IdleReaper idleReaper,
         FailedLogins failedLogins,
         BinlogReaders binlogReaders,
         AuthWorker authWorker,
-        Executor checker,
+        Executor checkExecutor,
         SecureRandom random) {
     /** Returns the current configuration. */
     public ProxyConfig config() {

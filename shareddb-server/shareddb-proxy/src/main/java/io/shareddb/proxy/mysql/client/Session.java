@@ -27,7 +27,7 @@ public final class Session {
     private final long id;
     private final ClientConnection client;
     private final SessionMemory memory;
-    private final SessionConnections links = new SessionConnections();
+    private final SessionConnections backends = new SessionConnections();
 
     private Capabilities capabilities = Capabilities.NONE;
     private Map<String, String> attributes = Map.of();
@@ -49,7 +49,7 @@ public final class Session {
         client.peer(isPeer);
         capabilities = attempt.capabilities();
         nonce = attempt.nonce();
-        attributes = PeerCredentials.clients(attempt.login().attributes());
+        attributes = PeerCredentials.withoutPeerAttributes(attempt.login().attributes());
         if (context.api().replaysRows(attempt.login().attributes(), isPeer)) {
             attributes = new HashMap<>(attributes);
             attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1"); // The attribute is forwarded to the leader.
@@ -58,14 +58,14 @@ public final class Session {
     }
 
     /** Sets the account and the collation with which backends log in. */
-    public void logIn(SessionLogin.Holder holder, int collation) {
-        login = new SessionLogin(capabilities, attributes, collation, holder);
+    public void logIn(SessionLogin.Principal principal, int collation) {
+        login = new SessionLogin(capabilities, attributes, collation, principal);
     }
 
     /** Makes new backends use the engine's default collation. */
-    public void useEnginesCollation() {
+    public void useDefaultCollation() {
         if (login != null) {
-            login = login.withEnginesCollation();
+            login = login.withDefaultCollation();
         }
     }
 
@@ -106,7 +106,7 @@ public final class Session {
      * Returns the id of the session's connection to this node's engine while this node is the leader, or 0. Any thread.
      */
     public long engineId() {
-        return links.engineId();
+        return backends.engineId();
     }
 
     public ProxyContext context() {
@@ -125,8 +125,8 @@ public final class Session {
         return memory;
     }
 
-    public SessionConnections links() {
-        return links;
+    public SessionConnections backends() {
+        return backends;
     }
 
     /** Returns whether the management API uses this session to undo a transaction with {@code BINLOG} statements. */
@@ -136,7 +136,7 @@ public final class Session {
 
     /** Returns whether this follower's engine serves the session's statements, except those that need the leader. */
     public boolean servesLocally() {
-        return state.lastLink() == ConnectionRole.READER;
+        return state.lastRole() == ConnectionRole.READER;
     }
 
     /** Returns the session's login; empty until the password has been verified. */
@@ -145,7 +145,7 @@ public final class Session {
     }
 
     public Optional<Accounts.Account> account() {
-        return login().map(login -> login.holder().account());
+        return login().map(login -> login.principal().account());
     }
 
     /** Returns the nonce with which the client authenticated; empty before the login. */
@@ -155,20 +155,21 @@ public final class Session {
 
     /** Counts this session as a writer, because it has committed on this node's engine. */
     public void countAsWriter() {
-        writerRound = context.metrics().writers().add(writerRound);
+        writerRound = context.metrics().writers().recordCommit(writerRound);
     }
 
     /** Records that the client may know of the transaction {@code seq}, so reads on this node must see it. */
-    public void seen(long seq) {
-        state.position().seen(seq);
-        context.progress().seen(seq);
+    public void recordSeen(long seq) {
+        state.position().advanceMinSeq(seq);
+        context.watermark().recordSeen(seq);
     }
 
     /** Returns the client's address and port; empty before the login. */
     public String clientAddress() {
-        SessionLogin known = login;
-        return known != null && channel().remoteAddress() instanceof InetSocketAddress remote
-                ? NetUtil.toSocketAddressString(known.holder().address().getHostAddress(), remote.getPort())
+        SessionLogin currentLogin = login;
+        return currentLogin != null && channel().remoteAddress() instanceof InetSocketAddress remote
+                ? NetUtil.toSocketAddressString(
+                        currentLogin.principal().address().getHostAddress(), remote.getPort())
                 : "";
     }
 
@@ -176,7 +177,7 @@ public final class Session {
      * Begins the next command, unless a backend is still unwritable because of earlier commands that have no response.
      */
     public void nextCommand() {
-        if (links.areWritable()) {
+        if (backends.areWritable()) {
             client.nextCommand();
         }
     }

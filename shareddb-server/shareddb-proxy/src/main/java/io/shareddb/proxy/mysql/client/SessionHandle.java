@@ -36,7 +36,7 @@ public interface SessionHandle {
     long engineId();
 
     /** Returns whether a backend has been executing a command for longer than {@code nanos}. Any thread. */
-    boolean executesFor(long nanos);
+    boolean isExecutingLongerThan(long nanos);
 
     /** Returns the account; empty before the login. */
     Optional<Accounts.Account> account();
@@ -61,9 +61,9 @@ public interface SessionHandle {
     /**
      * Applies the idle timeouts.
      *
-     * @param pressed whether other sessions are waiting for connections to the engine
+     * @param underPressure whether other sessions are waiting for connections to the engine
      */
-    void checkIdle(long nowNanos, boolean pressed);
+    void checkIdle(long nowNanos, boolean underPressure);
 
     /** Reacts to a change of the node's role or of the leader. */
     void roleChanged();

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 /** One session's share of the {@link NodeMemory}. Event loop only. */
 public final class SessionMemory {
     /** The bytes that each session may use without a reservation, so that large clients cannot block small ones. */
-    private static final int ALLOWANCE = 16 << 10;
+    private static final int UNRESERVED_BYTES = 16 << 10;
 
     private final NodeMemory node;
-    private final Runnable granted;
-    private ByteBudget.@Nullable Reservation command;
+    private final Runnable onGranted;
+    private ByteBudget.@Nullable Reservation reservation;
     private OptionalLong admittedNanos = OptionalLong.empty();
     private long retainedBytes;
     private boolean stalled; // The session holds a permit for a stalled response.
 
-    /** Creates an empty share. {@code granted} runs on any thread when a command that had to wait may be read. */
-    SessionMemory(NodeMemory node, Runnable granted) {
+    /** Creates an empty share. {@code onGranted} runs on any thread when a command that had to wait may be read. */
+    SessionMemory(NodeMemory node, Runnable onGranted) {
         this.node = node;
-        this.granted = granted;
+        this.onGranted = onGranted;
     }
 
     /**
@@ -33,13 +33,13 @@ public final class SessionMemory {
      * @param mayHoldLocks whether other commands may be waiting for this session in the engine
      */
     public boolean admitCommand(int bytes, boolean mayHoldLocks) {
-        if (bytes <= ALLOWANCE) {
+        if (bytes <= UNRESERVED_BYTES) {
             return true;
         }
-        if (command == null) {
-            command = node.commands().reserve(bytes, mayHoldLocks, granted);
+        if (reservation == null) {
+            reservation = node.commands().reserve(bytes, mayHoldLocks, onGranted);
         }
-        if (admittedNanos.isEmpty() && command.isGranted()) {
+        if (admittedNanos.isEmpty() && reservation.isGranted()) {
             admittedNanos = OptionalLong.of(System.nanoTime());
         }
         return admittedNanos.isPresent();
@@ -50,28 +50,28 @@ public final class SessionMemory {
      * {@code limit}.
      */
     public boolean blocksOthersLongerThan(Duration limit, long nowNanos) {
-        return command != null
+        return reservation != null
                 && admittedNanos.isPresent()
                 && nowNanos - admittedNanos.getAsLong() > limit.toNanos()
-                && command.isContended();
+                && reservation.isContended();
     }
 
     /**
      * Returns an error if retaining {@code bytes} more would exceed the limit. One session may use half of the budget.
      */
-    public Optional<ErrPacket> refuseToRetain(long bytes) {
+    public Optional<ErrPacket> checkRetainLimit(long bytes) {
         long total = retainedBytes + bytes;
         long limit = node.maxRetainedBytes() / 2;
-        return bytes == 0 || total <= ALLOWANCE || (total <= limit && node.canRetain(bytes))
+        return bytes == 0 || total <= UNRESERVED_BYTES || (total <= limit && node.canRetain(bytes))
                 ? Optional.empty()
                 : Optional.of(ProxyErrors.sessionMemoryFull(limit, node.maxRetainedBytes()));
     }
 
     /** Releases the reservation of the last command, and records how many bytes the session now retains. */
     public void commandEnded(long retainedNow) {
-        if (command != null) {
-            command.release();
-            command = null;
+        if (reservation != null) {
+            reservation.release();
+            reservation = null;
             admittedNanos = OptionalLong.empty();
         }
         if (retainedNow != retainedBytes) {

@@ -21,13 +21,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * </pre>
  */
 public final class SessionRegistry {
-    private static final int FIRST_BIT = 30;
-    private static final int COUNTER_BITS = FIRST_BIT - NodeNumber.BITS;
+    private static final int MARKER_BIT = 30;
+    private static final int COUNTER_BITS = MARKER_BIT - NodeNumber.BITS;
 
     private final Map<Long, SessionHandle> sessions = new ConcurrentHashMap<>();
-    private final LoginSlots logins = new LoginSlots();
+    private final LoginSlots loginSlots = new LoginSlots();
     private final Map<Long, InetAddress> clients = new ConcurrentHashMap<>();
-    private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
+    private final Map<InetAddress, Integer> clientsPerAddress = new ConcurrentHashMap<>();
     private final AtomicInteger counter;
 
     /**
@@ -41,12 +41,12 @@ public final class SessionRegistry {
 
     /** Returns whether {@code id} is a session id rather than an engine's connection id. */
     public static boolean isSessionId(long id) {
-        return id >>> FIRST_BIT == 1;
+        return id >>> MARKER_BIT == 1;
     }
 
     /** Returns an unused session id for the node with the given {@link NodeNumber}. */
     public long nextId(int node) {
-        long base = 1L << FIRST_BIT | (long) node << COUNTER_BITS;
+        long base = 1L << MARKER_BIT | (long) node << COUNTER_BITS;
         long id;
         do {
             id = base | (counter.getAndIncrement() & ((1 << COUNTER_BITS) - 1));
@@ -54,50 +54,50 @@ public final class SessionRegistry {
         return id;
     }
 
-    /** Registers a new connection. {@code stranger} is its address if that belongs to no known client or node. */
-    public void add(SessionHandle session, Optional<InetAddress> stranger) {
+    /** Registers a new connection. {@code unknownAddress} is its address if that belongs to no known client or node. */
+    public void add(SessionHandle session, Optional<InetAddress> unknownAddress) {
         sessions.put(session.id(), session);
-        logins.take(session.id(), stranger);
+        loginSlots.acquire(session.id(), unknownAddress);
     }
 
     /**
      * Returns whether a login slot is free for an unknown address. All unknown addresses together may use half of the
      * {@code slots}, and each one a tenth.
      */
-    public boolean hasRoomForStranger(InetAddress address, int slots) {
-        return logins.hasRoomForStranger(address, slots);
+    public boolean hasSlotForUnknownAddress(InetAddress address, int slots) {
+        return loginSlots.hasRoomForUnknownAddress(address, slots);
     }
 
     /** Registers a client whose password has been verified, even if its login is not complete yet. */
     public void clientAdmitted(long id, InetAddress address) {
-        logins.free(id);
+        loginSlots.release(id);
         if (clients.putIfAbsent(id, address) == null) {
-            perAddress.merge(address, 1, Integer::sum);
+            clientsPerAddress.merge(address, 1, Integer::sum);
         }
     }
 
     /** Releases the login slot of a peer that has logged in. */
     public void peerAdmitted(long id) {
-        logins.free(id);
+        loginSlots.release(id);
     }
 
     public void remove(SessionHandle session) {
         sessions.remove(session.id(), session);
-        logins.free(session.id());
+        loginSlots.release(session.id());
         InetAddress address = clients.remove(session.id());
         if (address != null) {
-            perAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
+            clientsPerAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
         }
     }
 
     /** Returns the number of connections that have not logged in. */
-    public int unauthenticated() {
-        return logins.taken();
+    public int unauthenticatedCount() {
+        return loginSlots.usedSlots();
     }
 
     /** Returns the number of logged-in clients from {@code address}. */
-    public int clients(InetAddress address) {
-        return perAddress.getOrDefault(address, 0);
+    public int clientCount(InetAddress address) {
+        return clientsPerAddress.getOrDefault(address, 0);
     }
 
     public Optional<SessionHandle> find(long id) {
@@ -116,7 +116,7 @@ public final class SessionRegistry {
     }
 
     /** Returns the number of logged-in clients, excluding peers. */
-    public int clients() {
+    public int clientCount() {
         return clients.size();
     }
 }

@@ -56,12 +56,12 @@ public interface ClusterAccess {
      * Describes the engines of the other nodes if this node will never have an engine. The address in the result is
      * meaningless. The result is empty on all other nodes, and while the engines are unknown.
      */
-    default Optional<LocalEngine> enginesElsewhere() {
+    default Optional<LocalEngine> remoteEngine() {
         return Optional.empty();
     }
 
     /** Returns a message for clients if this node, as leader, must currently reject writes; otherwise empty. */
-    Optional<String> writesRefused();
+    Optional<String> writeRefusalReason();
 
     /** Returns the stored programs of this node's engine; empty if they are not analyzed. */
     default Optional<StoredPrograms> programs() {
@@ -70,7 +70,7 @@ public interface ClusterAccess {
 
     /** Returns the defaults for a session that begins now. */
     default SessionDefaults sessionDefaults() {
-        return SessionDefaults.UNCHANGED;
+        return SessionDefaults.DEFAULT;
     }
 
     /** Returns the fence that blocks writes during a restore; empty if restores are not supported. */
@@ -83,16 +83,16 @@ public interface ClusterAccess {
      *
      * @return a stage that completes when a quorum has stored the variables
      */
-    default CompletionStage<Void> recordVariables() {
+    default CompletionStage<Void> replicateVariables() {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
      * Applies all committed global variables to this follower's engine.
      *
-     * @param limit how long the engine may take to apply the committed transactions
+     * @param timeout how long the engine may take to apply the committed transactions
      */
-    default CompletionStage<Void> adoptVariables(Duration limit) {
+    default CompletionStage<Void> adoptVariables(Duration timeout) {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -100,7 +100,7 @@ public interface ClusterAccess {
      * Returns how long no leader has been known, if that is long enough to reject reads that do not accept stale data;
      * otherwise empty.
      */
-    Optional<Duration> refusesReads();
+    Optional<Duration> readRefusalDuration();
 
     /** A handle that removes a listener. Closing it is idempotent. */
     @FunctionalInterface

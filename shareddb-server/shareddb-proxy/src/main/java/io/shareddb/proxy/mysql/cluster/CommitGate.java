@@ -1,18 +1,18 @@
 package io.shareddb.proxy.mysql.cluster;
 
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.util.concurrent.CompletionStage;
 
 /** Reports when a transaction of this node's engine is durable on a quorum. Thread-safe, never blocks. */
 public interface CommitGate {
     /** Returns whether {@code gtid}, which this node's engine reported in the current epoch, is committed. */
-    boolean isCommitted(Gtid gtid);
+    boolean isCommitted(TransactionId gtid);
 
     /**
      * Returns a stage that completes with true once {@link #isCommitted} holds. It completes with false if the epoch
      * ends first, in which case the outcome is unknown. It completes on any thread.
      */
-    CompletionStage<Boolean> whenCommitted(Gtid gtid);
+    CompletionStage<Boolean> whenCommitted(TransactionId gtid);
 
     /**
      * Returns the epoch that has decided the pending transactions of older epochs. If {@link #isCommitted} returns

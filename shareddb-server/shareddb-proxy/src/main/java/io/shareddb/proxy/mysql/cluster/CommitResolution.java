@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.cluster;
 
 import io.netty.channel.EventLoop;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -12,14 +12,14 @@ import java.util.function.Consumer;
  * transaction. Event loop only.
  */
 public final class CommitResolution {
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     private final CommitGate gate;
     private final EventLoop loop;
-    private final Gtid gtid;
+    private final TransactionId gtid;
     private final long epoch;
-    private final long endNanos;
-    private final Consumer<Result> told;
+    private final long deadlineNanos;
+    private final Consumer<Result> callback;
 
     /** The outcome of the commit according to the log. */
     public enum Result {
@@ -31,33 +31,38 @@ public final class CommitResolution {
     }
 
     /**
-     * Creates a resolution, which {@link #look} starts.
+     * Creates a resolution, which {@link #poll} starts.
      *
      * @param epoch the epoch in which the engine reported {@code gtid}
-     * @param told receives the result once, on {@code loop}
+     * @param callback receives the result once, on {@code loop}
      */
     public CommitResolution(
-            CommitGate gate, EventLoop loop, Gtid gtid, long epoch, Duration limit, Consumer<Result> told) {
+            CommitGate gate,
+            EventLoop loop,
+            TransactionId gtid,
+            long epoch,
+            Duration timeout,
+            Consumer<Result> callback) {
         this.gate = gate;
         this.loop = loop;
         this.gtid = gtid;
         this.epoch = epoch;
-        this.endNanos = System.nanoTime() + limit.toNanos();
-        this.told = told;
+        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        this.callback = callback;
     }
 
     /** Checks the outcome now, and polls until there is a result. */
     @SuppressWarnings("FutureReturnValueIgnored") // The event loop runs as long as the session.
-    public void look() {
-        long reached = gate.decidingEpoch(); // Read the epoch first, so that a negative isCommitted is final.
+    public void poll() {
+        long decidingEpoch = gate.decidingEpoch(); // Read the epoch first, so that a negative isCommitted is final.
         if (gate.isCommitted(gtid)) {
-            told.accept(Result.COMMITTED);
-        } else if (reached > epoch) {
-            told.accept(Result.DROPPED);
-        } else if (System.nanoTime() - endNanos >= 0) {
-            told.accept(Result.UNKNOWN);
+            callback.accept(Result.COMMITTED);
+        } else if (decidingEpoch > epoch) {
+            callback.accept(Result.DROPPED);
+        } else if (System.nanoTime() - deadlineNanos >= 0) {
+            callback.accept(Result.UNKNOWN);
         } else {
-            loop.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            loop.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

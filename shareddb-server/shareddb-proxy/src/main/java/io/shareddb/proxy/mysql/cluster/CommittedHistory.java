@@ -34,11 +34,11 @@ public interface CommittedHistory {
     long accountsSeq();
 
     /** Returns a stage that completes, on any thread, when {@link #committedSeq} has reached {@code seq}. */
-    CompletionStage<Void> whenSeq(long seq);
+    CompletionStage<Void> whenCommitted(long seq);
 
     /**
      * Returns a sequence number that covers every transaction committed before this call. The stage fails if this node
      * is not the leader or cannot reach a quorum. It completes on any thread.
      */
-    CompletionStage<Long> readBarrier();
+    CompletionStage<Long> readIndex();
 }

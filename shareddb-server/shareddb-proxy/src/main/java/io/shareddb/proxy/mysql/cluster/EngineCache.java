@@ -1,22 +1,22 @@
 package io.shareddb.proxy.mysql.cluster;
 
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Caches the description of the local engine, so that statements need not request it from the node. Thread-safe. */
 public final class EngineCache {
     private final ClusterAccess cluster;
-    private volatile @Nullable LocalEngine seen;
+    private volatile @Nullable LocalEngine cached;
 
     public EngineCache(ClusterAccess cluster) {
         this.cluster = cluster;
     }
 
     /** Returns the engine; empty while it is not running. */
-    public Optional<LocalEngine> now() {
+    public Optional<LocalEngine> current() {
         Optional<LocalEngine> engine = cluster.engine();
-        engine.ifPresent(found -> seen = found);
+        engine.ifPresent(found -> cached = found);
         return engine;
     }
 
@@ -24,28 +24,30 @@ public final class EngineCache {
      * Returns the last known engine, even if it is not running now; empty only if it never ran. Its flavor and version
      * do not change. On a node without an engine, the result describes the other nodes' engines.
      */
-    public Optional<LocalEngine> last() {
-        LocalEngine known = seen;
-        if (known != null) {
-            return Optional.of(known);
+    public Optional<LocalEngine> lastKnown() {
+        LocalEngine snapshot = cached;
+        if (snapshot != null) {
+            return Optional.of(snapshot);
         }
-        Optional<LocalEngine> found = now();
+        Optional<LocalEngine> found = current();
         if (found.isEmpty()) {
-            found = cluster.enginesElsewhere();
-            found.ifPresent(elsewhere -> seen = elsewhere);
+            found = cluster.remoteEngine();
+            found.ifPresent(remote -> cached = remote);
         }
         return found;
     }
 
     /** Parses a GTID that the engine has just reported. */
-    public Gtid gtid(String text) {
-        return last().map(engine -> engine.family().gtid(text))
+    public TransactionId parseGtid(String text) {
+        return lastKnown()
+                .map(engine -> engine.flavor().parseTransactionId(text))
                 .orElseThrow(() -> new IllegalStateException("no engine, but a commit of it: " + text));
     }
 
-    /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#resetForgetsCharset}. */
+    /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#resetRestoresDefaultCharset}. */
     public boolean resetForgetsCharset() {
-        return last().map(engine -> engine.family().sessions().resetForgetsCharset())
+        return lastKnown()
+                .map(engine -> engine.flavor().sessions().resetRestoresDefaultCharset())
                 .orElse(false);
     }
 
@@ -53,18 +55,22 @@ public final class EngineCache {
      * Returns whether clients are forbidden to set {@code variable} to {@code value}, given as the engine reports it.
      */
     public boolean isFenced(String variable, String value) {
-        return last().map(engine -> engine.family().sessions().fencedVariables().get(variable))
+        return lastKnown()
+                .map(engine -> engine.flavor().sessions().protectedVariables().get(variable))
                 .map(allowed -> !allowed.equalsIgnoreCase(value))
                 .orElse(false);
     }
 
-    /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#knowsProcessInfo}. */
+    /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#supportsProcessInfo}. */
     public boolean knowsProcessInfo() {
-        return last().map(engine -> engine.family().sessions().knowsProcessInfo(engine.version()))
+        return lastKnown()
+                .map(engine -> engine.flavor().sessions().supportsProcessInfo(engine.version()))
                 .orElse(true);
     }
 
     public boolean isMariaDb() {
-        return last().filter(engine -> engine.family().name().equals("mariadb")).isPresent();
+        return lastKnown()
+                .filter(engine -> engine.flavor().name().equals("mariadb"))
+                .isPresent();
     }
 }

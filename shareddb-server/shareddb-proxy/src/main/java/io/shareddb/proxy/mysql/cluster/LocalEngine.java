@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param version the version in the engine's greeting, for example {@code 11.4.5-MariaDB-log}; the proxy announces it
  *     as its own
  * @param operator the cluster's own account on the engine; empty if the node has no engine
- * @param family the flavor, which defines how sessions are set up, awaited and killed, and which statements are
+ * @param flavor the flavor, which defines how sessions are set up, awaited and killed, and which statements are
  *     rejected
  */
 public record LocalEngine(
@@ -24,7 +24,7 @@ public record LocalEngine(
         Optional<Path> socket,
         String version,
         Optional<Credentials> operator,
-        MySqlFlavor family) {
+        MySqlFlavor flavor) {
     /** Returns the engine's TCP address. */
     public InetSocketAddress address() {
         return new InetSocketAddress(host, port);

@@ -15,19 +15,19 @@ public final class NodeNumber {
     private NodeNumber() {}
 
     /**
-     * Returns the number of {@code own}. Every node that knows the same members computes the same result. The number
+     * Returns the number of {@code nodeId}. Every node that knows the same members computes the same result. The number
      * depends only on the node id, unless two ids collide.
      */
-    public static int of(NodeId own, Collection<NodeId> members) {
+    public static int of(NodeId nodeId, Collection<NodeId> members) {
         TreeSet<NodeId> ordered = new TreeSet<>(members);
-        ordered.add(own);
+        ordered.add(nodeId);
         BitSet taken = new BitSet(COUNT);
         for (NodeId member : ordered) {
             int number = Math.floorMod(member.value().hashCode(), COUNT);
             while (taken.get(number) && taken.cardinality() < COUNT) {
                 number = (number + 1) % COUNT;
             }
-            if (member.equals(own)) {
+            if (member.equals(nodeId)) {
                 return number;
             }
             taken.set(number);

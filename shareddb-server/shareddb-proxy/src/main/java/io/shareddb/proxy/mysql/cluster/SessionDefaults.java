@@ -18,10 +18,10 @@ public record SessionDefaults(
         boolean autoIsNull,
         boolean initConnect) {
     /** The values of an engine with the default configuration. */
-    public static final SessionDefaults UNCHANGED =
+    public static final SessionDefaults DEFAULT =
             new SessionDefaults(Optional.empty(), Optional.empty(), true, false, false);
 
-    private static final Duration ENGINES_TIMEOUT = Duration.ofHours(8);
+    private static final Duration DEFAULT_ENGINE_TIMEOUT = Duration.ofHours(8);
 
     static SessionDefaults read(AdminSession engine) {
         String[] values = engine.value("SELECT CONCAT_WS(' ', @@GLOBAL.wait_timeout, @@GLOBAL.interactive_timeout,"
@@ -37,6 +37,7 @@ public record SessionDefaults(
     }
 
     private static Optional<Duration> timeout(String seconds) {
-        return Optional.of(Duration.ofSeconds(Long.parseLong(seconds))).filter(limit -> !limit.equals(ENGINES_TIMEOUT));
+        return Optional.of(Duration.ofSeconds(Long.parseLong(seconds)))
+                .filter(limit -> !limit.equals(DEFAULT_ENGINE_TIMEOUT));
     }
 }

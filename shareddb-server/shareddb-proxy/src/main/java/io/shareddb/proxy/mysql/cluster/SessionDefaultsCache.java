@@ -20,19 +20,19 @@ import org.slf4j.LoggerFactory;
 public final class SessionDefaultsCache {
     private static final Logger log = LoggerFactory.getLogger(SessionDefaultsCache.class);
 
-    private static final Duration FRESH = Duration.ofSeconds(5);
-    private static final Duration QUERY_LIMIT = Duration.ofSeconds(2);
+    private static final Duration TTL = Duration.ofSeconds(5);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
     private final Supplier<Optional<DataSource>> engine;
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
             0,
             1,
             10,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
             new DefaultThreadFactory("session-defaults", true));
-    private final AtomicLong askedNanos = new AtomicLong(System.nanoTime() - FRESH.toNanos());
-    private volatile SessionDefaults last = SessionDefaults.UNCHANGED;
+    private final AtomicLong lastRefreshNanos = new AtomicLong(System.nanoTime() - TTL.toNanos());
+    private volatile SessionDefaults cached = SessionDefaults.DEFAULT;
 
     /** Creates a cache. {@code engine} supplies an empty value while the engine is not running. */
     public SessionDefaultsCache(Supplier<Optional<DataSource>> engine) {
@@ -43,23 +43,23 @@ public final class SessionDefaultsCache {
      * Returns the cached defaults for a new session. If they are stale, a background refresh starts for later sessions.
      */
     public SessionDefaults get() {
-        long asked = askedNanos.get();
+        long lastRefresh = lastRefreshNanos.get();
         long now = System.nanoTime();
-        if (now - asked > FRESH.toNanos() && askedNanos.compareAndSet(asked, now)) {
-            thread.execute(this::read);
+        if (now - lastRefresh > TTL.toNanos() && lastRefreshNanos.compareAndSet(lastRefresh, now)) {
+            executor.execute(this::read);
         }
-        return last;
+        return cached;
     }
 
     /** Reloads the defaults now. The result never fails. */
     public CompletionStage<Void> refresh() {
-        return CompletableFuture.runAsync(this::read, thread);
+        return CompletableFuture.runAsync(this::read, executor);
     }
 
     private void read() {
         engine.get().ifPresent(source -> {
-            try (AdminSession session = AdminSession.open(source, QUERY_LIMIT)) {
-                last = SessionDefaults.read(session);
+            try (AdminSession session = AdminSession.open(source, QUERY_TIMEOUT)) {
+                cached = SessionDefaults.read(session);
             } catch (EngineException e) {
                 log.debug("the engine does not tell its global variables: {}", e.toString());
             }

@@ -4,7 +4,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
     /** Creates the view of {@code engine}, which the caller starts, stops and keeps writable. */
     public SingleEngine(LocalEngine engine) {
         this.engine = engine;
-        this.history = new EmptyHistory(engine.family().position(""));
+        this.history = new EmptyHistory(engine.flavor().parsePosition(""));
     }
 
     @Override
@@ -69,22 +69,22 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
     }
 
     @Override
-    public Optional<String> writesRefused() {
+    public Optional<String> writeRefusalReason() {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Duration> refusesReads() {
+    public Optional<Duration> readRefusalDuration() {
         return Optional.empty();
     }
 
     @Override
-    public boolean isCommitted(Gtid gtid) {
+    public boolean isCommitted(TransactionId gtid) {
         return true;
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(Gtid gtid) {
+    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
         return CompletableFuture.completedFuture(true);
     }
 
@@ -115,12 +115,12 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
         }
 
         @Override
-        public CompletionStage<Void> whenSeq(long seq) {
+        public CompletionStage<Void> whenCommitted(long seq) {
             return seq <= 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
         }
 
         @Override
-        public CompletionStage<Long> readBarrier() {
+        public CompletionStage<Long> readIndex() {
             return CompletableFuture.completedFuture(0L);
         }
     }

@@ -17,7 +17,7 @@ public final class ActiveCommand {
     private volatile @Nullable Execution execution;
     private @Nullable LongStatement longStatement; // Released when the current command ends.
     private @Nullable ErrPacket refusal; // The error for a long command that the client is still sending.
-    private ShownStatement lastStatement = ShownStatement.NONE;
+    private DisplayedStatement lastStatement = DisplayedStatement.NONE;
 
     ActiveCommand(Session session, StatementRecorder recorder) {
         this.session = session;
@@ -36,28 +36,28 @@ public final class ActiveCommand {
 
     /** Returns the command that waits to be sent or that a backend executes; null if there is none. */
     public @Nullable Request current() {
-        Execution now = execution;
-        return now != null && now.isOpen() ? now.request() : null;
+        Execution current = execution;
+        return current != null && current.isOpen() ? current.request() : null;
     }
 
     /** Returns the current command while a backend executes it. Any thread. */
     public @Nullable InFlightCommand inFlight() {
-        Execution now = execution;
-        return now == null ? null : now.inFlight();
+        Execution current = execution;
+        return current == null ? null : current.inFlight();
     }
 
     /** Detaches from the response of the current command. */
     void endInFlight() {
-        Execution now = execution;
-        if (now != null) {
-            now.recall();
+        Execution current = execution;
+        if (current != null) {
+            current.detachResponse();
         }
     }
 
-    void stopWaiting() {
-        Execution now = execution;
-        if (now != null) {
-            now.stopTimer();
+    void stopTimer() {
+        Execution current = execution;
+        if (current != null) {
+            current.stopTimer();
         }
     }
 
@@ -80,27 +80,27 @@ public final class ActiveCommand {
     }
 
     /** Returns the last statement that received a response. */
-    public ShownStatement lastStatement() {
+    public DisplayedStatement lastStatement() {
         return lastStatement;
     }
 
     /** Returns whether a backend has received only part of the current command. */
     boolean isPartlySent() {
-        return client.commands().passing() || (longStatement != null && longStatement.isSending());
+        return client.commands().isForwarding() || (longStatement != null && longStatement.isSending());
     }
 
     /** Releases the request of a command whose response is complete. */
-    void track() {
-        Execution now = execution;
-        if (now != null && now.isOpen()) {
-            now.track();
-            release(now.request());
+    void beginTracking() {
+        Execution current = execution;
+        if (current != null && current.isOpen()) {
+            current.beginTracking();
+            release(current.request());
         }
     }
 
     /** Ends a command whose response is complete. */
     public void finish() {
-        track();
+        beginTracking();
         discard();
     }
 
@@ -109,10 +109,10 @@ public final class ActiveCommand {
      * clients.
      */
     public void cancel() {
-        Execution now = execution;
-        if (now != null) {
+        Execution current = execution;
+        if (current != null) {
             execution = null;
-            now.end();
+            current.end();
         }
     }
 
@@ -122,16 +122,16 @@ public final class ActiveCommand {
         releaseLongStatement();
     }
 
-    private void release(Request done) {
-        done.release();
-        PreparedStatement prepared = done.prepared();
-        if (done.command() >= 0 && done.form() != null) {
-            lastStatement = ShownStatement.of(done);
+    private void release(Request request) {
+        request.release();
+        PreparedStatement prepared = request.prepared();
+        if (request.command() >= 0 && request.responseType() != null) {
+            lastStatement = DisplayedStatement.of(request);
         }
         if (prepared != null
-                && done.command() != CommandCode.STMT_SEND_LONG_DATA
-                && done.command() != CommandCode.STMT_FETCH) {
-            prepared.forgetLongData();
+                && request.command() != CommandCode.STMT_SEND_LONG_DATA
+                && request.command() != CommandCode.STMT_FETCH) {
+            prepared.clearLongData();
         }
         if (prepared != null) {
             session.state().prepared().recount(prepared);
@@ -140,20 +140,20 @@ public final class ActiveCommand {
 
     /** Fails the current command before any part of it has been executed. */
     void fail(ErrPacket error) {
-        stopWaiting();
+        stopTimer();
         Request request = current();
         if (request != null) {
-            recorder.failed(request);
+            recorder.recordFailure(request);
         }
         if (client.failLogin(error)) {
             return;
         }
-        if (request != null && request.prepared() != null && request.form() == null) {
-            request.prepared().longDataLost();
+        if (request != null && request.prepared() != null && request.responseType() == null) {
+            request.prepared().markLongDataLost();
         }
-        if (request != null && request.large() && client.commands().passing()) {
+        if (request != null && request.large() && client.commands().isForwarding()) {
             refuseWhenSent(error);
-        } else if (request != null && request.form() == null) {
+        } else if (request != null && request.responseType() == null) {
             client.finish(); // The client expects no response.
         } else {
             client.reply(error);
@@ -164,7 +164,7 @@ public final class ActiveCommand {
     public void refuseWhenSent(ErrPacket error) {
         refusal = error;
         client.channel().config().setAutoRead(true);
-        client.commands().discardLarge();
+        client.commands().discardLargeCommand();
     }
 
     /** Returns and clears the error that was passed to {@link #refuseWhenSent}. */

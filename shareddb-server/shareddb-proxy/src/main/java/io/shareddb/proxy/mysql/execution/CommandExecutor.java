@@ -27,25 +27,25 @@ public final class CommandExecutor implements Backend.Owner {
     private final ClientConnection client;
     private final StatementRecorder recorder;
     private final ActiveCommand active;
-    private final SessionTokens tokens;
-    private final SessionOrigin origin;
-    private final ConnectionLossHandler losses;
+    private final TransactionTokens tokens;
+    private final CommitAttribution attribution;
+    private final ConnectionLossHandler lossHandler;
     private final CommandForwarder forwarder;
     private final Dispatcher dispatcher;
-    private final Runnable tracked;
+    private final Runnable onTracked;
 
     public CommandExecutor(Session session) {
         this.session = session;
         this.context = session.context();
         this.client = session.client();
-        this.tracked = client::finishWithheld;
+        this.onTracked = client::finishWithheld;
         this.recorder = new StatementRecorder(session);
         this.active = new ActiveCommand(session, recorder);
-        this.tokens = new SessionTokens(session, active, this);
-        this.origin = new SessionOrigin(session);
-        this.losses = new ConnectionLossHandler(session, active, tokens, recorder);
-        this.forwarder = new CommandForwarder(session, active, tokens, origin, new Responses());
-        this.dispatcher = new Dispatcher(session, active, tokens, losses, forwarder, this);
+        this.tokens = new TransactionTokens(session, active, this);
+        this.attribution = new CommitAttribution(session);
+        this.lossHandler = new ConnectionLossHandler(session, active, tokens, recorder);
+        this.forwarder = new CommandForwarder(session, active, tokens, attribution, new ResponseListener());
+        this.dispatcher = new Dispatcher(session, active, tokens, lossHandler, forwarder, this);
     }
 
     public ActiveCommand active() {
@@ -76,9 +76,9 @@ public final class CommandExecutor implements Backend.Owner {
             return;
         }
         active.begin(request);
-        Optional<ErrPacket> refusal = context.suspects().isEmpty() ? Optional.empty() : refuseSuspect(request);
+        Optional<ErrPacket> refusal = context.poisonQueries().isEmpty() ? Optional.empty() : checkPoisonQuery(request);
         if (refusal.isEmpty()) {
-            refusal = session.memory().refuseToRetain(request.retainedBytes());
+            refusal = session.memory().checkRetainLimit(request.retainedBytes());
         }
         if (refusal.isPresent()) {
             active.fail(refusal.get());
@@ -88,35 +88,35 @@ public final class CommandExecutor implements Backend.Owner {
     }
 
     /** Returns the error for a statement that is suspected of crashing engines. */
-    private Optional<ErrPacket> refuseSuspect(Request request) {
+    private Optional<ErrPacket> checkPoisonQuery(Request request) {
         OptionalLong fingerprint = request.fingerprint();
         return fingerprint.isEmpty()
                 ? Optional.empty()
-                : context.suspects().refused(fingerprint.getAsLong()).map(ProxyErrors::endsEngines);
+                : context.poisonQueries().checkBlocked(fingerprint.getAsLong()).map(ProxyErrors::poisonQuery);
     }
 
     private void retry(Request request) {
-        request.waitsAnew();
+        request.restartWaitTimer();
         client.channel().eventLoop().execute(dispatcher::dispatch);
     }
 
     /** Consumes bytes of a long command or of a file. This method owns {@code bytes}. */
-    public void pass(ByteBuf bytes) {
+    public void forwardChunk(ByteBuf bytes) {
         active.longStatement()
                 .filter(LongStatement::isReceiving)
-                .ifPresentOrElse(statement -> statement.receive(bytes), () -> forwarder.passToBackend(bytes));
+                .ifPresentOrElse(statement -> statement.receive(bytes), () -> forwarder.forwardChunk(bytes));
     }
 
     /** Handles the end of a long command or of a file from the client. */
-    public void passed() {
+    public void endOfChunks() {
         active.longStatement()
                 .filter(LongStatement::isReceiving)
-                .ifPresentOrElse(LongStatement::received, forwarder::passedToBackend);
+                .ifPresentOrElse(LongStatement::onReceived, forwarder::endOfChunks);
     }
 
     /** Releases the backends if the session does not depend on them. */
-    public void rest() {
-        dispatcher.rest();
+    public void releaseBackends() {
+        dispatcher.releaseBackends();
     }
 
     /** Reacts to a change of the node's role or of the leader. */
@@ -129,36 +129,36 @@ public final class CommandExecutor implements Backend.Owner {
 
     /** Releases the backends and cancels any attempt to open one, because the session is being reset. */
     public void reset() {
-        endLinks(leavesNothing());
-        dispatcher.startOver();
-        origin.reset();
+        releaseOrCloseBackends(areBackendsReusable());
+        dispatcher.reset();
+        attribution.reset();
     }
 
     /** Returns whether the backends are idle and hold no state that would survive a reset. */
-    public boolean leavesNothing() {
+    public boolean areBackendsReusable() {
         return active.inFlight() == null
                 && !client.isKilled()
-                && !client.commands().passing()
-                && session.state().leavesNothing();
+                && !client.commands().isForwarding()
+                && session.state().isClean();
     }
 
     /** Cancels the response in flight, and closes the backends or returns them to the pool. */
     public void close(boolean reusable) {
-        active.stopWaiting();
+        active.stopTimer();
         InFlightCommand executing = active.inFlight();
         active.endInFlight();
-        endLinks(reusable);
+        releaseOrCloseBackends(reusable);
         if (executing != null) {
             executing.stream().cancel();
         }
     }
 
-    private void endLinks(boolean reusable) {
+    private void releaseOrCloseBackends(boolean reusable) {
         tokens.release();
         if (reusable) {
-            session.links().giveAllTo(context.pool());
+            session.backends().releaseAllTo(context.pool());
         } else {
-            session.links().closeAll();
+            session.backends().closeAll();
         }
     }
 
@@ -185,9 +185,9 @@ public final class CommandExecutor implements Backend.Owner {
         if (writable) {
             session.memory().responseDrained();
         }
-        InFlightCommand open = active.inFlight();
-        if (open != null && writable && !open.isHeld()) { // Data that follows a held OK must stay in the engine.
-            open.backend().channel().config().setAutoRead(true);
+        InFlightCommand command = active.inFlight();
+        if (command != null && writable && !command.isHeld()) { // Data that follows a held OK must stay in the engine.
+            command.backend().channel().config().setAutoRead(true);
         }
         session.nextCommand();
     }
@@ -200,9 +200,9 @@ public final class CommandExecutor implements Backend.Owner {
         if (client.channel().isWritable() || !client.channel().isActive()) {
             return;
         }
-        InFlightCommand open = active.inFlight();
-        if (open != null) {
-            open.backend().channel().config().setAutoRead(false);
+        InFlightCommand command = active.inFlight();
+        if (command != null) {
+            command.backend().channel().config().setAutoRead(false);
         }
         if (!session.memory().responseStalled()) {
             context.metrics().slowReaders.increment();
@@ -215,10 +215,10 @@ public final class CommandExecutor implements Backend.Owner {
 
     @Override
     public void lost(Backend backend) {
-        if (backend.route().link() == ConnectionRole.READER) {
-            context.progress().engineLost();
+        if (backend.route().role() == ConnectionRole.READER) {
+            context.watermark().engineLost();
         }
-        losses.lose(backend);
+        lossHandler.onBackendLost(backend);
         dispatcher.dispatch();
         session.nextCommand();
     }
@@ -233,9 +233,9 @@ public final class CommandExecutor implements Backend.Owner {
 
     @Override
     public void writabilityChanged(Backend backend) {
-        InFlightCommand open = active.inFlight();
-        if (backend.channel().isWritable() && open != null && open.backend() == backend) {
-            if (client.commands().passing()) {
+        InFlightCommand command = active.inFlight();
+        if (backend.channel().isWritable() && command != null && command.backend() == backend) {
+            if (client.commands().isForwarding()) {
                 client.channel().config().setAutoRead(true);
             }
             active.longStatement().filter(LongStatement::isSending).ifPresent(statement -> statement.sendTo(backend));
@@ -249,7 +249,7 @@ public final class CommandExecutor implements Backend.Owner {
     }
 
     /** Handles the events of the response in flight. */
-    private final class Responses implements InFlightCommand.Listener {
+    private final class ResponseListener implements InFlightCommand.Listener {
         @Override
         public void relay(ByteBuf packets) {
             if (!client.channel().isWritable()) {
@@ -261,50 +261,50 @@ public final class CommandExecutor implements Backend.Owner {
 
         @Override
         public void failed(ErrPacket error) {
-            tokens.failed(error);
+            tokens.onError(error);
         }
 
         @Override
-        public void answered(InFlightCommand done) {
-            recorder.answered(done);
-            if (active.inFlight() != done) {
+        public void completed(InFlightCommand command) {
+            recorder.recordCompletion(command);
+            if (active.inFlight() != command) {
                 return;
             }
             active.endInFlight();
-            tokens.answered(done);
+            tokens.onCompleted(command);
             if (active.isPartlySent()) {
                 client.close(); // The engine rejected a partly sent long command,
                 // so the stream is out of sync.
                 return;
             }
-            active.track();
+            active.beginTracking();
             client.withhold();
-            new SessionVariableTracker(session, done, tracked).keep(done);
+            new SessionVariableTracker(session, command, onTracked).track(command);
         }
 
         @Override
         public void needsLeader(InFlightCommand refused) {
             context.metrics().rerouted.increment();
             active.endInFlight();
-            refused.request().forLeader(true);
+            refused.request().requiresLeader(true);
             retry(refused.request());
         }
 
         @Override
         public void notExecuted(InFlightCommand refused) {
-            if (losses.notExecuted(refused)) {
+            if (lossHandler.notExecuted(refused)) {
                 retry(refused.request());
             }
         }
 
         @Override
-        public void abandon(InFlightCommand open, FailurePolicy.Outcome outcome) {
-            losses.end(open, outcome);
+        public void abandon(InFlightCommand command, FailurePolicy.Outcome outcome) {
+            lossHandler.abort(command, outcome);
         }
 
         @Override
-        public void hangUp(InFlightCommand open) {
-            recorder.failed(open.request());
+        public void disconnect(InFlightCommand command) {
+            recorder.recordFailure(command.request());
             client.close();
         }
     }

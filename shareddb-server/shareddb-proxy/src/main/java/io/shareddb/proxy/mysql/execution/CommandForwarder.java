@@ -20,58 +20,59 @@ import org.jspecify.annotations.Nullable;
 final class CommandForwarder {
     private final Session session;
     private final ActiveCommand active;
-    private final SessionTokens tokens;
-    private final SessionOrigin origin;
-    private final InFlightCommand.Listener responses;
+    private final TransactionTokens tokens;
+    private final CommitAttribution attribution;
+    private final InFlightCommand.Listener responseListener;
 
     private final ProxyContext context;
 
     CommandForwarder(
             Session session,
             ActiveCommand active,
-            SessionTokens tokens,
-            SessionOrigin origin,
-            InFlightCommand.Listener responses) {
+            TransactionTokens tokens,
+            CommitAttribution attribution,
+            InFlightCommand.Listener responseListener) {
         this.session = session;
         this.active = active;
         this.tokens = tokens;
-        this.origin = origin;
-        this.responses = responses;
+        this.attribution = attribution;
+        this.responseListener = responseListener;
         this.context = session.context();
     }
 
     /** Sends the command to {@code backend}, which must be ready. */
     void send(Execution execution, Backend backend) {
         Request request = execution.request();
-        ConnectionRole link = backend.route().link();
+        ConnectionRole role = backend.route().role();
         if (request.command() < 0) {
             completeLogin(backend);
             return;
         }
-        if (request.prepared() != null && !aim(request, request.prepared(), backend)) {
+        if (request.prepared() != null && !translateStatementId(request, request.prepared(), backend)) {
             active.fail(ProxyErrors.typesMissing());
             return;
         }
         if (tokens.intercept(request, backend)) {
             return;
         }
-        origin.sending();
-        session.state().lastLink(link);
-        (link == ConnectionRole.READER ? context.metrics().localStatements : context.metrics().leaderStatements)
+        attribution.beforeSend();
+        session.state().lastRole(role);
+        (role == ConnectionRole.READER ? context.metrics().localStatements : context.metrics().leaderStatements)
                 .increment();
-        ResponseStream.Form form = request.form();
-        if (form == null) {
-            sendUnanswered(execution, backend);
+        ResponseStream.ResponseType responseType = request.responseType();
+        if (responseType == null) {
+            sendWithoutResponse(execution, backend);
             return;
         }
-        session.state().mark(request.statement(), context.metrics());
-        InFlightCommand next = new InFlightCommand(session, origin, responses, request, backend, form);
-        execution.sent(next);
-        next.stream().requestEndedWith(session.client().commands().lastSequence());
+        session.state().beginStatement(request.statement(), context.metrics());
+        InFlightCommand command =
+                new InFlightCommand(session, attribution, responseListener, request, backend, responseType);
+        execution.markSent(command);
+        command.stream().setRequestSequence(session.client().commands().lastSequence());
         ByteBuf packet = packetFor(request, backend);
-        backend.send(packet, next.stream());
+        backend.send(packet, command.stream());
         if (request.large()) {
-            active.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::passLarge);
+            active.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::streamLargeCommand);
         }
     }
 
@@ -79,56 +80,56 @@ final class CommandForwarder {
      * Replaces the statement id in a command with the id on {@code backend}. Returns false if the command cannot be
      * executed there.
      */
-    private boolean aim(Request request, PreparedStatement prepared, Backend backend) {
-        Backend.Installed installed = backend.installed(prepared.id());
-        if (installed == null) {
+    private boolean translateStatementId(Request request, PreparedStatement prepared, Backend backend) {
+        Backend.ServerStatement serverStatement = backend.serverStatement(prepared.id());
+        if (serverStatement == null) {
             return true; // The statement was never prepared on this backend, so it needs no reset.
         }
         ByteBuf packet = request.packet();
         if (packet != null) {
-            PreparedStatement.setId(packet, installed.id());
+            PreparedStatement.setId(packet, serverStatement.id());
         } else {
-            session.client().commands().setInt(1, (int) installed.id());
+            session.client().commands().setInt(1, (int) serverStatement.id());
         }
         if (request.command() == CommandCode.STMT_SEND_LONG_DATA) {
-            prepared.longDataAt(backend);
+            prepared.longDataBackend(backend);
         }
-        boolean executes =
+        boolean isExecute =
                 request.command() == CommandCode.STMT_EXECUTE || request.command() == CommandCode.STMT_BULK_EXECUTE;
-        return !executes
+        return !isExecute
                 || packet != null
-                || request.bringsTypes()
-                || installed.typesVersion() == prepared.typesVersion();
+                || request.includesTypes()
+                || serverStatement.typesVersion() == prepared.typesVersion();
     }
 
     /** Returns the packet to send, which the caller owns. The request keeps its own reference for a retry. */
     private @Nullable ByteBuf packetFor(Request request, Backend backend) {
         PreparedStatement prepared = request.prepared();
         ByteBuf packet = request.packet();
-        boolean executes =
+        boolean isExecute =
                 request.command() == CommandCode.STMT_EXECUTE || request.command() == CommandCode.STMT_BULK_EXECUTE;
-        if (prepared == null || !executes) {
+        if (prepared == null || !isExecute) {
             return request.retainedPacket();
         }
-        Backend.Installed installed = backend.installed(prepared.id());
-        boolean known = installed != null && installed.typesVersion() == prepared.typesVersion();
-        prepared.executedAt(backend);
-        backend.installedTypes(prepared.id(), prepared.typesVersion());
-        return packet == null || known || request.bringsTypes()
+        Backend.ServerStatement serverStatement = backend.serverStatement(prepared.id());
+        boolean hasCurrentTypes = serverStatement != null && serverStatement.typesVersion() == prepared.typesVersion();
+        prepared.lastBackend(backend);
+        backend.recordTypesSent(prepared.id(), prepared.typesVersion());
+        return packet == null || hasCurrentTypes || request.includesTypes()
                 ? request.retainedPacket()
                 : prepared.withTypes(session.channel().alloc(), request.command(), packet);
     }
 
-    private void sendUnanswered(Execution execution, Backend backend) {
+    private void sendWithoutResponse(Execution execution, Backend backend) {
         Request request = execution.request();
         ByteBuf packet = request.takePacket();
         if (packet != null) {
             backend.write(packet);
         }
         if (request.large()) {
-            execution.sent(
-                    new InFlightCommand(session, origin, responses, request, backend, ResponseStream.Form.RESULTS));
-            passLarge();
+            execution.markSent(new InFlightCommand(
+                    session, attribution, responseListener, request, backend, ResponseStream.ResponseType.RESULTS));
+            streamLargeCommand();
         } else {
             session.client().finish();
         }
@@ -139,50 +140,50 @@ final class CommandForwarder {
         active.cancel();
         if (session.client().isLoggingIn()) {
             session.state()
-                    .answered(backend.route().link(), backend.agreed().ok().status());
-            session.client().completeLogin(backend.agreed().ok());
+                    .onResponse(backend.route().role(), backend.handshake().ok().status());
+            session.client().completeLogin(backend.handshake().ok());
         }
     }
 
-    private void passLarge() {
+    private void streamLargeCommand() {
         session.channel().config().setAutoRead(true);
-        session.client().commands().passLarge();
+        session.client().commands().forwardLargeCommand();
     }
 
     /** Forwards bytes of a long command or of a file. This method owns {@code bytes}. */
-    void passToBackend(ByteBuf bytes) {
-        InFlightCommand open = active.inFlight();
-        if (open == null) {
+    void forwardChunk(ByteBuf bytes) {
+        InFlightCommand command = active.inFlight();
+        if (command == null) {
             bytes.release();
             return;
         }
-        Channel engine = open.backend().channel();
-        open.backend().write(bytes);
+        Channel engine = command.backend().channel();
+        command.backend().write(bytes);
         if (!engine.isWritable()) {
             session.channel().config().setAutoRead(false);
         }
     }
 
     /** Handles the end of a long command or of a file. The client now waits for the response. */
-    void passedToBackend() {
-        session.client().updateReading();
-        InFlightCommand open = active.inFlight();
+    void endOfChunks() {
+        session.client().updateAutoRead();
+        InFlightCommand command = active.inFlight();
 
         Request request = active.current();
-        if (open == null) {
+        if (command == null) {
             ErrPacket error = active.takeRefusal();
             if (error != null) {
-                if (request != null && request.form() == null) {
+                if (request != null && request.responseType() == null) {
                     session.client().finish();
                 } else {
                     session.client().reply(error);
                 }
             }
-        } else if (open.request().form() == null) {
+        } else if (command.request().responseType() == null) {
             active.endInFlight();
             session.client().finish();
         } else {
-            open.stream().requestEndedWith(session.client().commands().lastSequence());
+            command.stream().setRequestSequence(session.client().commands().lastSequence());
         }
     }
 }

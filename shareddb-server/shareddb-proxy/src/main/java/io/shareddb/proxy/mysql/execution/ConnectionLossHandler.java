@@ -15,39 +15,39 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 final class ConnectionLossHandler {
     private final Session session;
     private final ActiveCommand active;
-    private final SessionTokens tokens;
+    private final TransactionTokens tokens;
     private final StatementRecorder recorder;
 
     private final ProxyMetrics metrics;
-    private final SessionConnections links;
+    private final SessionConnections backends;
     private boolean engineLost; // Set only for peers, whose own proxy reports the lost state to the client.
 
-    ConnectionLossHandler(Session session, ActiveCommand active, SessionTokens tokens, StatementRecorder recorder) {
+    ConnectionLossHandler(Session session, ActiveCommand active, TransactionTokens tokens, StatementRecorder recorder) {
         this.session = session;
         this.active = active;
         this.tokens = tokens;
         this.recorder = recorder;
         this.metrics = session.context().metrics();
-        this.links = session.links();
+        this.backends = session.backends();
     }
 
     /** Reports state that was lost with an earlier backend. Returns true if {@code request} must not be executed. */
-    boolean report(Request request) {
+    boolean reportLostState(Request request) {
         if (engineLost) {
-            if (request.form() == null) {
+            if (request.responseType() == null) {
                 session.client().close();
             } else {
-                session.client().refuseAndClose(ProxyErrors.notLeading());
+                session.client().refuseAndClose(ProxyErrors.notLeader());
             }
             return true;
         }
         SessionState state = session.state();
         if (state.lost().stateLost()
-                || (state.lost().sequenceValuesLost() && InsertIdUse.namesSequenceValue(request))) {
+                || (state.lost().sequenceValuesLost() && InsertIdUsage.readsSequenceValue(request))) {
             session.client().refuseAndClose(ProxyErrors.stateLost());
             return true;
         }
-        if (state.lost().insertIdLost() && InsertIdUse.isLikely(request)) {
+        if (state.lost().insertIdLost() && InsertIdUsage.mayUseInsertId(request)) {
             session.client().refuseAndClose(ProxyErrors.insertIdLost());
             return true;
         }
@@ -64,38 +64,38 @@ final class ConnectionLossHandler {
     }
 
     /** Handles a backend that was lost or must be closed now. */
-    void lose(Backend backend) {
-        InFlightCommand open = active.inFlight();
+    void onBackendLost(Backend backend) {
+        InFlightCommand command = active.inFlight();
         boolean inTransaction = session.state().inTransaction();
-        giveUp(backend);
-        if (open == null || open.backend() != backend) {
+        removeBackend(backend);
+        if (command == null || command.backend() != backend) {
             backend.close();
-        } else if (open.isHeld()) {
+        } else if (command.isHeld()) {
             backend.detach();
-            open.resolve();
+            command.resolve();
         } else {
             active.endInFlight();
-            abandon(open, backend.route().link() == ConnectionRole.WRITER, inTransaction);
+            abandon(command, backend.route().role() == ConnectionRole.WRITER, inTransaction);
             backend.close();
         }
     }
 
-    private void giveUp(Backend backend) {
-        if (backend.route().link() == ConnectionRole.WRITER && links.has(backend)) {
+    private void removeBackend(Backend backend) {
+        if (backend.route().role() == ConnectionRole.WRITER && backends.contains(backend)) {
             engineLost |= session.isPeer();
-            session.state().writerLost();
+            session.state().onWriterLost();
             tokens.release();
         }
-        links.forget(backend);
+        backends.remove(backend);
     }
 
     /** Ends the command in flight with {@code outcome} and closes its backend. */
-    void end(InFlightCommand open, Outcome outcome) {
+    void abort(InFlightCommand command, Outcome outcome) {
         active.endInFlight();
-        giveUp(open.backend());
-        tell(open, outcome);
-        open.backend().close();
-        open.stream().cancel();
+        removeBackend(command.backend());
+        reportOutcome(command, outcome);
+        command.backend().close();
+        command.stream().cancel();
     }
 
     /**
@@ -104,7 +104,7 @@ final class ConnectionLossHandler {
      */
     boolean notExecuted(InFlightCommand refused) {
         active.endInFlight();
-        giveUp(refused.backend());
+        removeBackend(refused.backend());
         refused.backend().close();
         if (refused.request().large()) { // Most of the command is no longer buffered, so it cannot be retried.
             metrics.rollbacks.increment();
@@ -120,20 +120,22 @@ final class ConnectionLossHandler {
      * Reports the outcome of a command whose backend is lost. The command is never retried, because it may have crashed
      * the engine and would crash the next one too.
      */
-    private void abandon(InFlightCommand open, boolean isWriter, boolean inTransaction) {
-        if (open.backend().isLost() && !session.client().isKilled()) {
-            suspect(open.request());
-            if (open.backend().route().local()) {
-                metrics.lostWithEngine.increment();
+    private void abandon(InFlightCommand command, boolean isWriter, boolean inTransaction) {
+        if (command.backend().isLost() && !session.client().isKilled()) {
+            recordCrash(command.request());
+            if (command.backend().route().local()) {
+                metrics.engineConnectionLosses.increment();
             }
         }
-        boolean mayCommit = mayCommit(open.request(), inTransaction);
-        tell(open, FailurePolicy.onConnectionLost(session.client().isKilled(), isWriter, inTransaction, mayCommit));
+        boolean mayCommit = mayCommit(command.request(), inTransaction);
+        reportOutcome(
+                command,
+                FailurePolicy.onConnectionLost(session.client().isKilled(), isWriter, inTransaction, mayCommit));
     }
 
     /** Records that an engine stopped while it was executing {@code request}. */
-    private void suspect(Request request) {
-        request.fingerprint().ifPresent(session.context().suspects()::lost);
+    private void recordCrash(Request request) {
+        request.fingerprint().ifPresent(session.context().poisonQueries()::recordCrash);
     }
 
     private static boolean mayCommit(Request request, boolean inTransaction) {
@@ -142,42 +144,42 @@ final class ConnectionLossHandler {
     }
 
     /** Decides how to drain {@code backend}, which is connected to a former leader. */
-    FailurePolicy.Drain drain(Backend backend) {
-        InFlightCommand open = active.inFlight();
-        if (open == null || open.backend() != backend || open.isHeld()) {
+    FailurePolicy.Drain drainPolicy(Backend backend) {
+        InFlightCommand command = active.inFlight();
+        if (command == null || command.backend() != backend || command.isHeld()) {
             return FailurePolicy.Drain.CLOSE;
         }
         boolean inTransaction = session.state().inTransaction();
         return FailurePolicy.onLeaderChange(
-                !backend.route().local(), inTransaction, mayCommit(open.request(), inTransaction));
+                !backend.route().local(), inTransaction, mayCommit(command.request(), inTransaction));
     }
 
     /** Reports {@code outcome} to the client for a command that is no longer in flight. */
-    private void tell(InFlightCommand open, Outcome outcome) {
-        recorder.failed(open.request());
-        boolean takesError =
-                open.stream().takesError() && !session.client().commands().passing();
-        int number = (open.stream().lastSequence() + 1) & 0xff;
+    private void reportOutcome(InFlightCommand command, Outcome outcome) {
+        recorder.recordFailure(command.request());
+        boolean canSendError =
+                command.stream().canSendError() && !session.client().commands().isForwarding();
+        int sequenceId = (command.stream().lastSequence() + 1) & 0xff;
         switch (outcome) {
             case KILLED -> {
                 // Engines simply close the connection. After error 1927, drivers would assume that it is still usable.
-                if (takesError && session.isPeer()) {
-                    session.client().refuseAndClose(ProxyErrors.killed(), number);
+                if (canSendError && session.isPeer()) {
+                    session.client().refuseAndClose(ProxyErrors.killed(), sequenceId);
                 } else {
                     session.client().close();
                 }
             }
             case UNKNOWN -> {
                 metrics.unknownOutcomes.increment();
-                if (takesError) {
-                    session.client().refuseAndClose(ProxyErrors.outcomeUnknown(), number);
+                if (canSendError) {
+                    session.client().refuseAndClose(ProxyErrors.outcomeUnknown(), sequenceId);
                 } else {
                     session.client().close();
                 }
             }
             case CONNECTION_LOST -> {
-                if (takesError) {
-                    session.client().refuseAndClose(ProxyErrors.connectionLost(), number);
+                if (canSendError) {
+                    session.client().refuseAndClose(ProxyErrors.connectionLost(), sequenceId);
                 } else {
                     session.client().close();
                 }
@@ -185,8 +187,8 @@ final class ConnectionLossHandler {
             case ROLLED_BACK -> {
                 session.state().lost().transactionLossReported();
                 metrics.rollbacks.increment();
-                if (takesError) {
-                    session.client().write(ProxyErrors.rolledBack(), number);
+                if (canSendError) {
+                    session.client().write(ProxyErrors.rolledBack(), sequenceId);
                     session.client().flush();
                     session.client().finish();
                 } else {

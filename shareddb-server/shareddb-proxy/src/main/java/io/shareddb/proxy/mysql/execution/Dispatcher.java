@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Routes the current command and prepares its backend, one step at a time. {@link #dispatch} runs after each event
  * until the command is sent, and reads the node's role again each time. Event loop only.
  */
-final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
+final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
@@ -58,34 +58,34 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
 
     /** The steps for a backend on the leader's proxy, which performs the remaining steps itself. */
     private static final List<Step> PEER_STEPS =
-            List.of(Dispatcher::synchronizes, Dispatcher::asks, Dispatcher::carriesFoundRows);
+            List.of(Dispatcher::syncSession, Dispatcher::sendInternalQuery, Dispatcher::transferFoundRows);
 
     /** The steps for a backend on this node's engine. */
     private static final List<Step> ENGINE_STEPS = List.of(
-            Dispatcher::synchronizes,
-            Dispatcher::asks,
-            Dispatcher::carriesFoundRows,
-            Dispatcher::awaitsPrograms,
-            Dispatcher::preparesToken);
+            Dispatcher::syncSession,
+            Dispatcher::sendInternalQuery,
+            Dispatcher::transferFoundRows,
+            Dispatcher::loadStoredPrograms,
+            Dispatcher::prepareToken);
 
     private final Session session;
     private final ActiveCommand active;
-    private final SessionTokens tokens;
-    private final ConnectionLossHandler losses;
+    private final TransactionTokens tokens;
+    private final ConnectionLossHandler lossHandler;
     private final CommandForwarder forwarder;
     private final ProxyContext context;
-    private final SessionConnections links;
+    private final SessionConnections backends;
     private final EventLoop loop;
-    private final LinkChoice choice;
-    private final LinkOpener opener;
+    private final BackendSelector router;
+    private final BackendFactory backendFactory;
 
-    private final ReadWait reads;
-    private final SessionSync preparation;
-    private @Nullable ScheduledFuture<?> pause;
+    private final ReadGate readGate;
+    private final SessionSync sessionSync;
+    private @Nullable ScheduledFuture<?> retryTimer;
     private @Nullable Execution preparing; // The command whose step is in progress.
-    private int failures;
-    private @Nullable ErrPacket full; // Set while the server has no free connection.
-    private boolean stepping; // A pending operation will call dispatch again.
+    private int connectFailures;
+    private @Nullable ErrPacket connectionLimitError; // Set while the server has no free connection.
+    private boolean stepPending; // A pending operation will call dispatch again.
 
     /**
      * Creates the dispatcher of a session.
@@ -95,27 +95,27 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     Dispatcher(
             Session session,
             ActiveCommand active,
-            SessionTokens tokens,
-            ConnectionLossHandler losses,
+            TransactionTokens tokens,
+            ConnectionLossHandler lossHandler,
             CommandForwarder forwarder,
             Backend.Owner owner) {
         this.session = session;
         this.active = active;
         this.tokens = tokens;
-        this.losses = losses;
+        this.lossHandler = lossHandler;
         this.forwarder = forwarder;
         this.context = session.context();
-        this.links = session.links();
+        this.backends = session.backends();
         this.loop = session.channel().eventLoop();
-        this.choice = new LinkChoice(session);
-        this.opener = new LinkOpener(context, session.channel(), links, owner, this);
+        this.router = new BackendSelector(session);
+        this.backendFactory = new BackendFactory(context, session.channel(), backends, owner, this);
 
-        this.reads = new ReadWait(context, loop, this::stepped);
-        this.preparation = new SessionSync(
-                reads,
-                new DefinitionRewriter(context.engine(), this::stepped, this::stepFailed),
-                this::stepped,
-                this::stepFailed);
+        this.readGate = new ReadGate(context, loop, this::onStepCompleted);
+        this.sessionSync = new SessionSync(
+                readGate,
+                new DdlRewriter(context.engine(), this::onStepCompleted, this::onStepFailed),
+                this::onStepCompleted,
+                this::onStepFailed);
     }
 
     /** Takes the next step toward sending the current command. */
@@ -125,53 +125,55 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
             return;
         }
         Request request = execution.request();
-        if (stepping) {
+        if (stepPending) {
             startTimer(execution); // An earlier command's step may never complete.
             return;
         }
-        execution.prepare(Execution.Phase.ROUTING);
+        execution.enterPhase(Execution.Phase.ROUTING);
         RoleView view = context.cluster().role();
-        closeUnfit(view);
-        if (losses.report(request)) {
+        closeStaleBackends(view);
+        if (lossHandler.reportLostState(request)) {
             return;
         }
-        Backend only = request.only();
-        if (only != null && !links.has(only)) {
+        Backend requiredBackend = request.requiredBackend();
+        if (requiredBackend != null && !backends.contains(requiredBackend)) {
             active.fail(ProxyErrors.rolledBack()); // A cursor or long data was lost with the backend.
             return;
         }
-        ConnectionRole link =
-                only == null ? choice.choose(view, request) : only.route().link();
-        Backend backend = link == null ? null : withoutDroppedDatabase(links.at(link));
-        if (link == null) {
+        ConnectionRole role = requiredBackend == null
+                ? router.select(view, request)
+                : requiredBackend.route().role();
+        Backend backend = role == null ? null : withoutDroppedDatabase(backends.get(role));
+        if (role == null) {
             if (session.isPeer() && !view.switching()) {
-                active.fail(ProxyErrors.notLeading()); // The forwarding proxy can find the current leader.
+                active.fail(ProxyErrors.notLeader()); // The forwarding proxy can find the current leader.
             } else {
                 startTimer(execution);
             }
             return;
         }
-        if (reads.needsBarrier(request, session.state(), view.writable(), session.isPeer())) {
-            barrier(view, execution);
+        if (readGate.needsReadIndex(request, session.state(), view.writable(), session.isPeer())) {
+            fetchReadIndex(view, execution);
             return;
         }
-        Optional<ErrPacket> refusal = refusal(link, view, request); // Evaluate once, because the result can change.
+        Optional<ErrPacket> refusal =
+                checkRefusal(role, view, request); // Evaluate once, because the result can change.
         if (refusal.isPresent()) {
             active.fail(refusal.get());
         } else if (backend == null) {
-            open(link, view, execution);
+            openBackend(role, view, execution);
         } else if (!backend.channel().isActive()) { // Nothing was sent yet, so another backend can be used.
-            losses.lose(backend);
+            lossHandler.onBackendLost(backend);
             dispatch();
         } else {
-            stepping = true;
+            stepPending = true;
             preparing = execution;
-            execution.prepare(Execution.Phase.SYNCING);
+            execution.enterPhase(Execution.Phase.SYNCING);
             if (!beginStep(execution, backend)) {
-                stepping = false;
+                stepPending = false;
                 preparing = null;
                 execution.stopTimer();
-                failures = 0;
+                connectFailures = 0;
                 forwarder.send(execution, backend);
             }
         }
@@ -183,10 +185,10 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
      */
     private @Nullable Backend withoutDroppedDatabase(@Nullable Backend backend) {
         if (backend != null
-                && backend.route().link() == ConnectionRole.READER
+                && backend.route().role() == ConnectionRole.READER
                 && !backend.database().isEmpty()
-                && session.state().journal().database().isEmpty()) {
-            links.forget(backend);
+                && session.state().variables().database().isEmpty()) {
+            backends.remove(backend);
             backend.close();
             return null;
         }
@@ -204,24 +206,24 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         return false;
     }
 
-    private boolean synchronizes(Execution execution, Backend backend) {
-        return preparation.begin(backend, execution.request(), session.state());
+    private boolean syncSession(Execution execution, Backend backend) {
+        return sessionSync.startNextStep(backend, execution.request(), session.state());
     }
 
-    private boolean preparesToken(Execution execution, Backend backend) {
-        return tokens.prepare(execution.request(), backend, this::stepped);
+    private boolean prepareToken(Execution execution, Backend backend) {
+        return tokens.prepare(execution.request(), backend, this::onStepCompleted);
     }
 
     /** Returns an error if the command must not be executed now. */
-    private Optional<ErrPacket> refusal(ConnectionRole link, RoleView view, Request request) {
-        if (link == ConnectionRole.READER) {
-            return reads.staleRefusal(request, session.state());
+    private Optional<ErrPacket> checkRefusal(ConnectionRole role, RoleView view, Request request) {
+        if (role == ConnectionRole.READER) {
+            return readGate.staleReadError(request, session.state());
         }
         if (view.writable() && isFenced(request)) {
             return Optional.of(ProxyErrors.restoring());
         }
-        return view.writable() && request.grows()
-                ? context.cluster().writesRefused().map(ProxyErrors::diskFull)
+        return view.writable() && request.mayNeedDiskSpace()
+                ? context.cluster().writeRefusalReason().map(ProxyErrors::diskFull)
                 : Optional.empty();
     }
 
@@ -233,39 +235,39 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
         return context.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
                 && request.mayWrite()
                 && session.login()
-                        .filter(login -> login.holder().account().user().equals(ApiLogin.CLUSTER))
+                        .filter(login -> login.principal().account().user().equals(ApiLogin.CLUSTER_USER))
                         .isEmpty();
     }
 
     /** Fetches the read index for a read that must see all committed transactions. */
-    private void barrier(RoleView view, Execution execution) {
+    private void fetchReadIndex(RoleView view, Execution execution) {
         Request request = execution.request();
         startTimer(execution);
-        Backend writer = links.at(ConnectionRole.WRITER);
+        Backend writer = backends.get(ConnectionRole.WRITER);
         if (view.writable()) {
-            stepping = true;
-            reads.barrierHere(request);
+            stepPending = true;
+            readGate.requestLocalReadIndex(request);
         } else if (writer != null) {
-            stepping = true;
-            reads.barrierAt(writer, request);
+            stepPending = true;
+            readGate.requestRemoteReadIndex(writer, request);
         } else if (context.cluster().leaderEndpoint().isPresent()) {
-            open(ConnectionRole.WRITER, view, execution);
+            openBackend(ConnectionRole.WRITER, view, execution);
         }
     }
 
     /** Sends the request if it is one of the proxy's own queries. Returns false for a client's command. */
-    private boolean asks(Execution execution, Backend backend) {
+    private boolean sendInternalQuery(Execution execution, Backend backend) {
         Request request = execution.request();
-        Consumer<InternalQuery.Answer> asker = request.asker();
-        if (asker == null) {
+        Consumer<InternalQuery.Result> callback = request.responseHandler();
+        if (callback == null) {
             return false;
         }
         execution.stopTimer();
-        InternalQuery.run(backend, request.text()).thenAccept(answer -> {
-            stepping = false;
+        InternalQuery.run(backend, request.text()).thenAccept(result -> {
+            stepPending = false;
             if (execution.isWaiting()) {
                 active.cancel();
-                asker.accept(answer);
+                callback.accept(result);
             } else {
                 dispatch();
             }
@@ -276,9 +278,9 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     /**
      * Fetches {@code FOUND_ROWS()} from this follower's engine and inlines it in a statement that goes to the leader.
      */
-    private boolean carriesFoundRows(Execution execution, Backend backend) {
+    private boolean transferFoundRows(Execution execution, Backend backend) {
         Request request = execution.request();
-        Backend reader = links.at(ConnectionRole.READER);
+        Backend reader = backends.get(ConnectionRole.READER);
         SessionState state = session.state();
         String sql = request.text();
         if (reader == null
@@ -290,189 +292,196 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
                 || !SessionReferences.usesFoundRows(sql)) {
             return false;
         }
-        state.selectedAt(ConnectionRole.WRITER);
-        InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(answer -> {
-            if (execution.isWaiting() && answer.value().isPresent()) {
+        state.recordSelect(ConnectionRole.WRITER);
+        InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(result -> {
+            if (execution.isWaiting() && result.value().isPresent()) {
                 request.rewrite(
                         sql.length(),
                         SessionReferences.withFoundRows(
                                 sql,
                                 state.backslashEscapes(),
-                                Long.parseLong(answer.value().get())));
+                                Long.parseLong(result.value().get())));
             }
-            stepped();
+            onStepCompleted();
         });
         return true;
     }
 
     /** Records the session state that stored programs may create. Returns true if the programs must be loaded first. */
-    private boolean awaitsPrograms(Execution execution, Backend backend) {
+    private boolean loadStoredPrograms(Execution execution, Backend backend) {
         Request request = execution.request();
         Optional<StoredPrograms> programs = context.cluster().programs();
-        if (programs.isEmpty() || backend.route().link() != ConnectionRole.WRITER) {
+        if (programs.isEmpty() || backend.route().role() != ConnectionRole.WRITER) {
             return false;
         }
         SessionState state = session.state();
-        PreparedStatement prepared = request.form() == ResponseStream.Form.EXECUTION ? request.prepared() : null;
-        Optional<CompletionStage<?>> reading = state.programs()
-                .expect(
+        PreparedStatement prepared =
+                request.responseType() == ResponseStream.ResponseType.EXECUTION ? request.prepared() : null;
+        Optional<CompletionStage<?>> loading = state.programs()
+                .predictEffects(
                         programs.get(),
                         request.statement(),
                         prepared == null ? request::text : prepared::text,
-                        prepared == null ? state.journal().database() : prepared.database(),
+                        prepared == null ? state.variables().database() : prepared.database(),
                         state.backslashEscapes());
-        reading.ifPresent(read -> read.thenRunAsync(this::stepped, loop));
-        return reading.isPresent();
+        loading.ifPresent(read -> read.thenRunAsync(this::onStepCompleted, loop));
+        return loading.isPresent();
     }
 
     /**
      * Handles a failed step. A step can outlive its command's timeout, and its error must not fail the next command.
      */
-    private void stepFailed(ErrPacket error) {
+    private void onStepFailed(ErrPacket error) {
         if (preparing != null && preparing.isWaiting()) {
             preparing = null;
-            refused(error);
+            setupRejected(error);
         } else {
-            stepped();
+            onStepCompleted();
         }
     }
 
-    private void stepped() {
-        stepping = false;
+    private void onStepCompleted() {
+        stepPending = false;
         preparing = null;
         dispatch();
     }
 
     /** Releases the backends if no command is in progress and they hold no state that the session needs. */
-    void rest() {
+    void releaseBackends() {
         SessionState state = session.state();
-        if (stepping || active.current() != null || links.open().isEmpty() || !state.mayRest()) {
+        if (stepPending || active.current() != null || backends.all().isEmpty() || !state.isMultiplexable()) {
             return;
         }
-        Backend writer = links.at(ConnectionRole.WRITER);
+        Backend writer = backends.get(ConnectionRole.WRITER);
         if (writer == null || !state.insertIdUnknown()) {
-            context.metrics().rests.increment();
-            links.giveAllTo(context.pool());
+            context.metrics().backendReleases.increment();
+            backends.releaseAllTo(context.pool());
             return;
         }
-        stepping = true;
-        InternalQuery.run(writer, "SELECT LAST_INSERT_ID()").thenAccept(answer -> {
-            if (answer.value().isPresent() && session.state() == state) {
-                state.insertIdKnown(answer.value().get());
+        stepPending = true;
+        InternalQuery.run(writer, "SELECT LAST_INSERT_ID()").thenAccept(result -> {
+            if (result.value().isPresent() && session.state() == state) {
+                state.recordInsertId(result.value().get());
                 if (active.current() == null) {
-                    context.metrics().rests.increment();
-                    links.giveAllTo(context.pool());
+                    context.metrics().backendReleases.increment();
+                    backends.releaseAllTo(context.pool());
                 }
             }
-            stepped();
+            onStepCompleted();
         });
     }
 
-    private Duration limit(Request request) {
+    private Duration timeoutFor(Request request) {
         return request.command() < 0
-                ? context.config().times().handshake().multipliedBy(4).dividedBy(5)
-                : context.config().times().leaderWait();
+                ? context.config().timeouts().handshake().multipliedBy(4).dividedBy(5)
+                : context.config().timeouts().leaderWait();
     }
 
-    private void open(ConnectionRole link, RoleView view, Execution execution) {
+    private void openBackend(ConnectionRole role, RoleView view, Execution execution) {
         Request request = execution.request();
-        execution.prepare(Execution.Phase.CONNECTING);
+        execution.enterPhase(Execution.Phase.CONNECTING);
         startTimer(execution);
         Optional<SessionLogin> login = session.login();
-        SessionSettings journal = session.state().journal();
-        boolean leaves =
+        SessionSettings variables = session.state().variables();
+        boolean skipDatabase =
                 // The default database may no longer exist.
-                request.statement().kind() == Kind.USE || request.isWithoutDatabase();
-        stepping = login.isPresent()
-                && opener.open(link, view, login.get(), leaves ? "" : journal.database(), journal.first());
+                request.statement().kind() == Kind.USE || request.isDatabaseUnavailable();
+        stepPending = login.isPresent()
+                && backendFactory.open(
+                        role,
+                        view,
+                        login.get(),
+                        skipDatabase ? "" : variables.database(),
+                        variables.initialStatement());
     }
 
     /** Closes backends that no longer match the role. A former leader may first respond to the command in flight. */
-    private void closeUnfit(RoleView view) {
-        links.unfitWriter(view).ifPresent(writer -> {
-            switch (losses.drain(writer)) {
+    private void closeStaleBackends(RoleView view) {
+        backends.staleWriter(view).ifPresent(writer -> {
+            switch (lossHandler.drainPolicy(writer)) {
                 case FINISH -> {
                     if (!writer.route().local()) {
-                        giveUpLater(writer, context.config().times().leaderWait());
+                        scheduleClose(writer, context.config().timeouts().leaderWait());
                     }
                 }
-                case AWAIT_OUTCOME -> giveUpLater(writer, FORMER_LEADER_GRACE);
-                case CLOSE -> losses.lose(writer);
+                case AWAIT_OUTCOME -> scheduleClose(writer, FORMER_LEADER_GRACE);
+                case CLOSE -> lossHandler.onBackendLost(writer);
             }
         });
-        links.closeUnfitReader(view);
+        backends.closeStaleReader(view);
     }
 
     /** Bounds the wait for a former leader, which may be unreachable. */
-    private void giveUpLater(Backend writer, Duration delay) {
-        InFlightCommand last = active.inFlight();
-        var unused = loop.schedule(() -> giveUp(writer, last), delay.toMillis(), TimeUnit.MILLISECONDS);
+    private void scheduleClose(Backend writer, Duration delay) {
+        InFlightCommand pendingCommand = active.inFlight();
+        var unused = loop.schedule(
+                () -> closeIfStillPending(writer, pendingCommand), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void giveUp(Backend writer, @Nullable InFlightCommand last) {
-        if (active.inFlight() == last && links.has(writer)) {
-            losses.lose(writer);
+    private void closeIfStillPending(Backend writer, @Nullable InFlightCommand pendingCommand) {
+        if (active.inFlight() == pendingCommand && backends.contains(writer)) {
+            lossHandler.onBackendLost(writer);
         }
     }
 
     /** Reacts to a change of the node's role or of the leader. */
     void roleChanged(RoleView view) {
-        closeUnfit(view);
-        if (opener.giveUpIfUnfit(view)) {
-            stepping = false;
+        closeStaleBackends(view);
+        if (backendFactory.cancelIfLeaderChanged(view)) {
+            stepPending = false;
         }
-        tryAtOnce();
+        resetBackoff();
         dispatch();
     }
 
     /** Cancels pending connection attempts, because the session is being reset, possibly with another account. */
-    void startOver() {
-        if (opener.giveUp()) {
-            stepping = false;
+    void reset() {
+        if (backendFactory.cancel()) {
+            stepPending = false;
         }
-        tryAtOnce();
-        full = null;
+        resetBackoff();
+        connectionLimitError = null;
     }
 
     /** Cancels the retry delay, because earlier failures do not predict the next attempt. */
-    private void tryAtOnce() {
-        ScheduledFuture<?> paused = pause;
-        if (paused != null) {
-            pause = null;
-            paused.cancel(false);
-            stepping = false;
+    private void resetBackoff() {
+        ScheduledFuture<?> timer = retryTimer;
+        if (timer != null) {
+            retryTimer = null;
+            timer.cancel(false);
+            stepPending = false;
         }
-        failures = 0;
+        connectFailures = 0;
     }
 
     private void startTimer(Execution execution) {
-        execution.startTimer(loop, limit(execution.request()), context.metrics().waitingForLeader, this);
+        execution.startTimer(loop, timeoutFor(execution.request()), context.metrics().waitingForLeader, this);
     }
 
     @Override
     public void opened(Backend backend) {
-        full = null;
-        if (backend.route().link() == ConnectionRole.READER) {
-            session.state().position().readerOpened();
+        connectionLimitError = null;
+        if (backend.route().role() == ConnectionRole.READER) {
+            session.state().position().onReaderOpened();
         }
-        stepped();
+        onStepCompleted();
     }
 
     @Override
     public void lostWhileOpening() {
-        stepped();
+        onStepCompleted();
     }
 
     @Override
-    public void refused(ErrPacket error) {
-        stepping = false;
+    public void setupRejected(ErrPacket error) {
+        stepPending = false;
         Request request = active.current();
         if (request == null) {
             return;
         }
         if (!ProxyErrors.isConnectionLost(error)) {
             active.fail(error);
-        } else if (request.large() || (request.form() == null && request.command() >= 0)) {
+        } else if (request.large() || (request.responseType() == null && request.command() >= 0)) {
             session.client().close(); // The client is not waiting for a response.
         } else {
             session.client().refuseAndClose(error);
@@ -480,51 +489,51 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     }
 
     @Override
-    public void notOpened(ConnectionRole link, SocketAddress address, Throwable failure) {
-        full = null;
+    public void openFailed(ConnectionRole role, SocketAddress address, Throwable failure) {
+        connectionLimitError = null;
         if (failure instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error())) {
-            full = refused.error();
-            context.idle().press();
+            connectionLimitError = refused.error();
+            context.idleReaper().evictNow();
         } else if (failure instanceof SqlException refused
                 && ProxyErrors.isAccountLimit(refused.error())
-                && failures == 0) {
+                && connectFailures == 0) {
             context.pool().clear(); // Pooled backends count toward the account's limit.
-        } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeading(refused.error())) {
-            loginRefused(link, refused.error());
+        } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeader(refused.error())) {
+            loginRefused(role, refused.error());
             return;
         }
         log.debug("session {}: no connection to {}: {}", session.id(), address, failure.toString());
-        failures = Math.min(failures + 1, MAX_RETRY_FACTOR);
-        pause = loop.schedule(
+        connectFailures = Math.min(connectFailures + 1, MAX_RETRY_FACTOR);
+        retryTimer = loop.schedule(
                 () -> {
-                    pause = null;
-                    stepped();
+                    retryTimer = null;
+                    onStepCompleted();
                 },
-                RETRY_MILLIS * failures,
+                RETRY_MILLIS * connectFailures,
                 TimeUnit.MILLISECONDS);
     }
 
-    private void loginRefused(ConnectionRole link, ErrPacket error) {
+    private void loginRefused(ConnectionRole role, ErrPacket error) {
         Request request = active.current();
-        if (request != null && link == ConnectionRole.READER) {
-            request.forLeader(true); // This node may not have applied what the login needs, such as the database.
-            stepped();
+        if (request != null && role == ConnectionRole.READER) {
+            request.requiresLeader(true); // This node may not have applied what the login needs, such as the database.
+            onStepCompleted();
         } else if (request == null || request.command() < 0) {
-            refused(error);
-        } else if (ProxyErrors.isDatabaseUnavailable(error) && !request.isWithoutDatabase()) {
-            request.withoutDatabase();
-            stepped();
+            setupRejected(error);
+        } else if (ProxyErrors.isDatabaseUnavailable(error) && !request.isDatabaseUnavailable()) {
+            request.markDatabaseUnavailable();
+            onStepCompleted();
         } else if (ProxyErrors.isLoginRefused(error)) {
-            session.client().endAfterCommand();
-            refused(ProxyErrors.accountChanged(error));
+            session.client().closeAfterCommand();
+            setupRejected(ProxyErrors.accountChanged(error));
         } else {
-            refused(error);
+            setupRejected(error);
         }
     }
 
     @Override
     public void poll(Execution execution) {
-        if (stepping) {
+        if (stepPending) {
             startTimer(execution);
         } else {
             dispatch();
@@ -534,12 +543,13 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     @Override
     public void expired(Execution execution, Duration waited) {
         context.metrics().leaderTimeouts.increment();
-        active.fail(full == null ? nobody(execution.request(), waited) : full);
+        active.fail(
+                connectionLimitError == null ? unavailableError(execution.request(), waited) : connectionLimitError);
     }
 
-    private ErrPacket nobody(Request request, Duration waited) {
+    private ErrPacket unavailableError(Request request, Duration waited) {
         if (session.isPeer()) {
-            return ProxyErrors.notLeading();
+            return ProxyErrors.notLeader();
         }
         RoleView view = context.cluster().role();
         return request.readsRows() && !view.readable()

@@ -54,8 +54,8 @@ public final class Execution {
     }
 
     public Phase phase() {
-        InFlightCommand open = inFlight;
-        return open != null && open.isHeld() ? Phase.AWAITING_COMMIT : phase;
+        InFlightCommand command = inFlight;
+        return command != null && command.isHeld() ? Phase.AWAITING_COMMIT : phase;
     }
 
     /** Returns whether the command still has to be sent. */
@@ -73,37 +73,37 @@ public final class Execution {
     }
 
     /** Enters one of the phases before sending. Has no effect once the command was sent or cancelled. */
-    void prepare(Phase next) {
+    void enterPhase(Phase next) {
         if (isWaiting()) {
             phase = next;
         }
     }
 
     /** Records that a backend is executing the command. */
-    void sent(InFlightCommand command) {
+    void markSent(InFlightCommand command) {
         phase = Phase.STREAMING;
         inFlight = command;
     }
 
     /** Detaches from the response. Late events of that response are dropped, and the command may be sent again. */
-    void recall() {
-        InFlightCommand open = inFlight;
-        if (open != null) {
+    void detachResponse() {
+        InFlightCommand command = inFlight;
+        if (command != null) {
             inFlight = null;
-            open.detach();
+            command.detach();
             phase = Phase.ROUTING;
         }
     }
 
     /** Records that the response is complete. The command is never sent again. */
-    void track() {
+    void beginTracking() {
         phase = Phase.TRACKING;
     }
 
     /** Ends the execution in any phase, and releases its packet. Idempotent. */
     void end() {
         stopTimer();
-        recall();
+        detachResponse();
         phase = Phase.DONE;
         request.release();
     }
@@ -112,25 +112,27 @@ public final class Execution {
      * Calls {@code listener} once, after the poll interval or at the deadline, whichever is earlier. Has no effect
      * while the timer runs.
      */
-    void startTimer(EventLoop loop, Duration limit, LongAdder waiting, Listener listener) {
+    void startTimer(EventLoop loop, Duration timeout, LongAdder waiting, Listener listener) {
         if (timer != null || !isWaiting()) {
             return;
         }
-        long leftNanos = request.startNanos() + limit.toNanos() - System.nanoTime();
+        long remainingNanos = request.startNanos() + timeout.toNanos() - System.nanoTime();
         waiting.increment();
         waiters = waiting;
         timer = loop.schedule(
-                () -> onTimer(limit, listener), Math.max(0, Math.min(leftNanos, POLL_NANOS)), TimeUnit.NANOSECONDS);
+                () -> onTimer(timeout, listener),
+                Math.max(0, Math.min(remainingNanos, POLL_NANOS)),
+                TimeUnit.NANOSECONDS);
     }
 
-    private void onTimer(Duration limit, Listener listener) {
+    private void onTimer(Duration timeout, Listener listener) {
         timer = null;
         stopTimer();
         if (!isWaiting()) {
             return;
         }
-        if (System.nanoTime() - request.startNanos() >= limit.toNanos()) {
-            listener.expired(this, limit);
+        if (System.nanoTime() - request.startNanos() >= timeout.toNanos()) {
+            listener.expired(this, timeout);
         } else {
             listener.poll(this);
         }

@@ -3,7 +3,7 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.log.io.FailureText;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -11,12 +11,12 @@ import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.proxy.core.CommitPolicy;
-import io.shareddb.proxy.core.CrashSuspects;
 import io.shareddb.proxy.core.FailurePolicy.Outcome;
+import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Observation;
-import io.shareddb.proxy.mysql.client.OtherNodes;
+import io.shareddb.proxy.mysql.client.PeerQueries;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.CommitResolution;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /** A client command that a backend is currently executing. Event loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
-public final class InFlightCommand implements ResponseStream.Sink {
+public final class InFlightCommand implements ResponseStream.Listener {
 
     private static final Logger log = LoggerFactory.getLogger(InFlightCommand.class);
 
@@ -55,59 +55,59 @@ public final class InFlightCommand implements ResponseStream.Sink {
         void failed(ErrPacket error);
 
         /** Called when the response is complete. */
-        void answered(InFlightCommand done);
+        void completed(InFlightCommand done);
 
         /** Called when this follower's engine rejected the command without executing it. */
-        void needsLeader(InFlightCommand refused);
+        void needsLeader(InFlightCommand command);
 
         /** Called when a former leader rejected the command without executing it. */
-        void notExecuted(InFlightCommand refused);
+        void notExecuted(InFlightCommand command);
 
         /** Called when the response cannot be completed. The listener must report {@code outcome} to the client. */
-        void abandon(InFlightCommand open, Outcome outcome);
+        void abandon(InFlightCommand command, Outcome outcome);
 
         /** Called when the command failed and the session must close without an error packet. */
-        void hangUp(InFlightCommand open);
+        void disconnect(InFlightCommand command);
     }
 
     private final Session session;
-    private final SessionOrigin origin;
+    private final CommitAttribution attribution;
     private final Listener listener;
     private final Request request;
     private final Backend backend;
     private final ResponseStream stream;
     private @Nullable Map<String, String> variables;
     private boolean stateChanged;
-    private boolean explained; // True if the state change has a known cause.
-    private boolean commits;
-    private boolean records; // True if the current OK is held until the new global settings are replicated.
+    private boolean stateChangeExplained; // True if the state change has a known cause.
+    private boolean hasCommitted;
+    private boolean storesGlobals; // True if the current OK is held until the new global settings are replicated.
     private boolean failed;
     private boolean interrupted;
     private boolean hasResult;
-    private @Nullable Gtid held;
+    private @Nullable TransactionId heldGtid;
     private boolean resolving;
     private boolean detached;
-    private final long beganNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private long heldNanos;
     private long rowsChanged;
     private boolean fullScan;
-    private @Nullable ObservedWaits observed;
+    private @Nullable ObservedWaits observedWaits;
 
     InFlightCommand(
             Session session,
-            SessionOrigin origin,
+            CommitAttribution attribution,
             Listener listener,
             Request request,
             Backend backend,
-            ResponseStream.Form form) {
+            ResponseStream.ResponseType form) {
         this.session = session;
-        this.origin = origin;
+        this.attribution = attribution;
         this.listener = listener;
         this.request = request;
         this.backend = backend;
         this.stream = new ResponseStream(
                 form,
-                backend.agreed().capabilities(),
+                backend.handshake().capabilities(),
                 session.capabilities(),
                 session.state().lastStatus(),
                 backend.channel().alloc(),
@@ -127,8 +127,8 @@ public final class InFlightCommand implements ResponseStream.Sink {
     }
 
     /** Returns the {@link System#nanoTime} at which the command was sent. May be called from any thread. */
-    public long beganNanos() {
-        return beganNanos;
+    public long startNanos() {
+        return startNanos;
     }
 
     boolean failed() {
@@ -136,7 +136,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
     }
 
     /**
-     * Returns whether the command failed with an error that {@linkplain ProxyErrors#escapesHandlers bypasses SQL
+     * Returns whether the command failed with an error that {@linkplain ProxyErrors#bypassesHandlers bypasses SQL
      * handlers}.
      */
     boolean interrupted() {
@@ -146,38 +146,39 @@ public final class InFlightCommand implements ResponseStream.Sink {
     /** Returns the statistics of this execution, which took {@code micros} microseconds. */
     public Execution execution(long micros) {
         return new Execution(
-                micros, backend.route().link() == ConnectionRole.WRITER, failed, fullScan, stream.rows(), rowsChanged);
+                micros, backend.route().role() == ConnectionRole.WRITER, failed, fullScan, stream.rows(), rowsChanged);
     }
 
     /** Returns the waits that were observed for this command. */
     SlowStatement.Waits waits() {
-        ObservedWaits seen = observed == null ? new ObservedWaits(beganNanos) : observed;
-        return seen.with(beganNanos - request.receivedNanos(), heldNanos);
+        ObservedWaits waits = observedWaits == null ? new ObservedWaits(startNanos) : observedWaits;
+        return waits.toWaits(startNanos - request.receivedNanos(), heldNanos);
     }
 
     /** Records a sample of the engine's activity for this command. */
-    public void observe(Observation now) {
-        if (observed == null) {
-            observed = new ObservedWaits(beganNanos);
+    public void observe(Observation observation) {
+        if (observedWaits == null) {
+            observedWaits = new ObservedWaits(startNanos);
         }
-        observed.add(now, System.nanoTime());
+        observedWaits.add(observation, System.nanoTime());
     }
 
-    private void noteVariable(SessionChange.SystemVariable variable) {
-        Map<String, String> known = variables;
-        if (known == null) {
-            known = new HashMap<>(2);
-            variables = known;
+    private void recordVariable(SessionChange.SystemVariable variable) {
+        Map<String, String> current = variables;
+        if (current == null) {
+            current = new HashMap<>(2);
+            variables = current;
         }
-        known.put(variable.name(), variable.value());
+        current.put(variable.name(), variable.value());
     }
 
     /** Returns the session state changes that the engine reported and that are not known from the statement text. */
-    SessionState.Reported reported() {
-        Map<String, String> known = variables;
-        return known == null && !stateChanged
-                ? SessionState.Reported.NOTHING
-                : new SessionState.Reported(known == null ? Map.of() : known, stateChanged, explained);
+    SessionState.ReportedChanges reported() {
+        Map<String, String> current = variables;
+        return current == null && !stateChanged
+                ? SessionState.ReportedChanges.NOTHING
+                : new SessionState.ReportedChanges(
+                        current == null ? Map.of() : current, stateChanged, stateChangeExplained);
     }
 
     /** Detaches this command from its session. The results of pending waits are then ignored. */
@@ -187,31 +188,31 @@ public final class InFlightCommand implements ResponseStream.Sink {
 
     /** Returns whether an OK is being held until its GTID is committed to the Raft log. */
     boolean isHeld() {
-        return held != null;
+        return heldGtid != null;
     }
 
     @Override
-    public void bytes(ByteBuf packets) {
+    public void onData(ByteBuf packets) {
         listener.relay(packets);
     }
 
     @Override
-    public boolean result(OkPacket ok) {
-        session.state().answered(backend.route().link(), ok.status());
-        explained |= isExplained();
-        backend.heard(ok.changes());
+    public boolean onResult(OkPacket ok) {
+        session.state().onResponse(backend.route().role(), ok.status());
+        stateChangeExplained |= isStateChangeExplained();
+        backend.applySessionChanges(ok.changes());
         if (request.statement().hasOwnSettings()) {
-            backend.restoresSettings();
+            backend.expectSettingsRestore();
         }
-        session.state().diagnosed(ok.warnings() > 0);
+        session.state().hasDiagnostics(ok.warnings() > 0);
         rowsChanged += ok.affectedRows();
         fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
-        noteInsertId(ok);
+        trackInsertId(ok);
         if (ok.endOfRows()) {
-            session.state().selectedAt(backend.route().link());
+            session.state().recordSelect(backend.route().role());
         }
         if (!hasResult && backend.route().local()) {
-            origin.executed(request);
+            attribution.onExecuted(request);
         }
         hasResult = true;
         @Nullable String committed = null;
@@ -224,45 +225,48 @@ public final class InFlightCommand implements ResponseStream.Sink {
                 } else if (variable.name().equals(TrackedChanges.SEQ)) {
                     seq = Long.parseLong(variable.value());
                 } else if (variable.name().equals(ProgramState.CHANGED)) {
-                    session.state().programs().announced();
+                    session.state().programs().onChangeAnnounced();
                 } else if (session.context().engine().isFenced(variable.name(), variable.value())) {
-                    fenced(variable.name());
+                    abortForPolicyViolation(variable.name());
                     return false;
                 } else if (request.sql().isEmpty()) {
-                    noteVariable(variable);
+                    recordVariable(variable);
                 }
-                session.state().changed(variable.name(), variable.value());
+                session.state().onVariableChanged(variable.name(), variable.value());
             } else if (change instanceof SessionChange.StateChange state) {
                 stateChanged |= state.changed();
             } else if (change instanceof SessionChange.Gtids gtids) {
                 committed = gtids.text();
             } else if (change instanceof SessionChange.Schema schema) {
-                session.state().journal().database(schema.name());
+                session.state().variables().database(schema.name());
             } else if (change instanceof SessionChange.TransactionCharacteristics next
                     && next.sql().isEmpty()) {
-                session.state().pins().nextTransactionIsAsAny();
+                session.state().pins().removeNextTransactionPin();
             }
         }
         if (seq > 0) {
-            session.seen(seq);
+            session.recordSeen(seq);
         }
         Statement statement = request.statement();
-        if (stateChanged && statement.kind() == Statement.Kind.OTHER && !statement.pins() && !statement.computes()) {
-            backend.restoresSettings(); // The state change comes from DDL that the leader has rewritten.
+        if (stateChanged
+                && statement.kind() == Statement.Kind.OTHER
+                && !statement.mayPin()
+                && !statement.setsComputedValues()) {
+            backend.expectSettingsRestore(); // The state change comes from DDL that the leader has rewritten.
         }
-        records = backend.route().local()
+        storesGlobals = backend.route().local()
                 && (statement.setsGlobals() || statement.changesEvents())
                 && !ok.status().has(StatusFlag.MORE_RESULTS);
         boolean passes = passesGate(committed, seq);
-        if (passes && records) {
-            recordVariables();
+        if (passes && storesGlobals) {
+            replicateVariables();
             return false;
         }
         return passes;
     }
 
     /** Closes the session before it can cause damage, because a statement has bypassed the statement policy. */
-    private void fenced(String variable) {
+    private void abortForPolicyViolation(String variable) {
         log.warn("session {} changed {} indirectly and is being closed", session.id(), variable);
         if (!detached) {
             session.client()
@@ -280,31 +284,31 @@ public final class InFlightCommand implements ResponseStream.Sink {
     private boolean passesGate(@Nullable String committed, long seq) {
         Backend.Route route = backend.route();
         CommitPolicy.Check check =
-                CommitPolicy.onSuccess(committed != null, route.link() == ConnectionRole.WRITER, route.local());
+                CommitPolicy.onSuccess(committed != null, route.role() == ConnectionRole.WRITER, route.local());
         if (check == CommitPolicy.Check.NONE) {
             return true;
         }
         String gtid = Objects.requireNonNull(committed);
-        commits = true;
-        session.state().position().committed(gtid);
+        hasCommitted = true;
+        session.state().position().recordCommit(gtid);
         if (seq > 0) {
-            session.state().position().committedIn(seq);
+            session.state().position().recordCommitSeq(seq);
         }
         if (check == CommitPolicy.Check.DONE_BY_LEADER) {
             return true;
         }
         session.countAsWriter();
-        return isCommitted(gtid);
+        return checkCommittedOrHold(gtid);
     }
 
     /** Holds the OK of {@code SET GLOBAL} or of a change to scheduled events until the new values are replicated. */
-    private void recordVariables() {
+    private void replicateVariables() {
         backend.channel().config().setAutoRead(false);
         session.context()
                 .cluster()
-                .recordVariables()
+                .replicateVariables()
                 .thenComposeAsync(
-                        recorded -> spreadVariables(), backend.channel().eventLoop())
+                        recorded -> broadcastVariables(), backend.channel().eventLoop())
                 .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
                     if (detached) {
                         return; // The client or the backend has disconnected.
@@ -315,8 +319,8 @@ public final class InFlightCommand implements ResponseStream.Sink {
                                 "global variables were set, but are not yet stored for all engines: {}",
                                 FailureText.of(failure));
                     }
-                    boolean leads = session.context().cluster().role().writable();
-                    take(CommitPolicy.onVariablesStored(failure == null, leads));
+                    boolean isLeader = session.context().cluster().role().writable();
+                    applyStep(CommitPolicy.onVariablesStored(failure == null, isLeader));
                 }));
     }
 
@@ -324,23 +328,24 @@ public final class InFlightCommand implements ResponseStream.Sink {
      * Asks the other nodes to apply the new global variables, because the client's next session may start on any node.
      * A lagging node applies them later without being asked.
      */
-    private CompletionStage<Void> spreadVariables() {
+    private CompletionStage<Void> broadcastVariables() {
         if (!request.statement().setsGlobals()) {
             return CompletableFuture.completedFuture(null);
         }
         long seq = session.context().cluster().history().committedSeq();
-        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, OtherNodes.PEER_WAIT)
+        return PeerQueries.broadcast(session, "SHOW SHAREDDB VARIABLES " + seq, PeerQueries.PEER_TIMEOUT)
                 .thenRun(() -> {});
     }
 
-    private void noteInsertId(OkPacket ok) {
+    private void trackInsertId(OkPacket ok) {
         Statement statement = request.statement();
         boolean writes = statement.changesRows() || statement.kind() == Statement.Kind.OTHER;
-        boolean unsaid = statement.kind() == Statement.Kind.LOAD || statement.callsRoutine() || ok.endOfRows();
+        boolean insertIdUnreported =
+                statement.kind() == Statement.Kind.LOAD || statement.callsRoutine() || ok.endOfRows();
         if (ok.lastInsertId() != 0) {
-            session.state().insertIdMade();
-        } else if (backend.route().link() == ConnectionRole.WRITER && writes && unsaid) {
-            session.state().insertIdMayBeMade();
+            session.state().onInsertIdGenerated();
+        } else if (backend.route().role() == ConnectionRole.WRITER && writes && insertIdUnreported) {
+            session.state().invalidateInsertId();
         }
     }
 
@@ -348,11 +353,11 @@ public final class InFlightCommand implements ResponseStream.Sink {
      * Returns whether a reported state change has a known cause. MariaDB reports one after a statement was prepared,
      * and when a prepared statement executes in a database other than the session's.
      */
-    private boolean isExplained() {
+    private boolean isStateChangeExplained() {
         PreparedStatement prepared = request.prepared();
-        boolean elsewhere = prepared != null
-                && !prepared.database().equals(session.state().journal().database());
-        return elsewhere || backend.preparedSinceHeard() || backend.mayRestoreSettings();
+        boolean inOtherDatabase = prepared != null
+                && !prepared.database().equals(session.state().variables().database());
+        return inOtherDatabase || backend.preparedSinceLastOk() || backend.mayRestoreSettings();
     }
 
     /**
@@ -361,15 +366,18 @@ public final class InFlightCommand implements ResponseStream.Sink {
      */
     @Override
     public Optional<OkPacket> replacement(OkPacket ok) {
-        long seq = tellsSeq() ? session.context().cluster().history().committedSeq() : 0;
-        List<SessionChange> shown =
-                session.isPeer() ? ok.changes() : session.state().tracked().shown(ok.changes());
-        boolean announces = session.isPeer() && session.state().programs().mayChange();
-        if (seq == 0 && !announces && shown.size() == ok.changes().size()) {
+        long seq = shouldReportSeq() ? session.context().cluster().history().committedSeq() : 0;
+        List<SessionChange> visibleChanges =
+                session.isPeer() ? ok.changes() : session.state().tracked().filter(ok.changes());
+        boolean announcesPrograms =
+                session.isPeer() && session.state().programs().mayChange();
+        if (seq == 0
+                && !announcesPrograms
+                && visibleChanges.size() == ok.changes().size()) {
             return Optional.empty();
         }
-        List<SessionChange> changes = new ArrayList<>(shown);
-        if (announces) {
+        List<SessionChange> changes = new ArrayList<>(visibleChanges);
+        if (announcesPrograms) {
             changes.add(new SessionChange.SystemVariable(ProgramState.CHANGED, "1"));
         }
         if (seq > 0) {
@@ -388,60 +396,60 @@ public final class InFlightCommand implements ResponseStream.Sink {
                 ok.sessionTrack()));
     }
 
-    private boolean tellsSeq() {
-        boolean wanted = session.isPeer()
-                || (commits
+    private boolean shouldReportSeq() {
+        boolean requested = session.isPeer()
+                || (hasCommitted
                         && session.state().tracked().seq()
                         && session.capabilities().has(Capability.SESSION_TRACK));
-        return wanted && backend.route().local() && backend.route().link() == ConnectionRole.WRITER;
+        return requested && backend.route().local() && backend.route().role() == ConnectionRole.WRITER;
     }
 
     /**
      * Returns whether the Raft log has committed the GTID, and otherwise holds the OK until it has. This is the
      * leader's part of the guarantee that no client sees a commit that is missing from the log.
      */
-    private boolean isCommitted(String text) {
+    private boolean checkCommittedOrHold(String text) {
         ProxyContext context = session.context();
-        Gtid gtid = context.engine().gtid(text);
+        TransactionId gtid = context.engine().parseGtid(text);
         if (context.gate().isCommitted(gtid)) {
             context.metrics().passedOks.increment();
-            context.metrics().gateWaited(0);
-            origin.committed(gtid);
+            context.metrics().recordGateWait(0);
+            attribution.onCommitted(gtid);
             return true;
         }
-        long since = System.nanoTime();
-        held = gtid;
+        long holdStartNanos = System.nanoTime();
+        heldGtid = gtid;
         context.metrics().heldOks.increment();
         backend.channel().config().setAutoRead(false);
         context.gate().whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
                 .eventLoop()
-                .execute(() -> judged(gtid, since, failure == null && committed)));
+                .execute(() -> onCommitResult(gtid, holdStartNanos, failure == null && committed)));
         return false;
     }
 
-    private void judged(Gtid gtid, long since, boolean committed) {
+    private void onCommitResult(TransactionId gtid, long holdStartNanos, boolean committed) {
         if (committed) {
-            origin.committed(gtid);
+            attribution.onCommitted(gtid);
         }
-        heldNanos = System.nanoTime() - since;
-        session.context().metrics().gateWaited(heldNanos);
+        heldNanos = System.nanoTime() - holdStartNanos;
+        session.context().metrics().recordGateWait(heldNanos);
         if (detached || resolving) {
             return; // The client or the backend has disconnected.
         }
-        take(CommitPolicy.onLogAnswer(committed, records));
+        applyStep(CommitPolicy.onLogResult(committed, storesGlobals));
     }
 
-    private void take(CommitPolicy.Step step) {
+    private void applyStep(CommitPolicy.Step step) {
         switch (step) {
             case RELEASE -> {
-                held = null;
+                heldGtid = null;
                 backend.channel().config().setAutoRead(true);
                 stream.release();
                 session.client().flush();
             }
             case STORE_VARIABLES -> {
-                held = null;
-                recordVariables();
+                heldGtid = null;
+                replicateVariables();
             }
             case RESOLVE -> resolve();
             case REPORT_UNKNOWN -> listener.abandon(this, Outcome.UNKNOWN);
@@ -453,7 +461,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
      * the log committed the transaction.
      */
     void resolve() {
-        Gtid gtid = held;
+        TransactionId gtid = heldGtid;
         if (gtid == null || resolving) {
             return;
         }
@@ -464,12 +472,12 @@ public final class InFlightCommand implements ResponseStream.Sink {
                         session.channel().eventLoop(),
                         gtid,
                         backend.route().epoch(),
-                        context.config().times().leaderWait(),
-                        this::resolved)
-                .look();
+                        context.config().timeouts().leaderWait(),
+                        this::onResolved)
+                .poll();
     }
 
-    private void resolved(CommitResolution.Result result) {
+    private void onResolved(CommitResolution.Result result) {
         if (detached) {
             stream.cancel(); // The client has disconnected.
             return;
@@ -477,10 +485,10 @@ public final class InFlightCommand implements ResponseStream.Sink {
         if (result != CommitResolution.Result.UNKNOWN) {
             session.context().metrics().resolvedCommits.increment();
         }
-        boolean halfDone = records && result == CommitResolution.Result.COMMITTED;
-        switch (halfDone ? CommitResolution.Result.UNKNOWN : result) {
+        boolean globalsNotStored = storesGlobals && result == CommitResolution.Result.COMMITTED;
+        switch (globalsNotStored ? CommitResolution.Result.UNKNOWN : result) {
             case COMMITTED -> {
-                held = null;
+                heldGtid = null;
                 stream.release();
                 session.client().flush();
                 if (!detached) { // The response had further results, which will never arrive.
@@ -493,41 +501,41 @@ public final class InFlightCommand implements ResponseStream.Sink {
     }
 
     @Override
-    public boolean error(ErrPacket error, boolean untouched) {
+    public boolean onError(ErrPacket error, boolean untouched) {
         failed = true;
-        interrupted = ProxyErrors.escapesHandlers(error);
+        interrupted = ProxyErrors.bypassesHandlers(error);
         listener.failed(error);
-        session.state().diagnosed(true);
+        session.state().hasDiagnostics(true);
         if (session.client().isKilled() && !session.isPeer()) {
-            listener.hangUp(this); // Engines also close a killed session without an error packet.
+            listener.disconnect(this); // Engines also close a killed session without an error packet.
             return false;
         }
-        if (backend.route().link() == ConnectionRole.READER && untouched && isForLeader(error) && !request.large()) {
-            backend.answered();
+        if (backend.route().role() == ConnectionRole.READER && untouched && requiresLeader(error) && !request.large()) {
+            backend.endResponse();
             request.refusedLocally(true);
             listener.needsLeader(this);
             return false;
         }
-        if (!backend.route().local() && untouched && ProxyErrors.isNotLeading(error)) {
-            backend.answered();
+        if (!backend.route().local() && untouched && ProxyErrors.isNotLeader(error)) {
+            backend.endResponse();
             listener.notExecuted(this);
             return false;
         }
         if (!backend.route().local() && (ProxyErrors.isOutcomeUnknown(error) || ProxyErrors.isConnectionLost(error))) {
-            request.fingerprint().ifPresent(session.context().suspects()::lost);
-            session.client().endAfterCommand();
+            request.fingerprint().ifPresent(session.context().poisonQueries()::recordCrash);
+            session.client().closeAfterCommand();
         }
         if (!backend.route().local() && ProxyErrors.isConnectionLost(error)) {
-            listener.hangUp(this); // The client's driver reports the lost connection itself.
+            listener.disconnect(this); // The client's driver reports the lost connection itself.
             return false;
         }
         // A routine can raise any error after it has changed the session.
         if (untouched
-                && error.number() == ProxyErrors.SYNTAX
+                && error.number() == ProxyErrors.SYNTAX_ERROR
                 && !request.statement().callsRoutine()) {
-            session.state().pins().unmark();
+            session.state().pins().undoLastStatement();
         } else if (untouched && !request.statement().callsRoutine()) {
-            session.state().pins().unmarkTables();
+            session.state().pins().undoLastTablePins();
         }
 
         return true;
@@ -537,47 +545,47 @@ public final class InFlightCommand implements ResponseStream.Sink {
      * Returns whether the command must be retried on the leader: it writes, or the session must first change its
      * expired password, which happens on the leader.
      */
-    private static boolean isForLeader(ErrPacket error) {
+    private static boolean requiresLeader(ErrPacket error) {
         return error.number() == ProxyErrors.READ_ONLY_TRANSACTION
                 || error.number() == ProxyErrors.OPTION_PREVENTS
                 || ProxyErrors.isPasswordExpired(error);
     }
 
     @Override
-    public void localInfile() {
+    public void onLocalInfile() {
         session.client().flush();
         session.channel().config().setAutoRead(true);
-        session.client().commands().passFile(stream.lastSequence(), stream.shift());
+        session.client().commands().forwardFile(stream.lastSequence(), stream.sequenceOffset());
     }
 
     @Override
-    public long prepared(long statementId, int parameters) {
-        Statement meaning = request.prepares();
-        if (meaning == null) {
+    public long onPrepared(long statementId, int parameters) {
+        Statement statement = request.statementToPrepare();
+        if (statement == null) {
             return statementId;
         }
         boolean attributes = session.capabilities().has(Capability.QUERY_ATTRIBUTES);
-        String database = session.state().journal().database();
+        String database = session.state().variables().database();
         PreparedStatement added =
-                session.state().prepared().add(meaning, request.body(), database, parameters, attributes);
+                session.state().prepared().add(statement, request.body(), database, parameters, attributes);
         added.hint(request.hint());
         added.cleanup(request.cleanup());
         added.template(request.text());
         session.state().prepared().recount(added);
-        backend.install(added.id(), statementId);
+        backend.addStatement(added.id(), statementId);
         return added.id();
     }
 
     @Override
-    public void done() {
-        backend.answered();
-        CrashSuspects suspects = session.context().suspects();
+    public void onComplete() {
+        backend.endResponse();
+        PoisonQueryGuard suspects = session.context().poisonQueries();
         if (!suspects.isEmpty() && (!failed || backend.route().local())) {
-            request.fingerprint().ifPresent(suspects::answered);
+            request.fingerprint().ifPresent(suspects::recordCompletion);
         }
-        listener.answered(this);
+        listener.completed(this);
     }
 
     @Override
-    public void cancelled() {}
+    public void onCancelled() {}
 }

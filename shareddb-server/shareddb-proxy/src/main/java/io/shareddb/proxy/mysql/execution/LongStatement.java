@@ -3,7 +3,7 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.shareddb.protocol.relay.HeldPackets;
-import io.shareddb.protocol.relay.ResponseStream.Form;
+import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.core.ByteBudget;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -50,7 +50,7 @@ public final class LongStatement {
     private final LongStatementCheck check;
     private final HeldPackets packets;
     private final long maxBytes;
-    private final ByteBudget.Reservation room;
+    private final ByteBudget.Reservation reservation;
     private State state = State.WAITING;
     private long admittedNanos;
 
@@ -63,7 +63,7 @@ public final class LongStatement {
     public LongStatement(
             Session session, Consumer<Request> executor, int command, int textOffset, LongStatementCheck check) {
         ByteBudget budget = session.context().memory().longStatements();
-        OptionalInt bytes = session.client().commands().largeBytes();
+        OptionalInt bytes = session.client().commands().largeCommandBytes();
         this.session = session;
         this.executor = executor;
         this.command = command;
@@ -72,17 +72,17 @@ public final class LongStatement {
         this.packets = new HeldPackets(session.channel().alloc());
         this.maxBytes = Math.min(budget.maxBytes(), 1 << 30);
         // Reserve everything at once. Two statements that reserve packet by packet could deadlock.
-        this.room =
+        this.reservation =
                 budget.reserve(bytes.isPresent() ? bytes.getAsInt() : maxBytes, false, session.client()::resumeLater);
     }
 
     /** Starts receiving the statement if the memory has been granted. */
     public void resume() {
-        if (state == State.WAITING && room.isGranted()) {
+        if (state == State.WAITING && reservation.isGranted()) {
             state = State.RECEIVING;
             admittedNanos = System.nanoTime();
             session.channel().config().setAutoRead(true);
-            session.client().commands().passLarge();
+            session.client().commands().forwardLargeCommand();
         }
     }
 
@@ -101,7 +101,7 @@ public final class LongStatement {
      * {@code limit}.
      */
     public boolean blocksOthersLongerThan(Duration limit, long nowNanos) {
-        return isReceiving() && nowNanos - admittedNanos > limit.toNanos() && room.isContended();
+        return isReceiving() && nowNanos - admittedNanos > limit.toNanos() && reservation.isContended();
     }
 
     /** Buffers the next bytes from the client. This method takes ownership of {@code bytes}. */
@@ -119,8 +119,8 @@ public final class LongStatement {
     }
 
     /** Checks the fully received statement, and then executes or rejects it. */
-    void received() {
-        session.client().updateReading();
+    void onReceived() {
+        session.client().updateAutoRead();
         if (state == State.DISCARDING) {
             session.client().reply(ProxyErrors.statementTooLong(maxBytes));
             return;
@@ -128,27 +128,27 @@ public final class LongStatement {
         state = State.CHECKING;
         CharSequence text = packets.text(textOffset);
         var unused = CompletableFuture.supplyAsync(
-                        () -> check.check(text), session.context().checker())
-                .whenCompleteAsync(this::checked, session.channel().eventLoop());
+                        () -> check.check(text), session.context().checkExecutor())
+                .whenCompleteAsync(this::onChecked, session.channel().eventLoop());
     }
 
-    private void checked(LongStatementCheck.@Nullable Verdict verdict, @Nullable Throwable failure) {
+    private void onChecked(LongStatementCheck.@Nullable Result result, @Nullable Throwable failure) {
         state = State.CHECKED;
         if (session.isClosed()) {
             release();
-        } else if (verdict == null) {
+        } else if (result == null) {
             log.warn("closing session {}: its statement could not be checked", session.id(), failure);
             session.client().close();
-        } else if (verdict.refusal().isPresent()) {
-            session.client().reply(verdict.refusal().get());
+        } else if (result.refusal().isPresent()) {
+            session.client().reply(result.refusal().get());
         } else if (command == CommandCode.QUERY) {
-            executor.accept(new Request(command, verdict.statement(), "", Form.RESULTS, null, true)
-                    .usingInsertId(verdict.usesInsertId()));
+            executor.accept(new Request(command, result.statement(), "", ResponseType.RESULTS, null, true)
+                    .usingInsertId(result.usesInsertId()));
         } else {
             Statement preparation = Statement.of(Statement.Kind.READ, Statement.Target.LEADER)
-                    .leaving(SessionPin.Reason.LONG_STATEMENT);
-            executor.accept(
-                    new Request(command, preparation, "", Form.PREPARED, null, true).preparing(verdict.statement()));
+                    .addingPins(SessionPin.Reason.LONG_STATEMENT);
+            executor.accept(new Request(command, preparation, "", ResponseType.PREPARED, null, true)
+                    .preparing(result.statement()));
         }
     }
 
@@ -177,7 +177,7 @@ public final class LongStatement {
         if (state != State.CHECKING && state != State.RELEASED) {
             state = State.RELEASED;
             packets.release();
-            room.release();
+            reservation.release();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.sql.ClientCharset;
-import io.shareddb.engine.mysql.sql.DefinitionText;
+import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.sql.Statement;
@@ -32,15 +32,15 @@ public record LongStatementCheck(
      *
      * @param statement the classification; the session is assumed to have state on its backend afterwards
      */
-    record Verdict(Optional<ErrPacket> refusal, Statement statement, boolean usesInsertId) {}
+    record Result(Optional<ErrPacket> refusal, Statement statement, boolean usesInsertId) {}
 
     /** Checks {@code text}, which has one character per byte. */
-    Verdict check(CharSequence text) {
+    Result check(CharSequence text) {
         CharSequence sql = charset.hideTrailingBytesInView(text);
-        return new Verdict(
+        return new Result(
                 refusal(sql).map(ProxyErrors::refused),
                 StatementClassifier.classifyLong(sql, backslashEscapes, multiStatements),
-                InsertIdUse.isNamedIn(sql));
+                InsertIdUsage.isMentionedIn(sql));
     }
 
     private Optional<StatementPolicy.Refusal> refusal(CharSequence sql) {
@@ -51,9 +51,9 @@ public record LongStatementCheck(
             return Optional.of(TrackerChange.REFUSAL);
         }
         try {
-            return DefinitionText.hasOpenAlter(sql, backslashEscapes)
+            return DdlParser.hasNondeterministicAlter(sql, backslashEscapes)
                     ? Optional.of(OPEN_ALTER)
-                    : policy.get().refuse(sql, backslashEscapes);
+                    : policy.get().findRefusal(sql, backslashEscapes);
         } catch (TextTooLargeException e) {
             return Optional.of(OPEN_ALTER);
         }

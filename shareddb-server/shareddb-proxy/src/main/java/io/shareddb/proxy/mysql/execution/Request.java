@@ -28,37 +28,37 @@ public final class Request {
     private final int command;
     private final Statement statement;
     private final String sql;
-    private final ResponseStream.@Nullable Form form;
+    private final ResponseStream.@Nullable ResponseType responseType;
     private final boolean large;
     private final long receivedNanos;
     private long startNanos;
     private @Nullable ByteBuf packet;
     private String text = "";
     private @Nullable StatementCounter counter;
-    private boolean forLeader;
+    private boolean requiresLeader;
     private boolean refusedLocally;
     private @Nullable PreparedStatement prepared;
-    private @Nullable Statement prepares;
-    private boolean bringsTypes;
+    private @Nullable Statement statementToPrepare;
+    private boolean includesTypes;
     private boolean usesInsertId;
     private ReadHint hint = ReadHint.NONE;
-    private boolean barrierPassed;
+    private boolean readIndexKnown;
     private long minSeq;
     // The highest sequence number that the node had acknowledged when the request started.
     private long acknowledgedSeq = -1;
-    private @Nullable Backend only;
+    private @Nullable Backend requiredBackend;
     private @Nullable Backend longDataSentTo;
     private boolean rewritten;
     private boolean withoutDatabase;
     private List<String> cleanup = List.of();
-    private @Nullable Consumer<InternalQuery.Answer> asker;
-    private @Nullable ProxyStatement forLeadersProxy;
+    private @Nullable Consumer<InternalQuery.Result> responseHandler;
+    private @Nullable ProxyStatement leaderProxyStatement;
 
     /**
      * Creates a request.
      *
      * @param sql the statement to replay on other backends after it succeeds, or empty for none
-     * @param form the type of the response, or null if the command has no response
+     * @param responseType the type of the response, or null if the command has no response
      * @param packet the complete packet with its header, which the request then owns; null if the bytes are streamed or
      *     no command is sent
      * @param large whether the bytes are streamed in chunks
@@ -67,13 +67,13 @@ public final class Request {
             int command,
             Statement statement,
             String sql,
-            ResponseStream.@Nullable Form form,
+            ResponseStream.@Nullable ResponseType responseType,
             @Nullable ByteBuf packet,
             boolean large) {
         this.command = command;
         this.statement = statement;
         this.sql = sql;
-        this.form = form;
+        this.responseType = responseType;
         this.packet = packet;
         this.large = large;
         this.receivedNanos = System.nanoTime();
@@ -92,8 +92,8 @@ public final class Request {
         return sql;
     }
 
-    ResponseStream.@Nullable Form form() {
-        return form;
+    ResponseStream.@Nullable ResponseType responseType() {
+        return responseType;
     }
 
     boolean large() {
@@ -110,8 +110,8 @@ public final class Request {
         return counter;
     }
 
-    public Request countedBy(@Nullable StatementCounter found) {
-        counter = found;
+    public Request countedBy(@Nullable StatementCounter statementCounter) {
+        counter = statementCounter;
         return this;
     }
 
@@ -123,29 +123,29 @@ public final class Request {
     /**
      * Restarts the wait timer before a retry, so that earlier execution time does not count as waiting for a leader.
      */
-    void waitsAnew() {
+    void restartWaitTimer() {
         startNanos = System.nanoTime();
     }
 
     /** Returns whether this is a client command that may need disk space. */
-    boolean grows() {
-        return command >= 0 && form != null && statement.grows();
+    boolean mayNeedDiskSpace() {
+        return command >= 0 && responseType != null && statement.needsDiskSpace();
     }
 
     /** Returns whether this is a client command that may write or drop data. */
     boolean mayWrite() {
-        return grows()
+        return mayNeedDiskSpace()
                 || (command >= 0
-                        && form != null
+                        && responseType != null
                         && statement.kind() == Statement.Kind.UPKEEP
-                        && statement.clears().isEmpty()
+                        && statement.removesPins().isEmpty()
                         && statement.settings().isEmpty());
     }
 
     /**
      * Returns whether this command continues an earlier one. It then runs on the same backend and sees the same data.
      */
-    boolean continues() {
+    boolean isContinuation() {
         return command == CommandCode.STMT_FETCH || command == CommandCode.STMT_RESET;
     }
 
@@ -154,21 +154,21 @@ public final class Request {
         return command >= 0
                 && statement.kind() == Statement.Kind.READ
                 && statement.target() != Statement.Target.NO_TABLES
-                && !continues();
+                && !isContinuation();
     }
 
     /** Returns whether the result depends on stored data, including which databases exist. */
-    boolean reads() {
+    boolean dependsOnData() {
         return readsRows() || (command >= 0 && statement.kind() == Statement.Kind.USE);
     }
 
     /** Returns whether the request must run on the leader, regardless of how its statement is classified. */
-    boolean forLeader() {
-        return forLeader;
+    boolean requiresLeader() {
+        return requiresLeader;
     }
 
-    void forLeader(boolean value) {
-        forLeader = value;
+    void requiresLeader(boolean value) {
+        requiresLeader = value;
     }
 
     /** Returns the statement text for monitoring, one character per byte, or an empty string if there is none. */
@@ -176,7 +176,7 @@ public final class Request {
         return text;
     }
 
-    public Request showing(String statementText) {
+    public Request withText(String statementText) {
         text = statementText;
         return this;
     }
@@ -190,7 +190,7 @@ public final class Request {
     }
 
     /** Associates this request with {@code statement}. */
-    public Request about(PreparedStatement statement) {
+    public Request withPrepared(PreparedStatement statement) {
         prepared = statement;
         cleanup = statement.cleanup();
         return this;
@@ -198,22 +198,22 @@ public final class Request {
 
     /** Returns the classification of the statement that this request prepares, or null if it prepares none. */
     @Nullable
-    Statement prepares() {
-        return prepares;
+    Statement statementToPrepare() {
+        return statementToPrepare;
     }
 
-    public Request preparing(Statement meaning) {
-        prepares = meaning;
+    public Request preparing(Statement classification) {
+        statementToPrepare = classification;
         return this;
     }
 
     /** Returns whether this execution includes its parameter types or needs none. */
-    boolean bringsTypes() {
-        return bringsTypes;
+    boolean includesTypes() {
+        return includesTypes;
     }
 
-    public Request bringingTypes(boolean value) {
-        bringsTypes = value;
+    public Request withTypesIncluded(boolean value) {
+        includesTypes = value;
         return this;
     }
 
@@ -228,12 +228,12 @@ public final class Request {
     }
 
     /** Returns the statement if the leader's proxy answers it instead of the engine, or null otherwise. */
-    public @Nullable ProxyStatement forLeadersProxy() {
-        return forLeadersProxy;
+    public @Nullable ProxyStatement leaderProxyStatement() {
+        return leaderProxyStatement;
     }
 
-    public Request forLeadersProxy(ProxyStatement question) {
-        forLeadersProxy = question;
+    public Request leaderProxyStatement(ProxyStatement proxyStatement) {
+        leaderProxyStatement = proxyStatement;
         return this;
     }
 
@@ -242,18 +242,18 @@ public final class Request {
         return hint;
     }
 
-    public Request with(ReadHint asked) {
-        hint = asked;
+    public Request withHint(ReadHint readHint) {
+        hint = readHint;
         return this;
     }
 
     /** Returns whether the leader has provided the read index for a linearizable read. */
-    boolean barrierPassed() {
-        return barrierPassed;
+    boolean readIndexKnown() {
+        return readIndexKnown;
     }
 
-    void barrierPassed(long seq) {
-        barrierPassed = true;
+    void readIndexKnown(long seq) {
+        readIndexKnown = true;
         minSeq = seq;
     }
 
@@ -261,7 +261,7 @@ public final class Request {
      * Requires this read to see all transactions up to {@code seq}, which the node has acknowledged. Only the first
      * call has an effect.
      */
-    void sees(long seq) {
+    void requireAcknowledgedSeq(long seq) {
         if (acknowledgedSeq < 0) {
             acknowledgedSeq = seq;
         }
@@ -274,12 +274,12 @@ public final class Request {
 
     /** Returns the only backend that can execute this request, or null if any backend can. */
     @Nullable
-    Backend only() {
-        return only;
+    Backend requiredBackend() {
+        return requiredBackend;
     }
 
-    public Request onlyOn(Backend backend) {
-        only = backend;
+    public Request withRequiredBackend(Backend backend) {
+        requiredBackend = backend;
         return this;
     }
 
@@ -298,55 +298,56 @@ public final class Request {
      * common statements such as {@code COMMIT}, and if the request does not hold its packet.
      */
     OptionalLong fingerprint() {
-        ByteBuf held = packet;
-        PreparedStatement about = prepared;
+        ByteBuf buffer = packet;
+        PreparedStatement preparedStatement = prepared;
         boolean common =
                 switch (statement.kind()) {
                     case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, USE, KILL -> true;
                     case READ, CHANGE, LOAD, SET, UPKEEP, OTHER -> false;
                 };
-        if (common || held == null || command < 0 || form == null) {
+        if (common || buffer == null || command < 0 || responseType == null) {
             return OptionalLong.empty();
         }
         // The statement id differs between sessions.
-        int offset = BODY_OFFSET + (about == null ? 0 : STATEMENT_ID_BYTES);
-        int length = Math.max(0, held.readableBytes() - offset);
-        long hash = ByteBufUtil.hashCode(held.slice(held.readerIndex() + held.readableBytes() - length, length));
-        int text = about == null ? command : Arrays.hashCode(about.sql());
+        int offset = BODY_OFFSET + (preparedStatement == null ? 0 : STATEMENT_ID_BYTES);
+        int length = Math.max(0, buffer.readableBytes() - offset);
+        long hash = ByteBufUtil.hashCode(buffer.slice(buffer.readerIndex() + buffer.readableBytes() - length, length));
+        int text = preparedStatement == null ? command : Arrays.hashCode(preparedStatement.sql());
         return OptionalLong.of(hash << Integer.SIZE | (text + length & 0xffff_ffffL));
     }
 
     /** Returns an estimate of the bytes that the session retains if this command succeeds. */
     long retainedBytes() {
-        if (prepares != null) {
+        if (statementToPrepare != null) {
             return (long) PreparedStatement.OVERHEAD_BYTES
                     + text.length()
                     + (packet == null ? 0 : packet.readableBytes());
         }
         return sql.length()
-                + (statement.pins()
-                                && statement.leaves().stream()
+                + (statement.mayPin()
+                                && statement.addsPins().stream()
                                         .anyMatch(pin -> !pin.name().isEmpty())
-                        ? SessionPin.retainedBytes(statement.leaves())
+                        ? SessionPin.retainedBytes(statement.addsPins())
                         : 0);
     }
 
     /** Returns a copy of the bytes after the command byte, or null if the request does not hold its packet. */
     byte @Nullable [] body() {
-        ByteBuf held = packet;
-        return held == null
+        ByteBuf buffer = packet;
+        return buffer == null
                 ? null
-                : ByteBufUtil.getBytes(held, held.readerIndex() + BODY_OFFSET, held.readableBytes() - BODY_OFFSET);
+                : ByteBufUtil.getBytes(
+                        buffer, buffer.readerIndex() + BODY_OFFSET, buffer.readableBytes() - BODY_OFFSET);
     }
 
     /** Returns the callback for the response if the proxy issued this query itself, or null for a client command. */
     @Nullable
-    Consumer<InternalQuery.Answer> asker() {
-        return asker;
+    Consumer<InternalQuery.Result> responseHandler() {
+        return responseHandler;
     }
 
-    public Request askedBy(Consumer<InternalQuery.Answer> proxy) {
-        asker = proxy;
+    public Request withResponseHandler(Consumer<InternalQuery.Result> handler) {
+        responseHandler = handler;
         return this;
     }
 
@@ -354,11 +355,11 @@ public final class Request {
      * Returns whether the session's default database cannot be selected, because it was dropped or access to it was
      * revoked.
      */
-    boolean isWithoutDatabase() {
+    boolean isDatabaseUnavailable() {
         return withoutDatabase;
     }
 
-    void withoutDatabase() {
+    void markDatabaseUnavailable() {
         withoutDatabase = true;
     }
 
@@ -383,17 +384,17 @@ public final class Request {
      * @param sql the new statement, one character per byte
      */
     void rewrite(int oldBytes, String sql) {
-        ByteBuf held = packet;
-        if (held == null) {
+        ByteBuf buffer = packet;
+        if (buffer == null) {
             throw new IllegalStateException("a command without its packet cannot be rewritten");
         }
-        int kept = held.readableBytes() - oldBytes;
-        ByteBuf changed = held.alloc().buffer(kept + sql.length());
-        changed.writeBytes(held, held.readerIndex(), kept);
-        changed.writeCharSequence(sql, StandardCharsets.ISO_8859_1);
-        changed.setMediumLE(0, changed.readableBytes() - Packets.HEADER_BYTES);
-        held.release();
-        packet = changed;
+        int prefixBytes = buffer.readableBytes() - oldBytes;
+        ByteBuf newPacket = buffer.alloc().buffer(prefixBytes + sql.length());
+        newPacket.writeBytes(buffer, buffer.readerIndex(), prefixBytes);
+        newPacket.writeCharSequence(sql, StandardCharsets.ISO_8859_1);
+        newPacket.setMediumLE(0, newPacket.readableBytes() - Packets.HEADER_BYTES);
+        buffer.release();
+        packet = newPacket;
         rewritten = true;
     }
 
@@ -417,22 +418,22 @@ public final class Request {
      */
     @Nullable
     ByteBuf retainedPacket() {
-        ByteBuf held = packet;
-        return held == null ? null : held.retainedDuplicate();
+        ByteBuf buffer = packet;
+        return buffer == null ? null : buffer.retainedDuplicate();
     }
 
     /** Removes the packet from this request and transfers its ownership to the caller. */
     @Nullable
     ByteBuf takePacket() {
-        ByteBuf held = packet;
+        ByteBuf buffer = packet;
         packet = null;
-        return held;
+        return buffer;
     }
 
     public void release() {
-        ByteBuf held = takePacket();
-        if (held != null) {
-            held.release();
+        ByteBuf buffer = takePacket();
+        if (buffer != null) {
+            buffer.release();
         }
     }
 }

@@ -23,112 +23,115 @@ import org.slf4j.LoggerFactory;
 final class SessionSync {
     private static final Logger log = LoggerFactory.getLogger(SessionSync.class);
 
-    private final ReadWait reads;
-    private final DefinitionRewriter definitions;
-    private final Runnable done;
-    private final Consumer<ErrPacket> refused;
+    private final ReadGate readGate;
+    private final DdlRewriter ddlRewriter;
+    private final Runnable onStepDone;
+    private final Consumer<ErrPacket> onError;
 
     /**
      * Creates the synchronizer for one session.
      *
-     * @param reads delays reads until they satisfy their consistency level
-     * @param definitions rewrites DDL statements
-     * @param done called after each step that {@link #begin} started
-     * @param refused called instead of {@code done} if the engine rejects a required step or is lost during it
+     * @param readGate delays reads until they satisfy their consistency level
+     * @param ddlRewriter rewrites DDL statements
+     * @param onStepDone called after each step that {@link #startNextStep} started
+     * @param onError called instead of {@code onStepDone} if the engine rejects a required step or is lost during it
      */
-    SessionSync(ReadWait reads, DefinitionRewriter definitions, Runnable done, Consumer<ErrPacket> refused) {
-        this.reads = reads;
-        this.definitions = definitions;
-        this.done = done;
-        this.refused = refused;
+    SessionSync(ReadGate readGate, DdlRewriter ddlRewriter, Runnable onStepDone, Consumer<ErrPacket> onError) {
+        this.readGate = readGate;
+        this.ddlRewriter = ddlRewriter;
+        this.onStepDone = onStepDone;
+        this.onError = onError;
     }
 
     /** Starts the next step, or returns false if no step is left. */
-    boolean begin(Backend backend, Request request, SessionState state) {
-        if (request.continues()) {
+    boolean startNextStep(Backend backend, Request request, SessionState state) {
+        if (request.isContinuation()) {
             return false;
         }
-        SessionSettings journal = state.journal();
-        boolean writer = backend.route().link() == ConnectionRole.WRITER;
-        List<SessionSettings.Entry> missing = journal.after(backend.journalVersion(), writer);
-        String database = missingDatabase(backend, request, journal);
-        boolean aboutLast =
+        SessionSettings settings = state.variables();
+        boolean writer = backend.route().role() == ConnectionRole.WRITER;
+        List<SessionSettings.Entry> missing = settings.entriesAfter(backend.variablesVersion(), writer);
+        String database = missingDatabase(backend, request, settings);
+        boolean refersToLastStatement =
                 request.statement().target() == Target.LAST; // An internal query would become the last statement.
         boolean noTables = request.statement().target() == Target.NO_TABLES
                 || request.statement().kind() == Kind.SET;
-        boolean waits = (!database.isEmpty() && !noTables) || (request.reads() && !aboutLast);
-        if (!writer && waits && reads.begin(backend, request, state)) {
+        boolean mustWait = (!database.isEmpty() && !noTables) || (request.dependsOnData() && !refersToLastStatement);
+        if (!writer && mustWait && readGate.startNextStep(backend, request, state)) {
             return true;
         }
         if (!missing.isEmpty()) {
-            repeat(backend, request, state, missing.get(0));
+            replay(backend, request, state, missing.get(0));
             return true;
         }
-        backend.journalVersion(journal.version());
+        backend.variablesVersion(settings.version());
         if (!database.isEmpty()) {
-            choose(backend, request, database, journal);
+            selectDatabase(backend, request, database, settings);
             return true;
         }
-        if (writer && definitions.begin(backend, request, state)) {
+        if (writer && ddlRewriter.begin(backend, request, state)) {
             return true;
         }
         PreparedStatement prepared = request.prepared();
-        return prepared != null && begin(backend, request, prepared);
+        return prepared != null && startNextStep(backend, request, prepared);
     }
 
     /**
      * Returns the database that the backend must select first, or an empty string for none. This is the session's
      * default database or, to prepare a statement, the default database at the time when the client prepared it.
      */
-    private static String missingDatabase(Backend backend, Request request, SessionSettings journal) {
-        if (request.isWithoutDatabase() && backend.database().isEmpty()) {
+    private static String missingDatabase(Backend backend, Request request, SessionSettings settings) {
+        if (request.isDatabaseUnavailable() && backend.database().isEmpty()) {
             return "";
         }
         PreparedStatement prepared = request.prepared();
-        String own = prepared == null || backend.installed(prepared.id()) != null ? "" : prepared.database();
-        String wanted = own.isEmpty() ? journal.database() : own;
-        boolean there = wanted.equals(backend.database()) || request.statement().kind() == Kind.USE;
-        return there ? "" : wanted;
+        String preparedDatabase =
+                prepared == null || backend.serverStatement(prepared.id()) != null ? "" : prepared.database();
+        String required = preparedDatabase.isEmpty() ? settings.database() : preparedDatabase;
+        boolean alreadySelected =
+                required.equals(backend.database()) || request.statement().kind() == Kind.USE;
+        return alreadySelected ? "" : required;
     }
 
     /**
      * Selects the database. Unlike other settings, this can fail because the database has not been replicated to the
      * engine yet.
      */
-    private void choose(Backend backend, Request request, String database, SessionSettings journal) {
-        if (journal.database().isEmpty()) {
-            refused.accept(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
+    private void selectDatabase(Backend backend, Request request, String database, SessionSettings settings) {
+        if (settings.database().isEmpty()) {
+            onError.accept(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
             return;
         }
-        InternalQuery.use(backend, database).thenAccept(answer -> {
-            if (answer.error().isEmpty()) {
+        InternalQuery.use(backend, database).thenAccept(response -> {
+            if (response.error().isEmpty()) {
                 backend.database(database);
-                done.run();
-            } else if (backend.route().link() == ConnectionRole.WRITER
+                onStepDone.run();
+            } else if (backend.route().role() == ConnectionRole.WRITER
                     && backend.database().isEmpty()
                     && request.command() >= 0
-                    && ProxyErrors.isDatabaseUnavailable(answer.error().get())) {
-                request.withoutDatabase();
-                done.run();
+                    && ProxyErrors.isDatabaseUnavailable(response.error().get())) {
+                request.markDatabaseUnavailable();
+                onStepDone.run();
             } else {
-                failed(backend, request, answer);
+                onStepFailed(backend, request, response);
             }
         });
     }
 
     /** Handles a failed step. If a reader rejected the step, the request is rerouted to the leader. */
-    private void failed(Backend backend, Request request, InternalQuery.Answer answer) {
-        if (endedEngine(answer)) {
+    private void onStepFailed(Backend backend, Request request, InternalQuery.Result response) {
+        if (failIfConnectionLost(response)) {
             return;
         }
-        if (!answer.isLost() && backend.route().link() == ConnectionRole.WRITER) {
-            refused.accept(answer.error().orElseThrow());
+        if (!response.isLost() && backend.route().role() == ConnectionRole.WRITER) {
+            onError.accept(response.error().orElseThrow());
             return;
         }
-        if (!answer.isLost()) {
-            request.forLeader(true); // The object may not be replicated here yet. The next command tries locally again.
+        if (!response.isLost()) {
+            request.requiresLeader(
+                    true); // The object may not be replicated here yet. The next command tries locally again.
         }
-        done.run();
+        onStepDone.run();
     }
 
     /**
@@ -137,60 +140,63 @@ final class SessionSync {
      *
      * @return whether the client receives an error
      */
-    private boolean endedEngine(InternalQuery.Answer answer) {
-        boolean ended = answer.error().filter(ProxyErrors::isConnectionLost).isPresent();
-        if (ended) {
-            refused.accept(ProxyErrors.connectionLost());
+    private boolean failIfConnectionLost(InternalQuery.Result response) {
+        boolean connectionLost =
+                response.error().filter(ProxyErrors::isConnectionLost).isPresent();
+        if (connectionLost) {
+            onError.accept(ProxyErrors.connectionLost());
         }
-        return ended;
+        return connectionLost;
     }
 
-    private boolean begin(Backend backend, Request request, PreparedStatement prepared) {
-        Backend.Installed installed = backend.installed(prepared.id());
-        if (installed == null) {
+    private boolean startNextStep(Backend backend, Request request, PreparedStatement prepared) {
+        Backend.ServerStatement serverStatement = backend.serverStatement(prepared.id());
+        if (serverStatement == null) {
             byte[] sql = prepared.sql();
             if (sql == null) {
                 throw new IllegalStateException("a long prepared statement outlived its connection");
             }
-            InternalQuery.prepare(backend, sql).thenAccept(answer -> {
-                if (answer.error().isEmpty()) {
-                    backend.install(prepared.id(), answer.statementId());
-                    done.run();
+            InternalQuery.prepare(backend, sql).thenAccept(response -> {
+                if (response.error().isEmpty()) {
+                    backend.addStatement(prepared.id(), response.statementId());
+                    onStepDone.run();
                 } else {
-                    failed(backend, request, answer);
+                    onStepFailed(backend, request, response);
                 }
             });
             return true;
         }
-        if (prepared.hasHeld() && request.longDataSentTo() != backend && request.command() != CommandCode.STMT_RESET) {
-            prepared.sendHeld(backend, installed.id());
+        if (prepared.hasBufferedLongData()
+                && request.longDataSentTo() != backend
+                && request.command() != CommandCode.STMT_RESET) {
+            prepared.sendBufferedLongData(backend, serverStatement.id());
             request.longDataSentTo(backend);
         }
         return false;
     }
 
     /** Replays a session setting on a backend that lacks it. No command runs on that backend without the setting. */
-    private void repeat(Backend backend, Request request, SessionState state, SessionSettings.Entry entry) {
-        InternalQuery.run(backend, entry.sql()).thenAccept(answer -> {
-            if (endedEngine(answer)) {
+    private void replay(Backend backend, Request request, SessionState state, SessionSettings.Entry entry) {
+        InternalQuery.run(backend, entry.sql()).thenAccept(response -> {
+            if (failIfConnectionLost(response)) {
                 return;
             }
-            ErrPacket error = answer.error().orElse(null);
+            ErrPacket error = response.error().orElse(null);
             // With an expired password, the session can only change its password.
             if (error == null || ProxyErrors.isPasswordExpired(error)) {
-                backend.journalVersion(entry.version());
-            } else if (answer.isLost() || ProxyErrors.isNotLeading(error)) {
+                backend.variablesVersion(entry.version());
+            } else if (response.isLost() || ProxyErrors.isNotLeader(error)) {
                 var unused = backend.channel().close();
-            } else if (backend.route().link() == ConnectionRole.READER) {
-                request.forLeader(true);
+            } else if (backend.route().role() == ConnectionRole.READER) {
+                request.requiresLeader(true);
             } else {
                 log.info(
                         "closing a session, because its variable {} cannot be restored: {}",
                         entry.names(),
                         error.message());
-                state.lost().settingLost();
+                state.lost().markSettingLost();
             }
-            done.run();
+            onStepDone.run();
         });
     }
 }

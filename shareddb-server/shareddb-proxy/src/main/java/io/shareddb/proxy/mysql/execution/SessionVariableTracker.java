@@ -46,61 +46,64 @@ final class SessionVariableTracker {
     private final Session session;
     private final SessionState state;
     private final Backend backend;
-    private final Runnable then;
-    private final Deque<String> unknown = new ArrayDeque<>(2);
-    private final Deque<String> locks = new ArrayDeque<>(0);
+    private final Runnable onComplete;
+    private final Deque<String> pendingVariables = new ArrayDeque<>(2);
+    private final Deque<String> pendingLocks = new ArrayDeque<>(0);
     private final Deque<String> cleanup = new ArrayDeque<>(0);
     private boolean trackersChanged;
 
     /**
      * Creates a tracker for one completed command.
      *
-     * @param then called when tracking is complete, possibly before {@link #keep} returns
+     * @param onComplete called when tracking is complete, possibly before {@link #track} returns
      */
-    SessionVariableTracker(Session session, InFlightCommand done, Runnable then) {
+    SessionVariableTracker(Session session, InFlightCommand command, Runnable onComplete) {
         this.session = session;
         this.state = session.state();
-        this.backend = done.backend();
-        this.then = then;
+        this.backend = command.backend();
+        this.onComplete = onComplete;
     }
 
     /** Starts tracking the effects of the completed command. */
-    void keep(InFlightCommand done) {
-        Request request = done.request();
+    void track(InFlightCommand command) {
+        Request request = command.request();
         Statement statement = request.statement();
         boolean upToDate = isUpToDate();
-        if (done.failed()) {
-            done.reported().variables().keySet().forEach(this::mustAsk); // These variables were set before the failure.
-            if (statement.computes()) { // An earlier statement in the same query may have set them.
-                statement.settings().forEach(this::mustAsk);
+        if (command.failed()) {
+            command.reported()
+                    .variables()
+                    .keySet()
+                    .forEach(this::scheduleQuery); // These variables were set before the failure.
+            if (statement.setsComputedValues()) { // An earlier statement in the same query may have set them.
+                statement.settings().forEach(this::scheduleQuery);
             }
         } else if (!request.sql().isEmpty()) {
-            state.journal().add(statement.detail(), request.sql(), statement.target() == Target.LEADER);
+            state.variables().add(statement.detail(), request.sql(), statement.target() == Target.LEADER);
         } else {
-            noteReported(done.reported(), statement);
+            recordReported(command.reported(), statement);
         }
-        staysUpToDate(upToDate);
-        if (!done.failed()) {
-            state.pins().clear(statement);
+        markUpToDateIf(upToDate);
+        if (!command.failed()) {
+            state.pins().removeReleasedBy(statement);
         }
-        locks.addAll(state.pins().locksAfter(statement));
-        if (done.interrupted()) {
+        pendingLocks.addAll(state.pins().locksToVerify(statement));
+        if (command.interrupted()) {
             cleanup.addAll(request.cleanup());
         }
-        if (done.failed()
-                && backend.route().link() == ConnectionRole.WRITER
+        if (command.failed()
+                && backend.route().role() == ConnectionRole.WRITER
                 && (state.inTransaction()
                         || !state.lastStatus().has(StatusFlag.AUTOCOMMIT)
-                        || (statement.mayCommit(true) && statement.pins()))) {
-            settleTransaction(done);
-        } else if (done.failed()
+                        || (statement.mayCommit(true) && statement.mayPin()))) {
+            refreshTransactionStatus(command);
+        } else if (command.failed()
                 && !backend.route().local()
                 && statement.mayCommit(state.inTransaction())
-                && session.links().has(backend)) {
+                && session.backends().contains(backend)) {
             // Non-transactional tables keep the writes of a failed statement.
-            askLeaderForSeq().thenRun(() -> settlePrograms(done));
+            fetchLeaderSeq().thenRun(() -> refreshProgramState(command));
         } else {
-            settlePrograms(done);
+            refreshProgramState(command);
         }
     }
 
@@ -108,20 +111,20 @@ final class SessionVariableTracker {
      * Fetches the status flags, which an error packet lacks. The error number does not show whether a transaction is
      * open.
      */
-    private void settleTransaction(InFlightCommand done) {
-        if (!session.links().has(backend)) {
-            lost();
-            next();
+    private void refreshTransactionStatus(InFlightCommand command) {
+        if (!session.backends().contains(backend)) {
+            markSettingLost();
+            runNextStep();
             return;
         }
-        session.client().active(); // The backend must not be released in the meantime.
-        (backend.route().local() ? InternalQuery.ping(backend) : askLeaderForSeq()).thenAccept(answer -> {
-            if (answer.error().isPresent()) {
-                lost();
+        session.client().recordActivity(); // The backend must not be released in the meantime.
+        (backend.route().local() ? InternalQuery.ping(backend) : fetchLeaderSeq()).thenAccept(response -> {
+            if (response.error().isPresent()) {
+                markSettingLost();
             } else {
-                state.answered(ConnectionRole.WRITER, answer.status());
+                state.onResponse(ConnectionRole.WRITER, response.status());
             }
-            settlePrograms(done);
+            refreshProgramState(command);
         });
     }
 
@@ -129,116 +132,118 @@ final class SessionVariableTracker {
      * Fetches the leader's sequence number, because later reads must see anything that the statement committed before
      * it failed.
      */
-    private CompletionStage<InternalQuery.Answer> askLeaderForSeq() {
-        session.client().active();
-        return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(answer -> {
-            answer.value().map(Long::parseLong).ifPresent(session::seen);
-            return answer;
+    private CompletionStage<InternalQuery.Result> fetchLeaderSeq() {
+        session.client().recordActivity();
+        return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(response -> {
+            response.value().map(Long::parseLong).ifPresent(session::recordSeen);
+            return response;
         });
     }
 
-    private void settlePrograms(InFlightCommand done) {
+    private void refreshProgramState(InFlightCommand command) {
         ProgramState programs = state.programs();
-        Statement statement = done.request().statement();
-        if (backend.route().local() && backend.route().link() == ConnectionRole.WRITER && programs.mayChange()) {
-            boolean maySet = done.failed() || done.reported().stateChanged();
-            programs.settleHere(
+        Statement statement = command.request().statement();
+        if (backend.route().local() && backend.route().role() == ConnectionRole.WRITER && programs.mayChange()) {
+            boolean maySet = command.failed() || command.reported().stateChanged();
+            programs.refreshLocally(
                     session.context().cluster().programs().orElseThrow(),
                     backend.threadId(),
                     backend.channel(),
                     maySet,
-                    this::settled);
-        } else if (!backend.route().local() && programs.mustAsk(statement, done.failed())) {
-            askLeaderForPrograms();
+                    this::onProgramStateRefreshed);
+        } else if (!backend.route().local() && programs.mustQueryLeader(statement, command.failed())) {
+            fetchLeaderProgramState();
         } else {
-            next();
+            runNextStep();
         }
     }
 
-    private void askLeaderForPrograms() {
-        if (!session.links().has(backend)) {
-            settled();
+    private void fetchLeaderProgramState() {
+        if (!session.backends().contains(backend)) {
+            onProgramStateRefreshed();
             return;
         }
-        session.client().active(); // The backend must not be released in the meantime.
-        InternalQuery.run(backend, ProgramState.QUESTION).thenAccept(answer -> {
-            answer.value().ifPresent(state.programs()::told);
-            settled();
+        session.client().recordActivity(); // The backend must not be released in the meantime.
+        InternalQuery.run(backend, ProgramState.STATE_QUERY).thenAccept(response -> {
+            response.value().ifPresent(state.programs()::onLeaderResponse);
+            onProgramStateRefreshed();
         });
     }
 
-    private void settled() {
-        if (state.programs().isHeld() && !session.links().has(backend)) {
-            lost();
+    private void onProgramStateRefreshed() {
+        if (state.programs().holdsState() && !session.backends().contains(backend)) {
+            markSettingLost();
         }
-        next();
+        runNextStep();
     }
 
     private boolean isUpToDate() {
-        return backend.journalVersion() == state.journal().version();
+        return backend.variablesVersion() == state.variables().version();
     }
 
-    private void staysUpToDate(boolean was) {
-        if (was) {
-            backend.journalVersion(state.journal().version());
+    private void markUpToDateIf(boolean wasUpToDate) {
+        if (wasUpToDate) {
+            backend.variablesVersion(state.variables().version());
         }
     }
 
-    private void noteReported(SessionState.Reported reported, Statement statement) {
-        boolean sets = statement.kind() == Kind.SET || statement.computes();
-        if (!sets && !reported.stateChanged() && reported.variables().isEmpty()) {
+    private void recordReported(SessionState.ReportedChanges reported, Statement statement) {
+        boolean setsVariables = statement.kind() == Kind.SET || statement.setsComputedValues();
+        if (!setsVariables && !reported.stateChanged() && reported.variables().isEmpty()) {
             return; // This is the common case.
         }
-        Set<String> needed = needed();
+        Set<String> required = requiredVariables();
         for (Map.Entry<String, String> variable : reported.variables().entrySet()) {
-            if (sets && needed.contains(variable.getKey()) && !TrackedChanges.isAbout(variable.getKey())) {
-                note(variable.getKey(), Optional.of(variable.getValue()), false);
+            if (setsVariables
+                    && required.contains(variable.getKey())
+                    && !TrackedChanges.isTrackingVariable(variable.getKey())) {
+                recordValue(variable.getKey(), Optional.of(variable.getValue()), false);
             } else {
                 // Query the value: SET STATEMENT reports values that no longer apply, and reports do not say whether a
                 // value is numeric.
-                mustAsk(variable.getKey());
+                scheduleQuery(variable.getKey());
             }
         }
-        if (sets) {
+        if (setsVariables) {
             for (String name : statement.settings()) {
                 if (!reported.variables().containsKey(name)) {
-                    mustAsk(name);
+                    scheduleQuery(name);
                 }
             }
         }
         boolean byTrigger = statement.changesRows() && !reported.explained();
         if (reported.stateChanged() && !statement.hasOwnSettings() && (statement.callsRoutine() || byTrigger)) {
-            state.pins().changedByRoutine(session.context().metrics());
+            state.pins().pinForRoutine(session.context().metrics());
         }
     }
 
-    private void mustAsk(String setting) {
+    private void scheduleQuery(String setting) {
         if (setting.equals(GLOBALS)) {
             return;
         }
         if (session.isPeer()) {
             // The forwarding proxy queries the value and relies on it staying set on this backend.
-            state.leavesUnseenSetting();
+            state.markPeerSetting();
             return;
         }
         if (setting.equals(NAMES)) {
-            unknown.add(COLLATION);
+            pendingVariables.add(COLLATION);
         } else if (setting.equals(ACCESS_MODE)) {
-            unknown.add(session.context().engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
+            pendingVariables.add(session.context().engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
         } else if (VARIABLE.matcher(setting).matches()) {
-            unknown.add(setting);
+            pendingVariables.add(setting);
         } else if (!setting.equals(ISOLATION)) {
-            cannotRepeat();
+            markNotReplayable();
         }
     }
 
-    private void cannotRepeat() {
-        state.pins().cannotRepeatSetting(session.context().metrics());
+    private void markNotReplayable() {
+        state.pins().pinForSetting(session.context().metrics());
     }
 
-    private void note(String variable, Optional<String> value, boolean number) {
-        if (!state.journal().addValue(variable, value, number)) {
-            cannotRepeat();
+    private void recordValue(String variable, Optional<String> value, boolean numeric) {
+        if (!state.variables().addValue(variable, value, numeric)) {
+            markNotReplayable();
         }
     }
 
@@ -246,98 +251,99 @@ final class SessionVariableTracker {
      * Runs the next pending step: queries a variable or a lock, runs a cleanup statement, restores session tracking, or
      * finishes.
      */
-    private void next() {
-        String variable = unknown.poll();
-        String lock = variable == null ? locks.poll() : null;
+    private void runNextStep() {
+        String variable = pendingVariables.poll();
+        String lock = variable == null ? pendingLocks.poll() : null;
         if (variable != null) {
-            ask(variable);
+            queryVariable(variable);
         } else if (lock != null) {
-            askForLock(lock);
-        } else if (!cleanup.isEmpty() && session.links().has(backend)) {
-            state.leavesUnseen(); // The backend must not be released in the meantime.
-            InternalQuery.run(backend, cleanup.remove()).thenRun(this::next);
+            queryLock(lock);
+        } else if (!cleanup.isEmpty() && session.backends().contains(backend)) {
+            state.markHiddenState(); // The backend must not be released in the meantime.
+            InternalQuery.run(backend, cleanup.remove()).thenRun(this::runNextStep);
         } else if (trackersChanged) {
             trackersChanged = false;
-            trackAgain();
+            restoreTracking();
         } else {
-            then.run();
+            onComplete.run();
         }
     }
 
-    private void ask(String variable) {
-        if (!session.links().has(backend)) {
-            lost();
-            next();
+    private void queryVariable(String variable) {
+        if (!session.backends().contains(backend)) {
+            markSettingLost();
+            runNextStep();
             return;
         }
-        InternalQuery.run(backend, "SELECT @@SESSION." + variable + " LIMIT 1").thenAccept(answer -> {
-            if (answer.isLost()) {
-                lost();
-            } else if (answer.error().filter(ProxyErrors::isNoSessionVariable).isPresent()) {
-                next(); // Nothing was set: the engine skipped an executable comment meant for another engine.
+        InternalQuery.run(backend, "SELECT @@SESSION." + variable + " LIMIT 1").thenAccept(response -> {
+            if (response.isLost()) {
+                markSettingLost();
+            } else if (response.error().filter(ProxyErrors::isNoSessionVariable).isPresent()) {
+                runNextStep(); // Nothing was set: the engine skipped an executable comment meant for another engine.
                 return;
-            } else if (answer.error().isPresent()) {
-                cannotRepeat();
-            } else if (TrackedChanges.isAbout(variable)) {
+            } else if (response.error().isPresent()) {
+                markNotReplayable();
+            } else if (TrackedChanges.isTrackingVariable(variable)) {
                 trackersChanged = true;
-                state.tracked().set(variable, answer.value().orElse(""), needed());
+                state.tracked().set(variable, response.value().orElse(""), requiredVariables());
             } else {
                 boolean upToDate = isUpToDate();
-                note(variable, answer.value(), answer.number());
-                staysUpToDate(upToDate);
+                recordValue(variable, response.value(), response.numeric());
+                markUpToDateIf(upToDate);
             }
-            next();
+            runNextStep();
         });
     }
 
-    private void askForLock(String name) {
-        if (!session.links().has(backend)) {
-            next(); // The lock was lost with the backend, and the session will be notified of that.
+    private void queryLock(String name) {
+        if (!session.backends().contains(backend)) {
+            runNextStep(); // The lock was lost with the backend, and the session will be notified of that.
             return;
         }
         InternalQuery.run(backend, "SELECT IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()")
-                .thenAccept(answer -> {
-                    if (answer.value().filter("0"::equals).isPresent()) {
-                        state.pins().lockIsFree(name);
+                .thenAccept(response -> {
+                    if (response.value().filter("0"::equals).isPresent()) {
+                        state.pins().removeLock(name);
                     }
-                    next();
+                    runNextStep();
                 });
     }
 
     /** Records that the backend was lost before the new values could be read. */
-    private void lost() {
-        unknown.clear();
-        state.lost().settingLost();
+    private void markSettingLost() {
+        pendingVariables.clear();
+        state.lost().markSettingLost();
     }
 
     /** Returns the variables that the engine must report for the proxy's own use. */
-    private Set<String> needed() {
+    private Set<String> requiredVariables() {
         return dialect().map(SessionDialect::trackedVariables).orElse(Set.of());
     }
 
     private Optional<SessionDialect> dialect() {
-        return session.context().engine().last().map(engine -> engine.family().sessions());
+        return session.context().engine().lastKnown().map(engine -> engine.flavor()
+                .sessions());
     }
 
-    private void trackAgain() {
+    private void restoreTracking() {
         Optional<SessionDialect> dialect = dialect();
         if (dialect.isEmpty()) {
-            cannotRepeat();
-            next();
+            markNotReplayable();
+            runNextStep();
             return;
         }
         String sql = dialect.get().setup(state.tracked().variables());
         boolean upToDate = isUpToDate();
-        state.journal().add(TRACKERS, sql, false);
-        if (!session.links().has(backend)) {
-            next();
+        state.variables().add(TRACKERS, sql, false);
+        if (!session.backends().contains(backend)) {
+            runNextStep();
             return;
         }
-        InternalQuery.run(backend, sql).thenAccept(answer -> {
-            if (answer.error().isEmpty()) {
-                staysUpToDate(upToDate);
+        InternalQuery.run(backend, sql).thenAccept(response -> {
+            if (response.error().isEmpty()) {
+                markUpToDateIf(upToDate);
             }
-            next();
+            runNextStep();
         });
     }
 }

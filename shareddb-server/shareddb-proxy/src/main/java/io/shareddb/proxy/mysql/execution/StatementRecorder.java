@@ -31,31 +31,31 @@ public final class StatementRecorder {
 
     /** Returns the counter for executions of {@code prepared}, or null if they are not counted. */
     public @Nullable StatementCounter counter(PreparedStatement prepared) {
-        StatementCounter known = prepared.counter();
-        if (known == null || known.isRetired()) {
+        StatementCounter cached = prepared.counter();
+        if (cached == null || cached.isRetired()) {
             String sql = prepared.sql() == null ? "" : prepared.text();
-            known = sql.isEmpty() ? null : counter(sql, sql);
-            prepared.counter(known);
+            cached = sql.isEmpty() ? null : counter(sql, sql);
+            prepared.counter(cached);
         }
-        return known;
+        return cached;
     }
 
     /** Records that {@code request} was not executed or that its outcome is unknown. */
-    public void failed(Request request) {
+    public void recordFailure(Request request) {
         StatementCounter counter = request.counter();
         if (counter != null) {
             long micros = (System.nanoTime() - request.receivedNanos()) / 1_000;
             Execution execution = new Execution(micros, !session.servesLocally(), true, false, 0, 0);
-            session.context().statistics().count(counter, database(), execution);
+            session.context().statistics().record(counter, database(), execution);
             if (SlowStatements.isSlow(micros)) {
-                remember(request, execution, 0, new SlowStatement.Waits(micros, 0, 0, null, null));
+                recordSlow(request, execution, 0, new SlowStatement.Waits(micros, 0, 0, null, null));
             }
         }
     }
 
     /** Records a command whose response is complete. */
-    public void answered(InFlightCommand done) {
-        Request request = done.request();
+    public void recordCompletion(InFlightCommand command) {
+        Request request = command.request();
         StatementCounter counter = request.counter();
         if (counter == null && !session.isPeer()) {
             return;
@@ -63,22 +63,22 @@ public final class StatementRecorder {
         long micros = (System.nanoTime() - request.receivedNanos()) / 1_000;
         boolean slow = SlowStatements.isSlow(micros);
         if (counter != null || slow) {
-            Execution execution = done.execution(micros);
+            Execution execution = command.execution(micros);
             if (counter != null) {
-                session.context().statistics().count(counter, database(), execution);
+                session.context().statistics().record(counter, database(), execution);
             }
             if (slow) {
-                remember(request, execution, done.backend().threadId(), done.waits());
+                recordSlow(request, execution, command.backend().threadId(), command.waits());
             }
         }
     }
 
     private String database() {
-        return session.state().journal().database();
+        return session.state().variables().database();
     }
 
-    private void remember(Request request, Execution execution, long connection, SlowStatement.Waits waits) {
-        String text = ShownStatement.of(request).summary();
+    private void recordSlow(Request request, Execution execution, long connectionId, SlowStatement.Waits waits) {
+        String text = DisplayedStatement.of(request).summary();
         if (text == null) {
             return;
         }
@@ -90,7 +90,7 @@ public final class StatementRecorder {
                         System.currentTimeMillis(),
                         session.id(),
                         session.isPeer(),
-                        connection,
+                        connectionId,
                         session.account().map(account -> account.user()).orElse(""),
                         database.isEmpty() ? null : database,
                         text,

@@ -10,7 +10,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.RepeatedTask;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeHistory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHistory.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration TICK = Duration.ofSeconds(1);
-    private static final int MOST_QUESTIONS = 1_000;
-    private static final int STOP_SECONDS = 5;
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_QUEUED_QUERIES = 1_000;
+    private static final int SHUTDOWN_TIMEOUT_SECONDS = 5;
 
     private final LogArchive archive;
     private final boolean recordsStatements;
@@ -41,14 +41,14 @@ public final class NodeHistory implements AutoCloseable {
     private final OriginJournal origins;
     private final CommitOutcomes outcomes;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final ScheduledExecutorService upkeep =
+    private final ScheduledExecutorService maintenanceExecutor =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("history", true));
-    private final ThreadPoolExecutor questions = new ThreadPoolExecutor(
+    private final ThreadPoolExecutor queryExecutor = new ThreadPoolExecutor(
             2,
             2,
             10,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MOST_QUESTIONS),
+            new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
             new DefaultThreadFactory("outcomes", true));
 
     /**
@@ -56,27 +56,27 @@ public final class NodeHistory implements AutoCloseable {
      * log is replaced.
      */
     public NodeHistory(
-            NodeId own, Path directory, LogArchive archive, CommitOutcomes.Leader leader, boolean recordsStatements)
+            NodeId localId, Path directory, LogArchive archive, CommitOutcomes.Leader leader, boolean recordsStatements)
             throws IOException {
         this.archive = archive;
         this.recordsStatements = recordsStatements;
         index = new HistoryIndex(directory.resolve("history"), archive);
-        transactions = new TransactionHistory(archive, index, PATIENCE);
+        transactions = new TransactionHistory(archive, index, TIMEOUT);
         origins = new OriginJournal(directory.resolve("origins"));
-        outcomes = new CommitOutcomes(own, archive, transactions, leader, questions);
-        questions.allowCoreThreadTimeOut(true);
+        outcomes = new CommitOutcomes(localId, archive, transactions, leader, queryExecutor);
+        queryExecutor.allowCoreThreadTimeOut(true);
     }
 
     /** Starts the tasks that keep the index and the origins up to date. The log must already be started. */
     public void start() {
-        RepeatedTask.schedule(upkeep, TICK, "index the history", () -> {
+        RepeatedTask.schedule(maintenanceExecutor, MAINTENANCE_INTERVAL, "index the history", () -> {
             Throttle throttle = new Throttle(() -> archive.committed().logIndex(), closed);
             while (index.update(throttle)) {
                 throttle.run();
             }
         });
-        RepeatedTask.schedule(upkeep, TICK, "store the origins of transactions", () -> {
-            origins.dropBefore(archive.firstSeq());
+        RepeatedTask.schedule(maintenanceExecutor, MAINTENANCE_INTERVAL, "store the origins of transactions", () -> {
+            origins.deleteBefore(archive.firstSeq());
             origins.flush();
         });
     }
@@ -102,7 +102,7 @@ public final class NodeHistory implements AutoCloseable {
      * Records the origin of {@code gtid}, which a client of the local engine has just committed and which is in the
      * log. Does not block.
      */
-    public void committed(Gtid gtid, Origin origin) {
+    public void recordOrigin(TransactionId gtid, Origin origin) {
         long seq = archive.recentSeq(gtid);
         if (seq > 0) {
             origins.record(seq, origin);
@@ -112,11 +112,11 @@ public final class NodeHistory implements AutoCloseable {
     /** Stops the threads and flushes the origins. Must be called before the log is closed. */
     @Override
     public void close() {
-        upkeep.shutdown();
+        maintenanceExecutor.shutdown();
         closed.countDown();
-        questions.shutdown();
+        queryExecutor.shutdown();
         try {
-            if (upkeep.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+            if (maintenanceExecutor.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 origins.flush();
             }
         } catch (IOException e) {

@@ -12,37 +12,37 @@ import java.util.function.LongSupplier;
  */
 final class Throttle implements Runnable {
     private static final long SLICE_NANOS = Duration.ofMillis(10).toNanos();
-    private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(3).toNanos();
-    private static final int PAUSES_WHILE_BUSY = 48;
+    private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final int BUSY_PAUSE_FACTOR = 48;
 
     private final LongSupplier logIndex;
     private final CountDownLatch closed;
-    private long sliceStart = System.nanoTime();
-    private long seenIndex;
+    private long sliceStartNanos = System.nanoTime();
+    private long lastLogIndex;
 
     Throttle(LongSupplier logIndex, CountDownLatch closed) {
         this.logIndex = logIndex;
         this.closed = closed;
-        this.seenIndex = logIndex.getAsLong();
+        this.lastLogIndex = logIndex.getAsLong();
     }
 
     @Override
     public void run() {
-        long worked = System.nanoTime() - sliceStart;
-        if (worked < SLICE_NANOS) {
+        long workedNanos = System.nanoTime() - sliceStartNanos;
+        if (workedNanos < SLICE_NANOS) {
             return;
         }
-        pause(worked);
-        if (logIndex.getAsLong() != seenIndex) {
-            pause(worked * PAUSES_WHILE_BUSY);
+        pause(workedNanos);
+        if (logIndex.getAsLong() != lastLogIndex) {
+            pause(workedNanos * BUSY_PAUSE_FACTOR);
         }
-        seenIndex = logIndex.getAsLong();
-        sliceStart = System.nanoTime();
+        lastLogIndex = logIndex.getAsLong();
+        sliceStartNanos = System.nanoTime();
     }
 
     private void pause(long nanos) {
         try {
-            if (!closed.await(Math.min(nanos, LONGEST_PAUSE_NANOS), TimeUnit.NANOSECONDS)) {
+            if (!closed.await(Math.min(nanos, MAX_PAUSE_NANOS), TimeUnit.NANOSECONDS)) {
                 return;
             }
         } catch (InterruptedException e) {

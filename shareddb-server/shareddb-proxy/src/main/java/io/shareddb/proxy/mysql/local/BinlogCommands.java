@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // A failure to close the channel is harmless.
 public final class BinlogCommands {
     private static final Logger log = LoggerFactory.getLogger(BinlogCommands.class);
-    private static final String READS_BINLOG = "REPLICATION SLAVE";
-    private static final String SEES_ACCOUNTS = "SUPER";
-    private static final int CHECK_SECONDS = 2;
+    private static final String BINLOG_PRIVILEGE = "REPLICATION SLAVE";
+    private static final String ACCOUNTS_PRIVILEGE = "SUPER";
+    private static final int CHECK_INTERVAL_SECONDS = 2;
 
     /**
      * The number of consecutive privilege checks that may fail before a reader is disconnected. The engine may be
@@ -40,11 +40,11 @@ public final class BinlogCommands {
     private static final int MAX_FAILED_CHECKS = 30;
 
     private static final ErrPacket DENIED = new ErrPacket(
-            1227, "42000", "Access denied; you need the " + READS_BINLOG + " privilege for this operation");
+            1227, "42000", "Access denied; you need the " + BINLOG_PRIVILEGE + " privilege for this operation");
     private static final ErrPacket UNAVAILABLE = new ErrPacket(
             1290, "HY000", "this node has no running engine or no leader; read the binlog from another node");
-    private static final ErrPacket TOO_MANY = new ErrPacket(
-            1040, "08004", "Too many connections: this node has " + BinlogReaders.MAX + " binlog readers");
+    private static final ErrPacket TOO_MANY_READERS = new ErrPacket(
+            1040, "08004", "Too many connections: this node has " + BinlogReaders.MAX_READERS + " binlog readers");
 
     private final Session session;
     private final ClusterAccess cluster;
@@ -76,34 +76,36 @@ public final class BinlogCommands {
         withPrivileges(granted -> {
             if (granted.isEmpty()) {
                 session.client().reply(UNAVAILABLE);
-            } else if (!granted.get().contains(READS_BINLOG)) {
+            } else if (!granted.get().contains(BINLOG_PRIVILEGE)) {
                 session.client().reply(DENIED);
             } else if (command instanceof ComRegisterReplica) {
                 session.client().reply(OkPacket.of(session.state().lastStatus()));
             } else {
-                dump(command, granted.get().contains(SEES_ACCOUNTS));
+                dump(command, granted.get().contains(ACCOUNTS_PRIVILEGE));
             }
         });
     }
 
-    private void dump(Command command, boolean accounts) {
+    private void dump(Command command, boolean includeAccounts) {
         BinlogSettings settings = session.state().binlog();
-        Optional<String> unsupported = settings.unsupported();
+        Optional<String> unsupported = settings.unsupportedReason();
         Optional<LogArchive> archive = cluster.archive();
-        Optional<LocalEngine> engine = session.context().engine().last();
+        Optional<LocalEngine> engine = session.context().engine().lastKnown();
         if (unsupported.isPresent()) {
             session.client().reply(new ErrPacket(1236, "HY000", unsupported.get()));
             return;
         }
-        if (archive.isEmpty() || engine.isEmpty() || cluster.refusesReads().isPresent()) {
+        if (archive.isEmpty()
+                || engine.isEmpty()
+                || cluster.readRefusalDuration().isPresent()) {
             session.client().reply(UNAVAILABLE);
             return;
         }
-        ReaderRequest request = settings.request(command);
-        ReaderDump dump =
-                new ReaderDump(archive.get(), engine.get().family().relay(), session.channel(), request, accounts);
+        ReaderRequest request = settings.toRequest(command);
+        ReaderDump dump = new ReaderDump(
+                archive.get(), engine.get().flavor().relay(), session.channel(), request, includeAccounts);
         if (!session.context().binlogReaders().start(dump)) {
-            session.client().reply(TOO_MANY);
+            session.client().reply(TOO_MANY_READERS);
             return;
         }
         log.info(
@@ -113,23 +115,24 @@ public final class BinlogCommands {
                 session.channel().remoteAddress(),
                 request.serverId());
         beginDump.run();
-        watch(accounts ? Set.of(READS_BINLOG, SEES_ACCOUNTS) : Set.of(READS_BINLOG), 0);
+        scheduleCheck(includeAccounts ? Set.of(BINLOG_PRIVILEGE, ACCOUNTS_PRIVILEGE) : Set.of(BINLOG_PRIVILEGE), 0);
     }
 
     /**
      * Periodically checks the reader. Disconnects it if it has lost its privileges, or if this node is cut off and
      * would never send it more events.
      */
-    private void watch(Set<String> needed, int failedChecks) {
+    private void scheduleCheck(Set<String> required, int failedChecks) {
         Runnable check = () -> withPrivileges(granted -> {
-            boolean allowed = granted.map(all -> all.containsAll(needed)).orElse(failedChecks < MAX_FAILED_CHECKS);
-            if (allowed && cluster.refusesReads().isEmpty()) {
-                watch(needed, granted.isPresent() ? 0 : failedChecks + 1);
+            boolean allowed = granted.map(privileges -> privileges.containsAll(required))
+                    .orElse(failedChecks < MAX_FAILED_CHECKS);
+            if (allowed && cluster.readRefusalDuration().isEmpty()) {
+                scheduleCheck(required, granted.isPresent() ? 0 : failedChecks + 1);
             } else {
                 session.channel().close();
             }
         });
-        session.channel().eventLoop().schedule(check, CHECK_SECONDS, TimeUnit.SECONDS);
+        session.channel().eventLoop().schedule(check, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
     /**

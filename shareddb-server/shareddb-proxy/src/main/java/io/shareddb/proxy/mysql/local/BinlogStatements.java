@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.local;
 
 import io.shareddb.engine.mysql.relay.BinlogFile;
-import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
@@ -9,7 +9,7 @@ import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.sql.BinlogStatement;
-import io.shareddb.proxy.mysql.sql.BinlogStatement.Question;
+import io.shareddb.proxy.mysql.sql.BinlogStatement.Query;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * the engine's own. Event loop only.
  */
 public final class BinlogStatements {
-    private static final Set<String> MONITORS = Set.of("REPLICATION CLIENT", "BINLOG MONITOR", "SUPER");
-    private static final String START = String.valueOf(BinlogFile.START);
+    private static final Set<String> MONITOR_PRIVILEGES = Set.of("REPLICATION CLIENT", "BINLOG MONITOR", "SUPER");
+    private static final String START_POSITION = String.valueOf(BinlogFile.START_POSITION);
 
     private final Session session;
     private final ProxyContext context;
@@ -35,8 +35,8 @@ public final class BinlogStatements {
         this.session = session;
         this.context = session.context();
         this.mySql = context.engine()
-                .last()
-                .filter(engine -> engine.family().name().equals("mysql"))
+                .lastKnown()
+                .filter(engine -> engine.flavor().name().equals("mysql"))
                 .isPresent();
     }
 
@@ -49,20 +49,20 @@ public final class BinlogStatements {
             session.state().binlog(session.state().binlog().with(settings));
         }
         Optional<LogArchive> archive = context.cluster().archive();
-        if (!(statement instanceof Question question) || archive.isEmpty() || !isForThisNode(question)) {
+        if (!(statement instanceof Query query) || archive.isEmpty() || !isAnsweredLocally(query)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return context.accounts()
                 .privileges(session.account().orElseThrow())
                 .thenApplyAsync(
-                        granted -> Collections.disjoint(granted, MONITORS)
-                                        && !(question == Question.REPLICA_STATUS && granted.contains("SLAVE MONITOR"))
+                        granted -> Collections.disjoint(granted, MONITOR_PRIVILEGES)
+                                        && !(query == Query.REPLICA_STATUS && granted.contains("SLAVE MONITOR"))
                                 ? Optional.<TextResult>empty()
-                                : Optional.of(answer(question, archive.get())),
+                                : Optional.of(buildResult(query, archive.get())),
                         context.binlogReaders().lookups())
                 .exceptionally(failure -> Optional.empty())
                 .thenApplyAsync(
-                        answer -> answer.map(Reply.Result::new),
+                        result -> result.map(Reply.Result::new),
                         session.channel().eventLoop());
     }
 
@@ -70,8 +70,8 @@ public final class BinlogStatements {
      * Returns whether this node answers the query. The current binlog position must come from the leader, because a
      * snapshot taken under a lock relies on it.
      */
-    private boolean isForThisNode(Question question) {
-        return switch (question) {
+    private boolean isAnsweredLocally(Query query) {
+        return switch (query) {
             case STATUS, FILES ->
                 session.isPeer() || context.cluster().leaderEndpoint().isEmpty();
             case SELECT_PURGED, SHOW_PURGED, REPLICA_UPDATES -> mySql;
@@ -80,26 +80,26 @@ public final class BinlogStatements {
     }
 
     /** Builds the result of the query. Reads files and may be called from any thread. */
-    private TextResult answer(Question question, LogArchive archive) {
-        long first = archive.firstSeq();
-        Committed end = archive.committed();
-        return switch (question) {
-            case STATUS -> status(end);
+    private TextResult buildResult(Query query, LogArchive archive) {
+        long firstSeq = archive.firstSeq();
+        CommitPoint commitPoint = archive.committed();
+        return switch (query) {
+            case STATUS -> status(commitPoint);
             case REPLICA_STATUS ->
                 new TextResult(
                         List.of(ColumnDefinition.text(mySql ? "Replica_IO_State" : "Slave_IO_State")), List.of());
             case FILES ->
                 new TextResult(
                         List.of(ColumnDefinition.text("Log_name"), ColumnDefinition.number("File_size")),
-                        Stream.of(first, end.seq() + 1)
+                        Stream.of(firstSeq, commitPoint.seq() + 1)
                                 .distinct()
-                                .map(seq -> TextRow.of(BinlogFile.name(seq), START))
+                                .map(seq -> TextRow.of(BinlogFile.name(seq), START_POSITION))
                                 .toList());
             case SELECT_PURGED ->
                 TextResult.of(
-                        "@@global.gtid_purged", archive.positionAt(first - 1).text());
+                        "@@global.gtid_purged", archive.positionAt(firstSeq - 1).text());
             case SHOW_PURGED ->
-                variable("gtid_purged", archive.positionAt(first - 1).text());
+                variable("gtid_purged", archive.positionAt(firstSeq - 1).text());
             case SLAVE_UPDATES -> variable("log_slave_updates", "ON");
             case REPLICA_UPDATES -> variable("log_replica_updates", "ON");
         };
@@ -111,7 +111,7 @@ public final class BinlogStatements {
                 List.of(TextRow.of(name, value)));
     }
 
-    private TextResult status(Committed end) {
+    private TextResult status(CommitPoint commitPoint) {
         List<ColumnDefinition> columns = List.of(
                 ColumnDefinition.text("File"),
                 ColumnDefinition.number("Position"),
@@ -119,7 +119,11 @@ public final class BinlogStatements {
                 ColumnDefinition.text("Binlog_Ignore_DB"),
                 ColumnDefinition.text("Executed_Gtid_Set"));
         String[] values = {
-            BinlogFile.name(end.seq() + 1), START, "", "", end.position().text()
+            BinlogFile.name(commitPoint.seq() + 1),
+            START_POSITION,
+            "",
+            "",
+            commitPoint.position().text()
         };
         int count = mySql ? values.length : values.length - 1;
         return new TextResult(columns.subList(0, count), List.of(TextRow.of(Arrays.copyOf(values, count))));

@@ -4,11 +4,11 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.client.OneShotQuery;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
-import io.shareddb.proxy.mysql.client.SideConnection;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
  * Engines allow every account to kill its own statements. Event loop only.
  */
 public final class KillHandler {
-    private static final int SECONDS = 5;
+    private static final int PEER_TIMEOUT_SECONDS = 5;
 
     private final Session session;
 
@@ -41,42 +41,43 @@ public final class KillHandler {
 
     /** Executes {@code kill}. Completes on the session's event loop. */
     public CompletionStage<Reply> kill(KillStatement kill) {
-        if (isOwn(kill)) {
+        if (targetsOwnSession(kill)) {
             return CompletableFuture.completedFuture(
                     kill.queryOnly()
                             ? new Reply.Failure(ProxyErrors.interrupted())
                             : new Reply.Fatal(ProxyErrors.killed()));
         }
-        return end(kill).thenApply(error -> error.<Reply>map(Reply.Failure::new).orElse(Reply.OK));
+        return killOther(kill)
+                .thenApply(error -> error.<Reply>map(Reply.Failure::new).orElse(Reply.OK));
     }
 
-    private boolean isOwn(KillStatement kill) {
+    private boolean targetsOwnSession(KillStatement kill) {
         long id = kill.connectionId();
-        return id == KillStatement.OWN || id == session.id() || (id != 0 && id == session.engineId());
+        return id == KillStatement.CURRENT_SESSION || id == session.id() || (id != 0 && id == session.engineId());
     }
 
     /**
      * Executes each {@code KILL} in a multi-statement query. Completes with a query in which each {@code KILL} is
      * replaced by a statement with the same response, so that the engine can execute the rest.
      */
-    CompletionStage<String> killAmong(String sql, List<SessionReferences.Kill> kills) {
+    CompletionStage<String> executeEmbeddedKills(String sql, List<SessionReferences.Kill> kills) {
         CompletionStage<StringBuilder> text = CompletableFuture.completedFuture(new StringBuilder());
         int copied = 0;
         for (SessionReferences.Kill kill : kills) {
             String before = sql.substring(copied, kill.start());
-            text = text.thenCompose(done -> endAmong(kill.statement())
-                    .thenApply(answer -> done.append(before).append(answer)));
+            text = text.thenCompose(builder -> executeEmbeddedKill(kill.statement())
+                    .thenApply(response -> builder.append(before).append(response)));
             copied = kill.end();
         }
         String rest = sql.substring(copied);
         return text.thenApply(done -> done.append(rest).toString());
     }
 
-    private CompletionStage<String> endAmong(KillStatement kill) {
-        if (isOwn(kill)) {
+    private CompletionStage<String> executeEmbeddedKill(KillStatement kill) {
+        if (targetsOwnSession(kill)) {
             return CompletableFuture.completedFuture(signal(ProxyErrors.interrupted()));
         }
-        return end(kill).thenApply(error -> error.map(KillHandler::signal).orElse("DO 0"));
+        return killOther(kill).thenApply(error -> error.map(KillHandler::signal).orElse("DO 0"));
     }
 
     private static String signal(ErrPacket error) {
@@ -88,39 +89,39 @@ public final class KillHandler {
      * Kills another session or its statement. Completes on this session's event loop with the error, or empty on
      * success.
      */
-    private CompletionStage<Optional<ErrPacket>> end(KillStatement kill) {
+    private CompletionStage<Optional<ErrPacket>> killOther(KillStatement kill) {
         long id = kill.connectionId();
         SessionRegistry sessions = session.context().sessions();
-        boolean sessionId = SessionRegistry.isSessionId(id);
-        Optional<SessionHandle> target = sessionId ? sessions.find(id) : sessions.findByEngineId(id);
-        CompletionStage<Optional<ErrPacket>> ended = target.isPresent()
-                ? ifPermitted(target.get(), kill)
-                : !sessionId
-                        ? atLeader(kill)
+        boolean isSessionId = SessionRegistry.isSessionId(id);
+        Optional<SessionHandle> target = isSessionId ? sessions.find(id) : sessions.findByEngineId(id);
+        CompletionStage<Optional<ErrPacket>> result = target.isPresent()
+                ? killIfPermitted(target.get(), kill)
+                : !isSessionId
+                        ? killOnLeader(kill)
                         : session.isPeer()
                                 ? CompletableFuture.completedFuture(Optional.of(ProxyErrors.unknownThread(id)))
-                                : elsewhere(kill);
-        return ended.exceptionally(failure -> Optional.of(ProxyErrors.notKilled(failure)))
+                                : killOnPeers(kill);
+        return result.exceptionally(failure -> Optional.of(ProxyErrors.killFailed(failure)))
                 .thenApplyAsync(error -> error, session.channel().eventLoop());
     }
 
     // Local sessions.
 
-    private CompletionStage<Optional<ErrPacket>> ifPermitted(SessionHandle target, KillStatement kill) {
-        Optional<Accounts.Account> own = session.account();
+    private CompletionStage<Optional<ErrPacket>> killIfPermitted(SessionHandle target, KillStatement kill) {
+        Optional<Accounts.Account> caller = session.account();
         return target.onLoop(() -> CompletableFuture.completedFuture(target.account()))
-                .thenCompose(owner -> own.isEmpty() || owner.isEmpty()
+                .thenCompose(owner -> caller.isEmpty() || owner.isEmpty()
                         ? CompletableFuture.completedFuture(false)
-                        : mayKill(own.get(), owner.get()))
+                        : mayKill(caller.get(), owner.get()))
                 .thenCompose(permitted -> permitted
                         ? target.onLoop(() -> target.kill(kill.queryOnly()))
                         : CompletableFuture.completedFuture(Optional.of(ProxyErrors.notOwner(kill.connectionId()))));
     }
 
-    private CompletionStage<Boolean> mayKill(Accounts.Account own, Accounts.Account owner) {
-        return own.user().equals(owner.user())
+    private CompletionStage<Boolean> mayKill(Accounts.Account caller, Accounts.Account owner) {
+        return caller.user().equals(owner.user())
                 ? CompletableFuture.completedFuture(true)
-                : session.context().accounts().mayKill(own, owner);
+                : session.context().accounts().mayKill(caller, owner);
     }
 
     /**
@@ -130,61 +131,63 @@ public final class KillHandler {
     public static CompletionStage<Optional<ErrPacket>> interrupt(
             Session target, Backend executing, SessionLogin login, boolean queryOnly) {
         ProxyContext context = target.context();
-        executing.useNoMore();
+        executing.markNotReusable();
         KillStatement kill = new KillStatement(executing.threadId(), queryOnly);
         Optional<LocalEngine> engine =
-                context.engine().last().filter(any -> executing.route().local());
-        SideConnection connection = engine.isPresent()
-                ? SideConnection.toEngine(context, login, engine.get())
-                : SideConnection.toPeer(
+                context.engine().lastKnown().filter(any -> executing.route().local());
+        OneShotQuery connection = engine.isPresent()
+                ? OneShotQuery.toEngine(context, login, engine.get())
+                : OneShotQuery.toPeer(
                         context, (InetSocketAddress) executing.channel().remoteAddress(), login, false);
         return connection
                 .run(target.channel().eventLoop(), sql(kill, engine))
-                .thenApply(error -> error.filter(said -> queryOnly || !ProxyErrors.isUnknownThread(said)));
+                .thenApply(error -> error.filter(packet -> queryOnly || !ProxyErrors.isUnknownThread(packet)));
     }
 
     private static String sql(KillStatement kill, Optional<LocalEngine> engine) {
-        return engine.map(known -> known.family().sessions().kill(kill.connectionId(), kill.queryOnly()))
+        return engine.map(localEngine ->
+                        localEngine.flavor().sessions().killStatement(kill.connectionId(), kill.queryOnly()))
                 .orElseGet(() -> "KILL " + (kill.queryOnly() ? "QUERY " : "") + kill.connectionId());
     }
 
     // Remote sessions and engine connections.
 
     /** Broadcasts the {@code KILL} to the other nodes. The node that owns the session executes it. */
-    private CompletionStage<Optional<ErrPacket>> elsewhere(KillStatement kill) {
+    private CompletionStage<Optional<ErrPacket>> killOnPeers(KillStatement kill) {
         ProxyContext context = session.context();
-        ErrPacket unknown = ProxyErrors.unknownThread(kill.connectionId());
+        ErrPacket unknownThread = ProxyErrors.unknownThread(kill.connectionId());
         Optional<SessionLogin> login = session.login();
-        List<CompletableFuture<Optional<ErrPacket>>> answers = new ArrayList<>();
+        List<CompletableFuture<Optional<ErrPacket>>> responses = new ArrayList<>();
         for (InetSocketAddress node :
                 login.isPresent() ? context.cluster().otherEndpoints() : List.<InetSocketAddress>of()) {
-            answers.add(SideConnection.toPeer(context, node, login.get(), true)
+            responses.add(OneShotQuery.toPeer(context, node, login.get(), true)
                     .run(session.channel().eventLoop(), sql(kill, Optional.empty()))
                     .toCompletableFuture()
-                    .completeOnTimeout(Optional.of(unknown), SECONDS, TimeUnit.SECONDS)
-                    .exceptionally(unreachable -> Optional.of(unknown)));
+                    .completeOnTimeout(Optional.of(unknownThread), PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(unreachable -> Optional.of(unknownThread)));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(all -> answers.stream()
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                .thenApply(all -> responses.stream()
                         .map(CompletableFuture::join)
-                        .filter(answer -> answer.isEmpty() || !ProxyErrors.isUnknownThread(answer.get()))
+                        .filter(response -> response.isEmpty() || !ProxyErrors.isUnknownThread(response.get()))
                         .findFirst()
-                        .orElse(Optional.of(unknown)));
+                        .orElse(Optional.of(unknownThread)));
     }
 
     /** Forwards the {@code KILL} of an engine connection to the leader's engine, which checks the permission itself. */
-    private CompletionStage<Optional<ErrPacket>> atLeader(KillStatement kill) {
+    private CompletionStage<Optional<ErrPacket>> killOnLeader(KillStatement kill) {
         ProxyContext context = session.context();
         Optional<SessionLogin> login = session.login();
-        Optional<LocalEngine> engine =
-                context.engine().last().filter(any -> context.cluster().role().writable());
+        Optional<LocalEngine> engine = context.engine()
+                .lastKnown()
+                .filter(any -> context.cluster().role().writable());
         Optional<InetSocketAddress> leader = context.cluster().leaderEndpoint();
         if (login.isEmpty() || (engine.isEmpty() && leader.isEmpty())) {
             return CompletableFuture.completedFuture(Optional.of(ProxyErrors.noLeader(Duration.ZERO)));
         }
-        SideConnection connection = engine.isPresent()
-                ? SideConnection.toEngine(context, login.get(), engine.get())
-                : SideConnection.toPeer(context, leader.orElseThrow(), login.get(), false);
+        OneShotQuery connection = engine.isPresent()
+                ? OneShotQuery.toEngine(context, login.get(), engine.get())
+                : OneShotQuery.toPeer(context, leader.orElseThrow(), login.get(), false);
         return connection.run(session.channel().eventLoop(), sql(kill, engine));
     }
 }

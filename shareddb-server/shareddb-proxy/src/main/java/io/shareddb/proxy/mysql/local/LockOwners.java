@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.local;
 
 import io.shareddb.protocol.packet.TextRow;
-import io.shareddb.proxy.mysql.client.OtherNodes;
+import io.shareddb.proxy.mysql.client.PeerQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
@@ -19,30 +19,30 @@ import java.util.stream.Stream;
  * follower's session.
  */
 final class LockOwners {
-    /** The query with which a node fetches the rows of {@link #here} from another node. */
-    static final String QUESTION = "SHOW SHAREDDB WRITERS";
+    /** The query with which a node fetches the rows of {@link #localRows} from another node. */
+    static final String PEER_QUERY = "SHOW SHAREDDB WRITERS";
 
     static final int COLUMNS = 2;
 
     private LockOwners() {}
 
-    /** Returns the session ids, keyed by engine connection id. Completes on the event loop of {@code asker}. */
-    static CompletionStage<Map<Long, Long>> all(Session asker) {
-        return here(asker.context().sessions())
+    /** Returns the session ids, keyed by engine connection id. Completes on the event loop of {@code requester}. */
+    static CompletionStage<Map<Long, Long>> findAll(Session requester) {
+        return localRows(requester.context().sessions())
                 .thenCombineAsync(
-                        OtherNodes.ask(asker, QUESTION, OtherNodes.PEER_WAIT),
-                        (own, others) -> resolve(
-                                Stream.concat(own.stream(), others.stream()).toList()),
-                        asker.channel().eventLoop());
+                        PeerQueries.broadcast(requester, PEER_QUERY, PeerQueries.PEER_TIMEOUT),
+                        (local, remote) -> resolve(
+                                Stream.concat(local.stream(), remote.stream()).toList()),
+                        requester.channel().eventLoop());
     }
 
     private static Map<Long, Long> resolve(List<TextRow> rows) {
-        Map<Long, Long> users = new HashMap<>();
-        rows.forEach(row -> users.put(number(row, 0), number(row, 1)));
+        Map<Long, Long> sessionByConnection = new HashMap<>();
+        rows.forEach(row -> sessionByConnection.put(number(row, 0), number(row, 1)));
         Map<Long, Long> owners = new HashMap<>();
-        users.forEach((connection, session) -> {
+        sessionByConnection.forEach((connection, session) -> {
             if (!SessionRegistry.isSessionId(connection)) {
-                owners.put(connection, users.getOrDefault(session, session));
+                owners.put(connection, sessionByConnection.getOrDefault(session, session));
             }
         });
         return owners;
@@ -56,7 +56,7 @@ final class LockOwners {
      * Returns a row for each local session that has a writer connection. The row contains the connection id and the
      * session id.
      */
-    static CompletionStage<List<TextRow>> here(SessionRegistry sessions) {
+    static CompletionStage<List<TextRow>> localRows(SessionRegistry sessions) {
         List<CompletableFuture<Optional<TextRow>>> rows = sessions.all().stream()
                 .map(session -> CompletableFuture.supplyAsync(() -> row(session), session.eventLoop()))
                 .toList();

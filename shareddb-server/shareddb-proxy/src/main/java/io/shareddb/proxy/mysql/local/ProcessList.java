@@ -5,12 +5,12 @@ import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.client.OtherNodes;
+import io.shareddb.proxy.mysql.client.OneShotQuery;
+import io.shareddb.proxy.mysql.client.PeerQueries;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
-import io.shareddb.proxy.mysql.client.SideConnection;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessList {
     /** The query with which a node fetches the sessions of another node. */
-    static final String QUESTION = "SHOW SHAREDDB SESSIONS";
+    static final String PEER_QUERY = "SHOW SHAREDDB SESSIONS";
 
-    private static final int SECONDS = 3;
-    private static final int SHORT_INFO = 100; // The limit applies without FULL.
+    private static final int TIMEOUT_SECONDS = 3;
+    private static final int MAX_INFO_CHARS = 100; // The limit applies without FULL.
 
     /** Selects the states of the engine's connections, plus a row with id 0 if the account may see all sessions. */
-    private static final String STATES = "SELECT ID, STATE FROM information_schema.PROCESSLIST"
+    private static final String STATES_QUERY = "SELECT ID, STATE FROM information_schema.PROCESSLIST"
             + " UNION ALL SELECT 0, '' FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'PROCESS'"
             + " AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')"
             // Detects the privilege if it was granted through a role.
@@ -67,24 +67,25 @@ final class ProcessList {
                     ", INFO_BINARY BLOB PATH '$[7]', TID BIGINT PATH '$[9]'"));
 
     private final Session session;
-    private final @Nullable String asked;
+    private final @Nullable String requestingSql;
 
     /**
      * Creates the list for one query.
      *
-     * @param asked the statement with which {@code session} requests the list, one character per byte
+     * @param requestingSql the statement with which {@code session} requests the list, one character per byte
      */
-    ProcessList(Session session, String asked) {
+    ProcessList(Session session, String requestingSql) {
         this.session = session;
-        this.asked = ProcessEntry.info(asked.getBytes(StandardCharsets.ISO_8859_1));
+        this.requestingSql = ProcessEntry.info(requestingSql.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Returns the sessions of the whole cluster, ordered by id. Nodes that do not respond in time are omitted. */
-    CompletionStage<List<ProcessEntry>> all() {
-        return here().thenCombineAsync(
-                        OtherNodes.ask(session, QUESTION, Duration.ofSeconds(SECONDS)),
-                        (own, rows) -> merge(Stream.concat(
-                                own.stream(),
+    CompletionStage<List<ProcessEntry>> clusterEntries() {
+        return localEntries()
+                .thenCombineAsync(
+                        PeerQueries.broadcast(session, PEER_QUERY, Duration.ofSeconds(TIMEOUT_SECONDS)),
+                        (local, rows) -> merge(Stream.concat(
+                                local.stream(),
                                 rows.stream()
                                         .filter(row -> row.values().size() == ProcessEntry.COLUMNS)
                                         .map(ProcessEntry::of))),
@@ -102,40 +103,40 @@ final class ProcessList {
             if (entry.peer()) {
                 states.put(entry.id(), entry.state());
             } else {
-                clients.add(entry.id() == session.id() ? entry.asking(asked) : entry);
+                clients.add(entry.id() == session.id() ? entry.asRequester(requestingSql) : entry);
             }
         });
         return clients.stream()
-                .map(entry -> entry.in(states.getOrDefault(entry.executedBy(), entry.state())))
+                .map(entry -> entry.withState(states.getOrDefault(entry.executedBy(), entry.state())))
                 .sorted(Comparator.comparingLong(ProcessEntry::id))
                 .toList();
     }
 
     /** Returns the sessions of this node, including peer sessions. */
-    CompletionStage<List<ProcessEntry>> here() {
+    CompletionStage<List<ProcessEntry>> localEntries() {
         ProxyContext context = session.context();
-        List<CompletableFuture<Optional<ProcessEntry>>> described = new ArrayList<>();
+        List<CompletableFuture<Optional<ProcessEntry>>> futures = new ArrayList<>();
         for (SessionHandle other : context.sessions().all()) {
-            described.add(CompletableFuture.supplyAsync(other::processEntry, other.eventLoop()));
+            futures.add(CompletableFuture.supplyAsync(other::processEntry, other.eventLoop()));
         }
         String user = session.account().map(account -> account.user()).orElse("");
-        return CompletableFuture.allOf(described.toArray(CompletableFuture[]::new))
-                .thenCombine(states(), (done, states) -> described.stream()
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenCombine(engineStates(), (done, states) -> futures.stream()
                         .flatMap(entry -> entry.join().stream())
                         .filter(entry -> states.containsKey(0L) || entry.user().equals(user))
-                        .map(entry -> entry.in(states.getOrDefault(entry.executedBy(), entry.state())))
+                        .map(entry -> entry.withState(states.getOrDefault(entry.executedBy(), entry.state())))
                         .toList());
     }
 
-    private CompletionStage<Map<Long, String>> states() {
+    private CompletionStage<Map<Long, String>> engineStates() {
         ProxyContext context = session.context();
-        Optional<LocalEngine> engine = context.engine().now();
+        Optional<LocalEngine> engine = context.engine().current();
         Optional<SessionLogin> login = session.login();
         if (engine.isEmpty() || login.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
-        return SideConnection.toEngine(context, login.get(), engine.get())
-                .query(session.channel().eventLoop(), STATES)
+        return OneShotQuery.toEngine(context, login.get(), engine.get())
+                .query(session.channel().eventLoop(), STATES_QUERY)
                 .thenApply(rows -> {
                     Map<Long, String> states = new HashMap<>();
                     for (TextRow row : rows) {
@@ -145,7 +146,7 @@ final class ProcessList {
                     return states;
                 })
                 .toCompletableFuture()
-                .completeOnTimeout(Map.of(), SECONDS, TimeUnit.SECONDS)
+                .completeOnTimeout(Map.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(failure -> Map.of());
     }
 
@@ -166,7 +167,8 @@ final class ProcessList {
         List<TextRow> rows = new ArrayList<>(entries.size());
         for (ProcessEntry entry : entries) {
             String info = entry.info();
-            String shown = info == null || full || info.length() <= SHORT_INFO ? info : info.substring(0, SHORT_INFO);
+            String displayedInfo =
+                    info == null || full || info.length() <= MAX_INFO_CHARS ? info : info.substring(0, MAX_INFO_CHARS);
             String[] row = {
                 Long.toString(entry.id()),
                 entry.user(),
@@ -175,7 +177,7 @@ final class ProcessList {
                 entry.command(),
                 Long.toString(entry.millis() / 1000),
                 entry.state(),
-                shown,
+                displayedInfo,
                 "0.000"
             };
             rows.add(TextRow.of(mariaDb ? row : Arrays.copyOf(row, row.length - 1)));
@@ -186,7 +188,7 @@ final class ProcessList {
     /** Returns a {@code SELECT} that has the same result as {@code SHOW PROCESSLIST}. */
     static String query(boolean full, boolean mariaDb) {
         return "SELECT ID AS Id, USER AS User, HOST AS Host, DB AS db, COMMAND AS Command, TIME AS Time, STATE AS State, "
-                + (full ? "INFO" : "LEFT(INFO, " + SHORT_INFO + ")") + " AS Info"
+                + (full ? "INFO" : "LEFT(INFO, " + MAX_INFO_CHARS + ")") + " AS Info"
                 + (mariaDb ? ", 0.000 AS Progress" : "") + " FROM information_schema.PROCESSLIST";
     }
 

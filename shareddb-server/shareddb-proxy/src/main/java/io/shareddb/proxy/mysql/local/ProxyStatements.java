@@ -10,7 +10,7 @@ import io.shareddb.proxy.config.ProxyMetrics;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.ClientTls;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
-import io.shareddb.proxy.mysql.client.OtherNodes;
+import io.shareddb.proxy.mysql.client.PeerQueries;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
@@ -57,7 +57,7 @@ public final class ProxyStatements {
     public Optional<CompletionStage<Reply>> execute(ProxyStatement statement, String text) {
         boolean peer = session.isPeer();
         if (statement instanceof ProxyStatement.Barrier) {
-            return peer ? Optional.of(barrier()) : Optional.empty();
+            return peer ? Optional.of(readIndex()) : Optional.empty();
         }
         if (statement instanceof ProxyStatement.AdoptVariables adopt) {
             return peer ? Optional.of(adoptVariables(adopt.seq())) : Optional.empty();
@@ -68,8 +68,8 @@ public final class ProxyStatements {
         if (statement instanceof ProxyStatement.Writers) {
             return peer ? Optional.of(writers()) : Optional.empty();
         }
-        if (statement instanceof ProxyStatement.ShowProcessList asked) {
-            return peer ? Optional.empty() : Optional.of(showProcessList(text, asked.full()));
+        if (statement instanceof ProxyStatement.ShowProcessList query) {
+            return peer ? Optional.empty() : Optional.of(showProcessList(text, query.full()));
         }
         if (statement instanceof ProxyStatement.ThreadsConnected) {
             return Optional.of(threadsConnected());
@@ -81,11 +81,11 @@ public final class ProxyStatements {
         if (statement instanceof ProxyStatement.ShowStatus) {
             return Optional.of(new Reply.Result(status()));
         }
-        if (statement instanceof ProxyStatement.TlsStatus asked) {
+        if (statement instanceof ProxyStatement.TlsStatus query) {
             Rows rows = new Rows();
             rows.add(
-                    asked.cipher() ? "Ssl_cipher" : "Ssl_version",
-                    ClientTls.describe(session.channel(), asked.cipher()));
+                    query.cipher() ? "Ssl_cipher" : "Ssl_version",
+                    ClientTls.describe(session.channel(), query.cipher()));
             return Optional.of(new Reply.Result(rows.result()));
         }
         if (statement instanceof ProxyStatement.Select select) {
@@ -93,9 +93,9 @@ public final class ProxyStatements {
                     && select.variable().equals(SEQ)
                     && (session.state().lost().stateLost()
                             || session.state().lost().transactionLost())) {
-                return failure(ProxyErrors.notLeading()); // The status flags of a result would hide the loss.
+                return failure(ProxyErrors.notLeader()); // The status flags of a result would hide the loss.
             }
-            return value(select.variable()).map(found -> new Reply.Result(TextResult.of(select.column(), found)));
+            return value(select.variable()).map(value -> new Reply.Result(TextResult.of(select.column(), value)));
         }
         return statement instanceof ProxyStatement.Assign assign ? assign(assign) : Optional.empty();
     }
@@ -116,16 +116,16 @@ public final class ProxyStatements {
             case TRACK_SEQ -> Optional.of(session.state().tracked().seq() ? "1" : "0");
             case LAST_ENGINE -> Optional.of(lastEngine());
             case ProgramState.CHANGED ->
-                Optional.of(Boolean.toString(session.state().programs().isHeld()));
+                Optional.of(Boolean.toString(session.state().programs().holdsState()));
             default -> Optional.empty();
         };
     }
 
     /** Returns where the previous statement was executed. */
     private String lastEngine() {
-        boolean elsewhere = session.state().lastLink() == ConnectionRole.WRITER
+        boolean remote = session.state().lastRole() == ConnectionRole.WRITER
                 && !session.context().cluster().role().writable();
-        return elsewhere ? "leader" : "local";
+        return remote ? "leader" : "local";
     }
 
     private Consistency consistency() {
@@ -145,12 +145,12 @@ public final class ProxyStatements {
     private Optional<Reply> assign(ProxyStatement.Assign assign) {
         switch (assign.variable()) {
             case CONSISTENCY -> {
-                Optional<Consistency> wanted = Consistency.of(assign.value());
-                if (wanted.isEmpty() && !assign.value().equalsIgnoreCase("DEFAULT")) {
+                Optional<Consistency> parsed = Consistency.of(assign.value());
+                if (parsed.isEmpty() && !assign.value().equalsIgnoreCase("DEFAULT")) {
                     return failure(
                             ProxyErrors.wrongValue(CONSISTENCY, assign.value(), "eventual, session, node or strong"));
                 }
-                session.state().position().consistency(wanted.orElse(null));
+                session.state().position().consistency(parsed.orElse(null));
             }
             case MIN_SEQ -> {
                 long seq;
@@ -159,10 +159,10 @@ public final class ProxyStatements {
                 } catch (NumberFormatException e) {
                     return failure(ProxyErrors.wrongValue(MIN_SEQ, assign.value(), "a number from @@shareddb_seq"));
                 }
-                session.state().position().seen(seq);
+                session.state().position().advanceMinSeq(seq);
             }
             case TRACK_SEQ -> {
-                Optional<Boolean> wanted = onOrOff(assign.value());
+                Optional<Boolean> wanted = parseBoolean(assign.value());
                 if (wanted.isEmpty()) {
                     return failure(ProxyErrors.wrongValue(TRACK_SEQ, assign.value(), "ON or OFF"));
                 }
@@ -178,7 +178,7 @@ public final class ProxyStatements {
         return Optional.of(Reply.OK);
     }
 
-    private static Optional<Boolean> onOrOff(String value) {
+    private static Optional<Boolean> parseBoolean(String value) {
         return switch (value.toUpperCase(Locale.ROOT)) {
             case "1", "ON", "TRUE" -> Optional.of(true);
             case "0", "OFF", "FALSE", "DEFAULT" -> Optional.of(false);
@@ -186,49 +186,48 @@ public final class ProxyStatements {
         };
     }
 
-    private CompletionStage<Reply> barrier() {
+    private CompletionStage<Reply> readIndex() {
         return session.context()
                 .cluster()
                 .history()
-                .readBarrier()
+                .readIndex()
                 .handleAsync(
-                        (seq, failure) ->
-                                failure == null ? seqResult(seq) : new Reply.Failure(ProxyErrors.notLeading()),
+                        (seq, failure) -> failure == null ? seqResult(seq) : new Reply.Failure(ProxyErrors.notLeader()),
                         session.channel().eventLoop());
     }
 
     private CompletionStage<Reply> adoptVariables(long seq) {
         ClusterAccess cluster = session.context().cluster();
         return cluster.history()
-                .whenSeq(seq)
+                .whenCommitted(seq)
                 .toCompletableFuture()
-                .orTimeout(OtherNodes.PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(reached -> cluster.adoptVariables(OtherNodes.PEER_WAIT))
+                .orTimeout(PeerQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(reached -> cluster.adoptVariables(PeerQueries.PEER_TIMEOUT))
                 .toCompletableFuture()
-                .orTimeout(OtherNodes.PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(PeerQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync(
                         (done, failure) -> seqResult(seq), session.channel().eventLoop());
     }
 
     /** Counts the clients of all nodes. */
     private CompletionStage<Reply> threadsConnected() {
-        return OtherNodes.ask(session, "SHOW SHAREDDB STATUS", OtherNodes.PEER_WAIT)
+        return PeerQueries.broadcast(session, "SHOW SHAREDDB STATUS", PeerQueries.PEER_TIMEOUT)
                 .thenApply(status -> {
-                    long elsewhere = status.stream()
+                    long remote = status.stream()
                             .filter(row -> SESSIONS.equals(row.text(0)))
                             .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
                             .sum();
                     Rows rows = new Rows();
                     rows.add(
                             "Threads_connected",
-                            elsewhere + session.context().sessions().clients());
+                            remote + session.context().sessions().clientCount());
                     return new Reply.Result(rows.result());
                 });
     }
 
     private CompletionStage<Reply> writers() {
         List<ColumnDefinition> columns = Collections.nCopies(LockOwners.COLUMNS, ColumnDefinition.text("id"));
-        return LockOwners.here(session.context().sessions())
+        return LockOwners.localRows(session.context().sessions())
                 .thenApplyAsync(
                         rows -> new Reply.Result(new TextResult(columns, rows)),
                         session.channel().eventLoop());
@@ -237,7 +236,7 @@ public final class ProxyStatements {
     private CompletionStage<Reply> sessions() {
         List<ColumnDefinition> columns = Collections.nCopies(ProcessEntry.COLUMNS, ColumnDefinition.text("session"));
         return new ProcessList(session, "")
-                .here()
+                .localEntries()
                 .thenApplyAsync(
                         entries -> new Reply.Result(new TextResult(
                                 columns,
@@ -249,7 +248,7 @@ public final class ProxyStatements {
     public CompletionStage<Reply> showProcessList(String text, boolean full) {
         boolean mariaDb = session.context().engine().isMariaDb();
         return new ProcessList(session, text)
-                .all()
+                .clusterEntries()
                 .thenApply(entries -> new Reply.Result(ProcessList.result(entries, full, mariaDb)));
     }
 
@@ -266,15 +265,15 @@ public final class ProxyStatements {
         rows.add("applied_seq", history.appliedSeq());
         rows.add("session_consistency", consistency().text());
         rows.add("session_min_seq", state.position().minSeq());
-        rows.add("session_tied_by", String.join(",", state.ties()));
+        rows.add("session_tied_by", String.join(",", state.pinReasons()));
         rows.add("session_prepared_statements", state.prepared().count());
         rows.add("session_tls", ClientTls.describe(session.channel(), false));
         rows.add("session_compression", ClientCapabilities.compressionName(session.capabilities()));
         ProxyMetrics.Counters counters = context.metrics().counters();
-        rows.add(SESSIONS, context.sessions().clients());
+        rows.add(SESSIONS, context.sessions().clientCount());
         rows.add("denied_logins", counters.deniedLogins());
         rows.add("refused_connections", counters.refused());
-        rows.add("unauthenticated", context.sessions().unauthenticated());
+        rows.add("unauthenticated", context.sessions().unauthenticatedCount());
         rows.add("idle_cut", counters.idleCuts());
         rows.add("slow_readers_cut", counters.slowReaders());
         rows.add("engine_connections_given_back", counters.rests());
@@ -289,8 +288,9 @@ public final class ProxyStatements {
         rows.add("unknown_outcomes", counters.unknownOutcomes());
         rows.add("resolved_commits", counters.resolvedCommits());
         rows.add("leader_timeouts", counters.leaderTimeouts());
-        for (Map.Entry<SessionPin.Reason, Long> tie : context.metrics().ties().entrySet()) {
-            rows.add("tied_by_" + tie.getKey().label(), tie.getValue());
+        for (Map.Entry<SessionPin.Reason, Long> pinCount :
+                context.metrics().pinCounts().entrySet()) {
+            rows.add("tied_by_" + pinCount.getKey().label(), pinCount.getValue());
         }
         return rows.result();
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class SessionQueries {
     private final Session session;
-    private final KillHandler kills;
+    private final KillHandler killHandler;
 
     /**
      * Describes how a statement is prepared.
@@ -31,45 +31,46 @@ public final class SessionQueries {
      */
     public record Preparation(String sql, String template) {}
 
-    public SessionQueries(Session session, KillHandler kills) {
+    public SessionQueries(Session session, KillHandler killHandler) {
         this.session = session;
-        this.kills = kills;
+        this.killHandler = killHandler;
     }
 
     /**
      * Quickly checks whether {@code text} may need rewriting. Returns false for peer sessions, because the forwarding
      * node has already rewritten their statements.
      */
-    public boolean mayConcern(String text) {
-        return !session.isPeer() && SessionReferences.mayBeIn(text);
+    public boolean mayNeedRewrite(String text) {
+        return !session.isPeer() && SessionReferences.mayOccurIn(text);
     }
 
     /** Rewrites {@code text}. Completes on the event loop with the statement to execute instead. */
-    public CompletionStage<String> resolve(String text) {
-        String sql = withOwnId(text);
-        boolean several = session.capabilities().has(Capability.MULTI_STATEMENTS);
-        List<SessionReferences.Kill> among = several ? SessionReferences.kills(sql, escapes()) : List.of();
-        CompletionStage<String> resolved;
-        if (!among.isEmpty() && KillStatement.parse(sql).isEmpty()) {
-            resolved = kills.killAmong(sql, among);
+    public CompletionStage<String> rewrite(String text) {
+        String sql = withSessionId(text);
+        boolean multiStatements = session.capabilities().has(Capability.MULTI_STATEMENTS);
+        List<SessionReferences.Kill> embeddedKills =
+                multiStatements ? SessionReferences.findKills(sql, backslashEscapes()) : List.of();
+        CompletionStage<String> rewritten;
+        if (!embeddedKills.isEmpty() && KillStatement.parse(sql).isEmpty()) {
+            rewritten = killHandler.executeEmbeddedKills(sql, embeddedKills);
         } else {
-            resolved = withClusterState(sql, text);
+            rewritten = withClusterState(sql, text);
         }
-        return resolved.thenApply(ClientCharset::unmarkTrailingBytes);
+        return rewritten.thenApply(ClientCharset::unmarkTrailingBytes);
     }
 
     public Preparation prepare(String text) {
-        if (!mayConcern(text)) {
+        if (!mayNeedRewrite(text)) {
             return new Preparation(text, "");
         }
         String sql = ProxyStatement.parse(text).orElse(null) instanceof ProxyStatement.ShowProcessList show
                 ? ProcessList.query(show.full(), session.context().engine().isMariaDb())
-                : withOwnId(text);
-        String standIn = KillStatement.Computed.parse(sql)
+                : withSessionId(text);
+        String placeholder = KillStatement.Computed.parse(sql)
                 .map(kill -> "DO " + kill.id())
-                .orElseGet(
-                        () -> withProcessList(SessionReferences.withLockOwners(sql, escapes(), Map.of()), List.of()));
-        return new Preparation(ClientCharset.unmarkTrailingBytes(standIn), standIn.equals(sql) ? "" : sql);
+                .orElseGet(() -> withProcessList(
+                        SessionReferences.withLockOwners(sql, backslashEscapes(), Map.of()), List.of()));
+        return new Preparation(ClientCharset.unmarkTrailingBytes(placeholder), placeholder.equals(sql) ? "" : sql);
     }
 
     /**
@@ -85,39 +86,41 @@ public final class SessionQueries {
     /** Regenerates {@code prepared} from its template with the current cluster state. */
     public CompletionStage<Void> refresh(PreparedStatement prepared) {
         return withClusterState(prepared.template(), prepared.template()).thenAccept(sql -> {
-            prepared.redefine(ClientCharset.unmarkTrailingBytes(sql));
-            session.links().open().forEach(backend -> backend.uninstall(prepared.id()));
+            prepared.replaceText(ClientCharset.unmarkTrailingBytes(sql));
+            session.backends().all().forEach(backend -> backend.closeStatement(prepared.id()));
         });
     }
 
     /** Substitutes the lock owners and the process list into {@code sql}, which the client sent as {@code text}. */
     private CompletionStage<String> withClusterState(String sql, String text) {
-        CompletionStage<String> withOwners = SessionReferences.asksForLockOwner(sql, escapes())
-                ? LockOwners.all(session).thenApply(owners -> SessionReferences.withLockOwners(sql, escapes(), owners))
+        CompletionStage<String> withOwners = SessionReferences.readsLockOwner(sql, backslashEscapes())
+                ? LockOwners.findAll(session)
+                        .thenApply(owners -> SessionReferences.withLockOwners(sql, backslashEscapes(), owners))
                 : CompletableFuture.completedFuture(sql);
-        return SessionReferences.readsProcessList(sql, escapes())
-                ? withOwners.thenCompose(owned ->
-                        new ProcessList(session, text).all().thenApply(entries -> withProcessList(owned, entries)))
+        return SessionReferences.readsProcessList(sql, backslashEscapes())
+                ? withOwners.thenCompose(sqlWithOwners -> new ProcessList(session, text)
+                        .clusterEntries()
+                        .thenApply(entries -> withProcessList(sqlWithOwners, entries)))
                 : withOwners;
     }
 
-    private String withOwnId(String text) {
+    private String withSessionId(String text) {
         String sql = session.state().charset().markTrailingBytes(text);
-        boolean unqualified = session.state().journal().database().equalsIgnoreCase("information_schema");
+        boolean unqualified = session.state().variables().database().equalsIgnoreCase("information_schema");
         return SessionReferences.withConnectionId(
-                unqualified ? SessionReferences.withQualifiedProcessList(sql, escapes()) : sql,
-                escapes(),
+                unqualified ? SessionReferences.withQualifiedProcessList(sql, backslashEscapes()) : sql,
+                backslashEscapes(),
                 session.id());
     }
 
     private String withProcessList(String sql, List<ProcessEntry> entries) {
         return SessionReferences.withProcessList(
                 sql,
-                escapes(),
+                backslashEscapes(),
                 ProcessList.table(entries, session.context().engine().isMariaDb()));
     }
 
-    private boolean escapes() {
+    private boolean backslashEscapes() {
         return session.state().backslashEscapes();
     }
 }

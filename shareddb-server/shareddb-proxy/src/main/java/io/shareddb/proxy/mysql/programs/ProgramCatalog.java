@@ -18,7 +18,7 @@ final class ProgramCatalog {
     static final ProgramCatalog EMPTY = new ProgramCatalog();
 
     private static final int MAX_BODY_CHARS = 1 << 20;
-    private static final Set<String> WRITES = Set.of("insert", "update", "delete", "replace", "load");
+    private static final Set<String> WRITE_KEYWORDS = Set.of("insert", "update", "delete", "replace", "load");
     private static final String ROUTINES = "SELECT routine_schema, routine_name, LEFT(routine_definition, %d), 0"
             + " FROM information_schema.routines WHERE routine_schema";
     private static final String TRIGGERS = "SELECT trigger_schema, event_object_table, LEFT(action_statement, %d), 1"
@@ -26,12 +26,12 @@ final class ProgramCatalog {
     private static final String VIEWS = "SELECT table_schema, table_name, LEFT(view_definition, %d), 0"
             + " FROM information_schema.views WHERE table_schema";
 
-    private final Map<String, Map<Place, SessionEffects>> byName = new HashMap<>();
+    private final Map<String, Map<Scope, SessionEffects>> byName = new HashMap<>();
 
     /**
      * The scope of a program's effects. If {@code onWrite} is set, only statements that change rows have the effects.
      */
-    private record Place(String database, boolean onWrite) {}
+    private record Scope(String database, boolean onWrite) {}
 
     private ProgramCatalog() {}
 
@@ -41,58 +41,58 @@ final class ProgramCatalog {
      */
     static ProgramCatalog read(Connection connection) throws SQLException {
         ProgramCatalog catalog = new ProgramCatalog();
-        boolean grown = true;
-        while (grown) {
-            grown = catalog.read(connection, ROUTINES);
-            grown |= catalog.read(connection, TRIGGERS);
-            grown |= !catalog.isEmpty() && catalog.read(connection, VIEWS);
+        boolean changed = true;
+        while (changed) {
+            changed = catalog.read(connection, ROUTINES);
+            changed |= catalog.read(connection, TRIGGERS);
+            changed |= !catalog.isEmpty() && catalog.read(connection, VIEWS);
         }
         return catalog;
     }
 
     private boolean read(Connection connection, String query) throws SQLException {
-        boolean grown = false;
+        boolean changed = false;
         try (Statement statement = connection.createStatement()) {
             statement.setFetchSize(Integer.MIN_VALUE); // Streams the result row by row.
             try (ResultSet rows = statement.executeQuery(String.format(Locale.ROOT, query, MAX_BODY_CHARS) + " NOT IN "
-                    + Content.SYSTEM + " LIMIT " + Long.MAX_VALUE)) {
+                    + Content.SYSTEM_DATABASES + " LIMIT " + Long.MAX_VALUE)) {
                 while (rows.next()) {
                     String database = NameKey.of(rows.getString(1));
                     String name = NameKey.of(rows.getString(2));
                     String body = Objects.requireNonNullElse(rows.getString(3), "");
-                    Set<String> names = isEmpty() ? Set.of() : UsedNames.anywhereIn(body);
-                    grown |= add(
+                    Set<String> names = isEmpty() ? Set.of() : UsedNames.allKeysIn(body);
+                    changed |= add(
                             name,
-                            new Place(database, rows.getBoolean(4)),
-                            SessionEffects.of(body).plus(effects(names, database, writes(names))));
+                            new Scope(database, rows.getBoolean(4)),
+                            SessionEffects.of(body).plus(effects(names, database, containsWriteKeyword(names))));
                     if (query.equals(VIEWS)) {
-                        grown |= add(name, new Place(database, true), effects(names, database, true));
+                        changed |= add(name, new Scope(database, true), effects(names, database, true));
                     }
                 }
             }
         }
-        return grown;
+        return changed;
     }
 
-    private boolean add(String name, Place place, SessionEffects effects) {
+    private boolean add(String name, Scope scope, SessionEffects effects) {
         if (effects.isEmpty()) {
             return false;
         }
-        Map<Place, SessionEffects> places = byName.computeIfAbsent(name, unused -> new HashMap<>(2));
-        SessionEffects before = places.getOrDefault(place, SessionEffects.NONE);
-        return !before.equals(places.merge(place, effects, SessionEffects::plus));
+        Map<Scope, SessionEffects> scopes = byName.computeIfAbsent(name, unused -> new HashMap<>(2));
+        SessionEffects before = scopes.getOrDefault(scope, SessionEffects.NONE);
+        return !before.equals(scopes.merge(scope, effects, SessionEffects::plus));
     }
 
     boolean isEmpty() {
         return byName.isEmpty();
     }
 
-    boolean isNamedIn(String text) {
-        return !isEmpty() && UsedNames.anywhereIn(text).stream().anyMatch(byName::containsKey);
+    boolean isReferencedIn(String text) {
+        return !isEmpty() && UsedNames.allKeysIn(text).stream().anyMatch(byName::containsKey);
     }
 
-    static boolean writes(Set<String> names) {
-        return WRITES.stream().anyMatch(names::contains);
+    static boolean containsWriteKeyword(Set<String> names) {
+        return WRITE_KEYWORDS.stream().anyMatch(names::contains);
     }
 
     /**
@@ -100,16 +100,16 @@ final class ProgramCatalog {
      * normalized keys}.
      */
     SessionEffects effects(Set<String> names, String database, boolean writes) {
-        SessionEffects all = SessionEffects.NONE;
+        SessionEffects combined = SessionEffects.NONE;
         for (String name : names) {
             for (var entry : byName.getOrDefault(name, Map.of()).entrySet()) {
-                Place place = entry.getKey();
-                if ((writes || !place.onWrite())
-                        && (place.database().equals(database) || names.contains(place.database()))) {
-                    all = all.plus(entry.getValue());
+                Scope scope = entry.getKey();
+                if ((writes || !scope.onWrite())
+                        && (scope.database().equals(database) || names.contains(scope.database()))) {
+                    combined = combined.plus(entry.getValue());
                 }
             }
         }
-        return all;
+        return combined;
     }
 }

@@ -19,19 +19,19 @@ public final class ProgramState {
     /** The session variable in an OK packet with which the leader notifies a follower that it must query the state. */
     public static final String CHANGED = "shareddb_programs";
 
-    /** The query for the state. The leader's proxy answers it with {@link #isHeld}. */
-    public static final String QUESTION = "SELECT @@" + CHANGED;
+    /** The query for the state. The leader's proxy answers it with {@link #holdsState}. */
+    public static final String STATE_QUERY = "SELECT @@" + CHANGED;
 
     private SessionEffects expected = SessionEffects.NONE;
     private Set<String> locks = Set.of();
     private boolean untraceable;
-    private boolean heldElsewhere;
+    private boolean heldOnLeader;
     private boolean announced;
-    private boolean waited;
+    private boolean waitedForCatalog;
 
     /** Returns whether the session has, or may have, a lock or a user variable from a stored program. */
-    public boolean isHeld() {
-        return untraceable || heldElsewhere || announced || !locks.isEmpty();
+    public boolean holdsState() {
+        return untraceable || heldOnLeader || announced || !locks.isEmpty();
     }
 
     /**
@@ -41,27 +41,27 @@ public final class ProgramState {
      * @return a stage that must complete first, on any thread, after which the caller calls this method again; empty if
      *     no wait is needed
      */
-    public Optional<CompletionStage<?>> expect(
+    public Optional<CompletionStage<?>> predictEffects(
             StoredPrograms programs,
             Statement statement,
             Supplier<String> sql,
             String database,
             boolean backslashEscapes) {
-        boolean mayWait = !waited && mayRunPrograms(statement);
-        waited = false;
+        boolean mayWait = !waitedForCatalog && mayRunPrograms(statement);
+        waitedForCatalog = false;
         expected = SessionEffects.NONE;
         if (untraceable || (!programs.isStale() && programs.catalog().isEmpty() && locks.isEmpty())) {
             return Optional.empty(); // This is the common case.
         }
         UsedNames names = UsedNames.of(sql.get(), backslashEscapes);
         if (programs.isStale() && !names.keys().isEmpty()) {
-            CompletableFuture<Boolean> read = programs.refresh();
-            if (mayWait && !read.isDone()) {
-                waited = true;
-                return Optional.of(read);
+            CompletableFuture<Boolean> refresh = programs.refresh();
+            if (mayWait && !refresh.isDone()) {
+                waitedForCatalog = true;
+                return Optional.of(refresh);
             }
         }
-        boolean writes = statement.kind() != Statement.Kind.READ && ProgramCatalog.writes(names.keys());
+        boolean writes = statement.kind() != Statement.Kind.READ && ProgramCatalog.containsWriteKeyword(names.keys());
         expected = programs.catalog().effects(names.keys(), NameKey.of(database), writes);
         if (names.dynamic() && !expected.locks().isEmpty()) {
             expected = SessionEffects.only(Trait.UNTRACEABLE);
@@ -75,7 +75,7 @@ public final class ProgramState {
         return statement.changesRows() || statement.callsRoutine() || statement.kind() == Statement.Kind.OTHER;
     }
 
-    /** Returns whether the current statement may change {@link #isHeld}. */
+    /** Returns whether the current statement may change {@link #holdsState}. */
     public boolean mayChange() {
         return !expected.isEmpty();
     }
@@ -84,7 +84,7 @@ public final class ProgramState {
      * Called when the leader has sent {@link #CHANGED}. The session is assumed to hold state until the leader answers
      * the query.
      */
-    public void announced() {
+    public void onChangeAnnounced() {
         announced = true;
     }
 
@@ -93,40 +93,41 @@ public final class ProgramState {
      * locks until the engine has reported which ones it holds.
      *
      * @param maySet false if the engine reported that no {@code SET} was executed
-     * @param then runs on the event loop when {@link #isHeld} is up to date
+     * @param onComplete runs on the event loop when {@link #holdsState} is up to date
      */
-    public void settleHere(StoredPrograms programs, long connectionId, Channel engine, boolean maySet, Runnable then) {
-        SessionEffects all = expected.plus(new SessionEffects(locks, Set.of()));
+    public void refreshLocally(
+            StoredPrograms programs, long connectionId, Channel engine, boolean maySet, Runnable onComplete) {
+        SessionEffects effects = expected.plus(new SessionEffects(locks, Set.of()));
         expected = SessionEffects.NONE;
-        untraceable |= all.has(Trait.UNTRACEABLE) || (all.has(Trait.SETS_VARIABLE) && maySet);
-        locks = all.locks();
+        untraceable |= effects.has(Trait.UNTRACEABLE) || (effects.has(Trait.SETS_VARIABLE) && maySet);
+        locks = effects.locks();
         if (locks.isEmpty()) {
-            then.run();
+            onComplete.run();
             return;
         }
         programs.heldBy(connectionId, locks)
                 .thenAcceptAsync(
-                        held -> {
+                        heldLocks -> {
                             // Otherwise the locks are free only because the connection was lost.
                             if (engine.isActive()) {
-                                locks = held;
+                                locks = heldLocks;
                             }
-                            then.run();
+                            onComplete.run();
                         },
                         engine.eventLoop());
     }
 
     /**
-     * Returns whether {@link #QUESTION} must be sent. An error packet cannot carry {@link #CHANGED}, so a failed
+     * Returns whether {@link #STATE_QUERY} must be sent. An error packet cannot carry {@link #CHANGED}, so a failed
      * statement may need the query too.
      */
-    public boolean mustAsk(Statement statement, boolean failed) {
+    public boolean mustQueryLeader(Statement statement, boolean failed) {
         return announced || (failed && mayRunPrograms(statement));
     }
 
-    /** Applies the leader's response to {@link #QUESTION}. */
-    public void told(String answer) {
-        heldElsewhere = Boolean.parseBoolean(answer);
+    /** Applies the leader's response to {@link #STATE_QUERY}. */
+    public void onLeaderResponse(String response) {
+        heldOnLeader = Boolean.parseBoolean(response);
         announced = false;
     }
 }

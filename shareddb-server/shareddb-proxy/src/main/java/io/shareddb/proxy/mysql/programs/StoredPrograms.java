@@ -30,16 +30,16 @@ import org.slf4j.LoggerFactory;
 public final class StoredPrograms {
     private static final Logger log = LoggerFactory.getLogger(StoredPrograms.class);
     private static final int THREADS = 2;
-    private static final Duration READ_LIMIT = Duration.ofMinutes(5);
-    private static final Duration QUERY_LIMIT = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(3);
     private static final Pattern MAY_CHANGE_PROGRAMS =
             Pattern.compile("(?i)\\b(PROCEDURE|FUNCTION|TRIGGER|PACKAGE|VIEW|RENAME|DROP)\\b");
     private static final Pattern DROPS_UNNAMED =
             Pattern.compile("(?is)\\b(DROP|REPLACE)\\b.{1,200}?\\b(TRIGGER|DATABASE|SCHEMA)\\b");
 
     private final Supplier<Optional<DataSource>> engine;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
             THREADS,
             THREADS,
             10,
@@ -47,9 +47,9 @@ public final class StoredPrograms {
             new LinkedBlockingQueue<>(), // Each session queues at most one task and waits for it.
             new DefaultThreadFactory("stored-programs", true));
     private final AtomicLong version = new AtomicLong(1);
-    private volatile long readVersion;
+    private volatile long loadedVersion;
     private volatile ProgramCatalog catalog = ProgramCatalog.EMPTY;
-    private @Nullable CompletableFuture<Boolean> reading; // Guarded by this.
+    private @Nullable CompletableFuture<Boolean> pendingLoad; // Guarded by this.
 
     /**
      * Creates an empty cache.
@@ -58,7 +58,7 @@ public final class StoredPrograms {
      */
     public StoredPrograms(Supplier<Optional<DataSource>> engine) {
         this.engine = engine;
-        threads.allowCoreThreadTimeOut(true);
+        executor.allowCoreThreadTimeOut(true);
     }
 
     /** Marks the catalog as stale, because the engine's programs may have changed. */
@@ -70,18 +70,18 @@ public final class StoredPrograms {
      * Invalidates the catalog if the DDL statement {@code sql}, which the engine has executed, may affect it. Most DDL
      * does not.
      */
-    public void defined(String sql) {
+    public void onDdlExecuted(String sql) {
         if (MAY_CHANGE_PROGRAMS.matcher(sql).find()
                 && (isStale()
                         || !SessionEffects.of(sql).isEmpty()
-                        || catalog.isNamedIn(sql)
+                        || catalog.isReferencedIn(sql)
                         || (!catalog.isEmpty() && DROPS_UNNAMED.matcher(sql).find()))) {
             invalidate();
         }
     }
 
     boolean isStale() {
-        return readVersion != version.get();
+        return loadedVersion != version.get();
     }
 
     ProgramCatalog catalog() {
@@ -93,40 +93,40 @@ public final class StoredPrograms {
      * exceptionally.
      */
     synchronized CompletableFuture<Boolean> refresh() {
-        CompletableFuture<Boolean> running = reading;
+        CompletableFuture<Boolean> running = pendingLoad;
         if (running != null) {
             return running;
         }
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        reading = done;
-        threads.execute(() -> read(done));
-        return done.completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Boolean> future = new CompletableFuture<>();
+        pendingLoad = future;
+        executor.execute(() -> load(future));
+        return future.completeOnTimeout(false, REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void read(CompletableFuture<Boolean> done) {
-        try (AdminSession session = connect(READ_LIMIT)) {
-            while (!endReadingIfCurrent()) {
-                long wanted = version.get();
+    private void load(CompletableFuture<Boolean> future) {
+        try (AdminSession session = connect(LOAD_TIMEOUT)) {
+            while (!finishLoadIfCurrent()) {
+                long targetVersion = version.get();
                 catalog = ProgramCatalog.read(session.connection());
-                readVersion = wanted;
+                loadedVersion = targetVersion;
             }
         } catch (SQLException | RuntimeException e) {
             log.warn("stored programs cannot be read: {}", FailureText.of(e));
-            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, threads).execute(this::endReading);
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, executor).execute(this::finishLoad);
         }
-        done.complete(true);
+        future.complete(true);
     }
 
-    private synchronized boolean endReadingIfCurrent() {
+    private synchronized boolean finishLoadIfCurrent() {
         boolean current = !isStale();
         if (current) {
-            endReading();
+            finishLoad();
         }
         return current;
     }
 
-    private synchronized void endReading() {
-        reading = null;
+    private synchronized void finishLoad() {
+        pendingLoad = null;
     }
 
     /**
@@ -134,13 +134,13 @@ public final class StoredPrograms {
      * exceptionally.
      */
     CompletionStage<Set<String>> heldBy(long connectionId, Set<String> locks) {
-        return CompletableFuture.supplyAsync(() -> askForLocks(connectionId, locks), threads)
+        return CompletableFuture.supplyAsync(() -> queryLocks(connectionId, locks), executor)
                 .exceptionally(failure -> locks);
     }
 
     /** Queries the locks on a separate connection, so that the session keeps its warnings and {@code ROW_COUNT()}. */
-    private Set<String> askForLocks(long connectionId, Set<String> locks) {
-        try (AdminSession session = connect(QUERY_LIMIT)) {
+    private Set<String> queryLocks(long connectionId, Set<String> locks) {
+        try (AdminSession session = connect(QUERY_TIMEOUT)) {
             return locks.stream()
                     .filter(lock -> session.value(
                                     "SELECT IS_USED_LOCK(" + Quoting.string(lock) + ") <=> " + connectionId)
@@ -149,8 +149,8 @@ public final class StoredPrograms {
         }
     }
 
-    private AdminSession connect(Duration limit) {
+    private AdminSession connect(Duration timeout) {
         return AdminSession.open(
-                engine.get().orElseThrow(() -> new EngineException("the engine is not running")), limit);
+                engine.get().orElseThrow(() -> new EngineException("the engine is not running")), timeout);
     }
 }

@@ -50,7 +50,7 @@ final class ChangeUser {
     private final int collation;
     private final String method;
     private final Nonce nonce;
-    private Bytes offered; // Sent with the command; empty once it has been verified.
+    private Bytes initialResponse; // Sent with the command; empty once it has been verified.
     private Accounts.@Nullable Entry entry;
     private @Nullable ServerExchange exchange;
 
@@ -58,7 +58,7 @@ final class ChangeUser {
             Session session,
             SessionStarter starter,
             String user,
-            Bytes offered,
+            Bytes initialResponse,
             String database,
             int collation,
             String method) {
@@ -68,7 +68,7 @@ final class ChangeUser {
         this.database = database;
         this.collation = collation;
         this.method = method;
-        this.offered = offered;
+        this.initialResponse = initialResponse;
         this.nonce =
                 session.nonce().orElseGet(() -> Nonce.random(session.context().random()));
     }
@@ -85,15 +85,15 @@ final class ChangeUser {
         ByteBuf databaseName = Fields.readTerminatedSlice(body);
         int collation = body.readableBytes() >= 2 ? Fields.readInt2(body) : 0;
         String database = databaseName.toString(Collation.charset(collation));
-        boolean namesMethod = session.capabilities().has(Capability.PLUGIN_AUTH) && body.isReadable();
-        String method = namesMethod ? Fields.readTerminatedString(body) : NativePassword.NAME;
+        boolean hasMethod = session.capabilities().has(Capability.PLUGIN_AUTH) && body.isReadable();
+        String method = hasMethod ? Fields.readTerminatedString(body) : NativePassword.NAME;
         return new ChangeUser(session, starter, user, offered, database, collation, method);
     }
 
     /** Looks up the account and starts the authentication. */
-    void begin() {
+    void start() {
         if (session.isPeer()) {
-            ask(Optional.empty());
+            authenticate(Optional.empty());
             return;
         }
         session.context().accounts().find(user, address()).whenComplete((found, failure) -> session.channel()
@@ -101,7 +101,7 @@ final class ChangeUser {
                 .execute(() -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     if (cause == null) {
-                        ask(found);
+                        authenticate(found);
                     } else if (cause instanceof SqlException refused) {
                         session.client().refuseAndClose(refused.error());
                     } else {
@@ -110,7 +110,7 @@ final class ChangeUser {
                 }));
     }
 
-    private void ask(Optional<Accounts.Entry> found) {
+    private void authenticate(Optional<Accounts.Entry> found) {
         if (session.isClosed()) {
             return;
         }
@@ -119,29 +119,29 @@ final class ChangeUser {
                 .orElseGet(() -> new Credential.PlainPassword(
                         Nonce.random(session.context().random()).bytes().toHex()));
         // Prefer the client's own method, so that the client need not support another one.
-        boolean own =
-                credential.methods().contains(method) || credential.fallbacks().contains(method);
-        String asked = own ? method : credential.methods().get(0);
+        boolean supportsClientMethod = credential.methods().contains(method)
+                || credential.fallbackMethods().contains(method);
+        String selected = supportsClientMethod ? method : credential.methods().get(0);
         exchange = ServerExchange.of(
-                asked, credential, nonce, isEncrypted(), session.context().authWorker());
-        Bytes answer = offered;
-        offered = Bytes.EMPTY;
-        if (!answer.isEmpty() && asked.equals(method)) {
-            exchange.onAnswer(answer)
+                selected, credential, nonce, isEncrypted(), session.context().authWorker());
+        Bytes response = initialResponse;
+        initialResponse = Bytes.EMPTY;
+        if (!response.isEmpty() && selected.equals(method)) {
+            exchange.onResponse(response)
                     .whenComplete(
                             (step, failure) -> session.channel().eventLoop().execute(() -> {
                                 if (step == null || step.verdict() == AuthStep.Verdict.REJECT) {
-                                    ask(found);
+                                    authenticate(found);
                                 } else {
-                                    judged(step, true);
+                                    onVerified(step, true);
                                 }
                             }));
             return;
         }
-        int number = (session.client().commands().lastSequence() + 1) & 0xff;
-        session.client().write(new AuthSwitchRequest(asked, nonce.bytes().plus(Bytes.of(new byte[1]))), number);
+        int sequence = (session.client().commands().lastSequence() + 1) & 0xff;
+        session.client().write(new AuthSwitchRequest(selected, nonce.bytes().concat(Bytes.of(new byte[1]))), sequence);
         session.client().flush();
-        session.client().commands().expectAnswer(number);
+        session.client().commands().expectAuthResponse(sequence);
     }
 
     private boolean isEncrypted() {
@@ -156,49 +156,53 @@ final class ChangeUser {
     }
 
     /** Handles the client's authentication response. The caller keeps ownership of {@code body}. */
-    void onAnswer(ByteBuf body) {
-        ServerExchange asked = exchange;
-        if (asked == null) {
+    void onAuthResponse(ByteBuf body) {
+        ServerExchange selected = exchange;
+        if (selected == null) {
             throw new MalformedPacketException("unexpected authentication response");
         }
-        Bytes answer = Bytes.of(body);
-        asked.onAnswer(answer).whenComplete((step, failure) -> session.channel()
+        Bytes response = Bytes.of(body);
+        selected.onResponse(response).whenComplete((step, failure) -> session.channel()
                 .eventLoop()
-                .execute(() -> judged(failure == null ? step : null, !answer.isEmpty())));
+                .execute(() -> onVerified(failure == null ? step : null, !response.isEmpty())));
     }
 
-    private void judged(@Nullable AuthStep step, boolean password) {
+    private void onVerified(@Nullable AuthStep step, boolean usedPassword) {
         Accounts.Entry account = entry;
         if (step == null || step.verdict() == AuthStep.Verdict.REJECT || account == null) {
-            starter.denied(
+            starter.denyLogin(
                             address(),
                             user,
-                            () -> ProxyErrors.accessDenied(user, address().getHostAddress(), password))
+                            () -> ProxyErrors.accessDenied(user, address().getHostAddress(), usedPassword))
                     .thenAccept(session.client()::refuseAndClose);
             return;
         }
-        int number = (session.client().commands().lastSequence() + 1) & 0xff;
+        int sequence = (session.client().commands().lastSequence() + 1) & 0xff;
         if (!step.data().isEmpty()) {
-            session.client().write(new AuthMoreData(step.data()), number);
+            session.client().write(new AuthMoreData(step.data()), sequence);
             session.client().flush();
-            number = (number + 1) & 0xff;
+            sequence = (sequence + 1) & 0xff;
         }
-        if (step.verdict() == AuthStep.Verdict.ASK) {
-            session.client().commands().expectAnswer((number - 1) & 0xff);
+        if (step.verdict() == AuthStep.Verdict.CONTINUE) {
+            session.client().commands().expectAuthResponse((sequence - 1) & 0xff);
             return;
         }
-        LoginSecret secret = step.shown().orElseThrow(() -> new IllegalStateException("nothing shown of " + user));
-        account.shown().accept(secret);
-        session.context().failedLogins().succeeded(address(), user);
-        int okNumber = number;
-        starter.begin(new SessionLogin.Holder(account.account(), secret, address(), isEncrypted()), database, collation)
+        LoginSecret secret =
+                step.presentedSecret().orElseThrow(() -> new IllegalStateException("nothing shown of " + user));
+        account.onVerified().accept(secret);
+        session.context().failedLogins().recordSuccess(address(), user);
+        int okSequence = sequence;
+        starter.initialize(
+                        new SessionLogin.Principal(account.account(), secret, address(), isEncrypted()),
+                        database,
+                        collation)
                 .whenComplete((ok, failure) -> {
                     if (failure == null) {
-                        session.client().write(ok.forCapabilities(session.capabilities()), okNumber);
+                        session.client().write(ok.forCapabilities(session.capabilities()), okSequence);
                         session.client().flush();
                         session.client().finish();
                     } else if (failure instanceof SqlException refused) {
-                        session.client().write(refused.error(), okNumber);
+                        session.client().write(refused.error(), okSequence);
                         session.client().close();
                     } else {
                         session.client().close();

@@ -38,7 +38,7 @@ final class CommandHandler {
     private final SessionStarter starter;
 
     private final CommandParser parser;
-    private final KillHandler kills;
+    private final KillHandler killHandler;
 
     private @Nullable ChangeUser changeUser;
 
@@ -47,11 +47,11 @@ final class CommandHandler {
         this.executor = executor;
         this.starter = starter;
 
-        this.kills = new KillHandler(session);
-        this.parser = new CommandParser(session, executor.recorder(), kills);
+        this.killHandler = new KillHandler(session);
+        this.parser = new CommandParser(session, executor.recorder(), killHandler);
     }
 
-    void command(ByteBuf packet) {
+    void onCommand(ByteBuf packet) {
         int command = packet.getUnsignedByte(packet.readerIndex() + HEADER_BYTES);
         switch (command) {
             case CommandCode.QUIT -> {
@@ -77,13 +77,13 @@ final class CommandHandler {
                 } finally {
                     packet.release();
                 }
-                changeUser.begin();
+                changeUser.start();
             }
             default -> run(parser.parse(command, packet));
         }
     }
 
-    void largeCommand(ByteBuf head) {
+    void onLargeCommand(ByteBuf head) {
         run(parser.parseLarge(head));
     }
 
@@ -132,44 +132,44 @@ final class CommandHandler {
      * {@code wait_timeout}.
      */
     private void ping() {
-        Runnable answer =
+        Runnable response =
                 () -> session.client().reply(OkPacket.of(session.state().lastStatus()));
-        Backend writer = session.links().at(ConnectionRole.WRITER);
-        if (writer == null || !session.state().tied() || !writer.isIdle()) {
-            answer.run();
+        Backend writer = session.backends().get(ConnectionRole.WRITER);
+        if (writer == null || !session.state().isPinned() || !writer.isIdle()) {
+            response.run();
         } else {
-            InternalQuery.ping(writer).thenRun(answer);
+            InternalQuery.ping(writer).thenRun(response);
         }
     }
 
-    void answer(ByteBuf body) {
+    void onAuthResponse(ByteBuf body) {
         ChangeUser change = changeUser;
         if (change != null) {
-            change.onAnswer(body);
+            change.onAuthResponse(body);
         }
     }
 
     private void kill(KillStatement kill) {
-        run(Plan.answer(kills.kill(kill)));
+        run(Plan.replyWith(killHandler.kill(kill)));
     }
 
     /** Evaluates the id expression in the client's session, and then kills the session with that id. */
     private void kill(KillStatement.Computed kill) {
         String sql = "SELECT CAST((" + kill.id() + ") AS SIGNED) LIMIT 1";
         Statement query = StatementClassifier.classify(sql, session.state().backslashEscapes());
-        if (query.kind() != Statement.Kind.READ || query.pins()) {
+        if (query.kind() != Statement.Kind.READ || query.mayPin()) {
             session.client()
                     .reply(ProxyErrors.refused(new StatementPolicy.Refusal(
                             "KILL with this expression", "it may have side effects; compute the id first")));
             return;
         }
-        executor.start(new Request(CommandCode.QUERY, query, "", ResponseStream.Form.RESULTS, null, false)
-                .showing(ClientCharset.unmarkTrailingBytes(sql))
-                .askedBy(answer -> answer.error()
+        executor.start(new Request(CommandCode.QUERY, query, "", ResponseStream.ResponseType.RESULTS, null, false)
+                .withText(ClientCharset.unmarkTrailingBytes(sql))
+                .withResponseHandler(response -> response.error()
                         .ifPresentOrElse(
                                 session.client()::reply,
                                 () -> kill(new KillStatement(
-                                        answer.value()
+                                        response.value()
                                                 .filter(id -> id.matches("\\d+"))
                                                 .map(Long::parseLong)
                                                 .orElse(0L),

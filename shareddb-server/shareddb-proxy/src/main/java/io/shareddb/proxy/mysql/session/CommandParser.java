@@ -11,7 +11,7 @@ import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.ProtocolErrors;
-import io.shareddb.protocol.relay.ResponseStream.Form;
+import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -19,13 +19,14 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.execution.LongStatementCheck;
 import io.shareddb.proxy.mysql.execution.Request;
-import io.shareddb.proxy.mysql.execution.SessionTokens;
 import io.shareddb.proxy.mysql.execution.StatementRecorder;
+import io.shareddb.proxy.mysql.execution.TransactionTokens;
 import io.shareddb.proxy.mysql.local.BinlogStatements;
 import io.shareddb.proxy.mysql.local.KillHandler;
 import io.shareddb.proxy.mysql.local.ProxyStatements;
 import io.shareddb.proxy.mysql.local.SessionQueries;
 import io.shareddb.proxy.mysql.sql.BinlogStatement;
+import io.shareddb.proxy.mysql.sql.ClassificationCache;
 import io.shareddb.proxy.mysql.sql.DumpedClusterTables;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
@@ -37,7 +38,6 @@ import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
-import io.shareddb.proxy.mysql.sql.StatementShapes;
 import io.shareddb.proxy.mysql.sql.TrackerChange;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -51,39 +51,39 @@ final class CommandParser {
     private static final Logger log = LoggerFactory.getLogger(CommandParser.class);
     private static final Statement READ_ANYWHERE = Statement.of(Kind.READ, Target.ANY);
     private static final Statement NO_TABLES = Statement.of(Kind.READ, Target.NO_TABLES);
-    private static final Statement AT_LEADER = Statement.of(Kind.READ, Target.LEADER);
-    private static final Statement OPTION_CHANGED = AT_LEADER.leaving(SessionPin.Reason.PROTOCOL_OPTION);
-    private static final Statement OPTION_AS_AT_LOGIN =
-            AT_LEADER.clearing(SessionPin.of(SessionPin.Reason.PROTOCOL_OPTION));
+    private static final Statement READ_ON_LEADER = Statement.of(Kind.READ, Target.LEADER);
+    private static final Statement OPTION_CHANGED = READ_ON_LEADER.addingPins(SessionPin.Reason.PROTOCOL_OPTION);
+    private static final Statement OPTION_RESTORED =
+            READ_ON_LEADER.removingPins(SessionPin.of(SessionPin.Reason.PROTOCOL_OPTION));
     private static final Statement FLUSH = Statement.of(Kind.OTHER, Target.LEADER);
     /** The flags {@code REFRESH_REPLICA} and {@code REFRESH_MASTER}. */
-    private static final int RESETS_REPLICATION = 64 | 128;
+    private static final int REPLICATION_RESET_FLAGS = 64 | 128;
     /** The flags of {@code COM_STMT_EXECUTE} that open a cursor. */
-    private static final int CURSORS = 1 | 2 | 4;
+    private static final int CURSOR_FLAGS = 1 | 2 | 4;
 
-    private static final String[] REFUSED = new String[256];
+    private static final String[] REJECTED_COMMANDS = new String[256];
 
     static {
-        REFUSED[CommandCode.SHUTDOWN] = "COM_SHUTDOWN";
-        REFUSED[CommandCode.DEBUG] = "COM_DEBUG";
-        REFUSED[CommandCode.TABLE_DUMP] = "COM_TABLE_DUMP";
-        REFUSED[CommandCode.CONNECT_OUT] = "COM_CONNECT_OUT";
-        REFUSED[CommandCode.CLONE] = "COM_CLONE";
-        REFUSED[CommandCode.SUBSCRIBE_GROUP_REPLICATION_STREAM] = "COM_SUBSCRIBE_GROUP_REPLICATION_STREAM";
+        REJECTED_COMMANDS[CommandCode.SHUTDOWN] = "COM_SHUTDOWN";
+        REJECTED_COMMANDS[CommandCode.DEBUG] = "COM_DEBUG";
+        REJECTED_COMMANDS[CommandCode.TABLE_DUMP] = "COM_TABLE_DUMP";
+        REJECTED_COMMANDS[CommandCode.CONNECT_OUT] = "COM_CONNECT_OUT";
+        REJECTED_COMMANDS[CommandCode.CLONE] = "COM_CLONE";
+        REJECTED_COMMANDS[CommandCode.SUBSCRIBE_GROUP_REPLICATION_STREAM] = "COM_SUBSCRIBE_GROUP_REPLICATION_STREAM";
     }
 
     private final Session session;
     private final StatementRecorder recorder;
-    private final ProxyStatements statements;
-    private final KillHandler kills;
-    private final SessionQueries sessions;
+    private final ProxyStatements proxyStatements;
+    private final KillHandler killHandler;
+    private final SessionQueries sessionQueries;
 
-    CommandParser(Session session, StatementRecorder recorder, KillHandler kills) {
+    CommandParser(Session session, StatementRecorder recorder, KillHandler killHandler) {
         this.session = session;
         this.recorder = recorder;
-        this.statements = new ProxyStatements(session);
-        this.kills = kills;
-        this.sessions = new SessionQueries(session, kills);
+        this.proxyStatements = new ProxyStatements(session);
+        this.killHandler = killHandler;
+        this.sessionQueries = new SessionQueries(session, killHandler);
     }
 
     /** Parses a complete command. This method takes ownership of {@code packet}. */
@@ -94,16 +94,17 @@ final class CommandParser {
             case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> execute(command, packet);
             case CommandCode.STMT_FETCH -> fetch(packet);
             case CommandCode.STMT_RESET -> resetStatement(packet);
-            case CommandCode.SET_OPTION -> engine(command, option(packet), Form.RESULTS, packet);
+            case CommandCode.SET_OPTION -> forward(command, classifyOption(packet), ResponseType.RESULTS, packet);
             case CommandCode.STMT_SEND_LONG_DATA -> longData(packet);
             case CommandCode.STMT_CLOSE -> closeStatement(packet);
-            case CommandCode.INIT_DB -> engine(command, Statement.of(Kind.USE, Target.ANY), Form.RESULTS, packet);
-            case CommandCode.FIELD_LIST -> engine(command, READ_ANYWHERE, Form.ROWS, packet);
-            case CommandCode.STATISTICS -> engine(command, NO_TABLES, Form.TEXT, packet);
+            case CommandCode.INIT_DB ->
+                forward(command, Statement.of(Kind.USE, Target.ANY), ResponseType.RESULTS, packet);
+            case CommandCode.FIELD_LIST -> forward(command, READ_ANYWHERE, ResponseType.ROWS, packet);
+            case CommandCode.STATISTICS -> forward(command, NO_TABLES, ResponseType.TEXT, packet);
             case CommandCode.PROCESS_INFO -> {
                 packet.release();
                 yield session.context().engine().knowsProcessInfo()
-                        ? Plan.answer(statements.showProcessList("", false))
+                        ? Plan.replyWith(proxyStatements.showProcessList("", false))
                         : Plan.reject(ProxyErrors.unknownCommand(command));
             }
             case CommandCode.REFRESH -> refresh(packet);
@@ -112,29 +113,31 @@ final class CommandParser {
                         ? 0
                         : packet.getUnsignedIntLE(packet.readerIndex() + HEADER_BYTES + 1);
                 packet.release();
-                yield Plan.answer(kills.kill(new KillStatement(id, false)));
+                yield Plan.replyWith(killHandler.kill(new KillStatement(id, false)));
             }
             default -> {
                 packet.release();
-                String refused = REFUSED[command];
+                String commandName = REJECTED_COMMANDS[command];
                 yield Plan.reject(
-                        refused == null ? ProxyErrors.unknownCommand(command) : ProxyErrors.refusedCommand(refused));
+                        commandName == null
+                                ? ProxyErrors.unknownCommand(command)
+                                : ProxyErrors.refusedCommand(commandName));
             }
         };
     }
 
-    private Plan engine(int command, Statement statement, Form form, ByteBuf packet) {
-        return new Plan.Forward(new Request(command, statement, "", form, packet, false));
+    private Plan forward(int command, Statement statement, ResponseType responseType, ByteBuf packet) {
+        return new Plan.Forward(new Request(command, statement, "", responseType, packet, false));
     }
 
     /**
      * Classifies {@code COM_SET_OPTION}, which switches multi-statement queries on or off. The session is pinned while
      * the option differs from its value at login.
      */
-    private Statement option(ByteBuf packet) {
-        int at = packet.readerIndex() + HEADER_BYTES + 1;
-        boolean on = packet.writerIndex() >= at + 2 && packet.getUnsignedShortLE(at) == 0;
-        return on == session.capabilities().has(Capability.MULTI_STATEMENTS) ? OPTION_AS_AT_LOGIN : OPTION_CHANGED;
+    private Statement classifyOption(ByteBuf packet) {
+        int offset = packet.readerIndex() + HEADER_BYTES + 1;
+        boolean enabled = packet.writerIndex() >= offset + 2 && packet.getUnsignedShortLE(offset) == 0;
+        return enabled == session.capabilities().has(Capability.MULTI_STATEMENTS) ? OPTION_RESTORED : OPTION_CHANGED;
     }
 
     /**
@@ -142,12 +145,12 @@ final class CommandParser {
      * state on which the cluster depends.
      */
     private Plan refresh(ByteBuf packet) {
-        int at = packet.readerIndex() + HEADER_BYTES + 1;
-        if (packet.writerIndex() > at && (packet.getUnsignedByte(at) & RESETS_REPLICATION) != 0) {
+        int offset = packet.readerIndex() + HEADER_BYTES + 1;
+        if (packet.writerIndex() > offset && (packet.getUnsignedByte(offset) & REPLICATION_RESET_FLAGS) != 0) {
             packet.release();
             return Plan.reject(ProxyErrors.refusedCommand("COM_REFRESH of binlog or replica"));
         } else {
-            return engine(CommandCode.REFRESH, FLUSH, Form.RESULTS, packet);
+            return forward(CommandCode.REFRESH, FLUSH, ResponseType.RESULTS, packet);
         }
     }
 
@@ -158,44 +161,45 @@ final class CommandParser {
             return Plan.fatal(ProtocolErrors.malformed("query attributes"));
         }
         String sql = session.state().charset().hideTrailingBytes(text.get());
-        if (session.isReadOnly() && !ReadOnlyRules.allow(sql, backslashEscapes())) {
+        if (session.isReadOnly() && !ReadOnlyRules.isAllowed(sql, backslashEscapes())) {
             packet.release();
             return Plan.reject(ProxyErrors.readOnlySession());
         }
-        if (DumpedClusterTables.matches(sql, session.state().journal().database())) {
-            return query(StatementText.replaced(packet, text.get(), DumpedClusterTables.REPLACEMENT));
+        if (DumpedClusterTables.matches(sql, session.state().variables().database())) {
+            return query(StatementText.replace(packet, text.get(), DumpedClusterTables.REPLACEMENT));
         }
-        Optional<String> shape = backslashEscapes() ? StatementShapes.of(sql) : Optional.empty();
-        Optional<Statement> known = shape.flatMap(session.context().shapes()::find);
-        if (known.isPresent()) {
-            return new Plan.Forward(new Request(CommandCode.QUERY, known.get(), "", Form.RESULTS, packet, false)
-                    .showing(sql)
-                    .countedBy(recorder.counter(shape.get(), sql)));
+        Optional<String> normalizedSql = backslashEscapes() ? ClassificationCache.normalize(sql) : Optional.empty();
+        Optional<Statement> cached = normalizedSql.flatMap(session.context().classifications()::find);
+        if (cached.isPresent()) {
+            return new Plan.Forward(
+                    new Request(CommandCode.QUERY, cached.get(), "", ResponseType.RESULTS, packet, false)
+                            .withText(sql)
+                            .countedBy(recorder.counter(normalizedSql.get(), sql)));
         }
-        Optional<BinlogStatement> binlog = shape.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
-        if (sessions.mayConcern(sql)) {
-            return aboutSessions(text.get(), packet);
+        Optional<BinlogStatement> binlog = normalizedSql.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
+        if (sessionQueries.mayNeedRewrite(sql)) {
+            return planSessionQuery(text.get(), packet);
         } else if (binlog.isPresent()) {
             // The copy needs no release if it is never sent.
             ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet));
             packet.release();
             return new Plan.Deferred(
-                    new BinlogStatements(session).execute(binlog.get()).thenApply(answer -> answer.<Plan>map(
+                    new BinlogStatements(session).execute(binlog.get()).thenApply(result -> result.<Plan>map(
                                     Plan.Local::new)
-                            .orElseGet(() -> query(sql, text.get(), shape, copy))));
+                            .orElseGet(() -> query(sql, text.get(), normalizedSql, copy))));
         } else {
-            return query(sql, text.get(), shape, packet);
+            return query(sql, text.get(), normalizedSql, packet);
         }
     }
 
-    private Plan aboutSessions(String text, ByteBuf packet) {
-        return new Plan.Deferred(sessions.resolve(text).thenApply(resolved -> {
+    private Plan planSessionQuery(String text, ByteBuf packet) {
+        return new Plan.Deferred(sessionQueries.rewrite(text).thenApply(resolved -> {
             if (session.isClosed()) {
                 packet.release();
                 return Plan.SILENT;
             }
             String sql = session.state().charset().hideTrailingBytes(resolved);
-            return query(sql, resolved, Optional.empty(), StatementText.replaced(packet, text, resolved));
+            return query(sql, resolved, Optional.empty(), StatementText.replace(packet, text, resolved));
         }));
     }
 
@@ -204,70 +208,72 @@ final class CommandParser {
      *
      * @param sql the text to parse
      * @param text the text as it is sent
-     * @param shape the normalized SQL under which the classification is cached, or empty if it must not be cached
+     * @param normalizedSql the normalized SQL under which the classification is cached, or empty if it must not be cached
      */
-    private Plan query(String sql, String text, Optional<String> shape, ByteBuf packet) {
+    private Plan query(String sql, String text, Optional<String> normalizedSql, ByteBuf packet) {
         Optional<KillStatement> kill = KillStatement.parse(sql);
         if (kill.isPresent()) {
             packet.release();
-            return Plan.answer(kills.kill(kill.get()));
+            return Plan.replyWith(killHandler.kill(kill.get()));
         }
         Optional<KillStatement.Computed> computed = KillStatement.Computed.parse(sql);
         if (computed.isPresent()) {
             packet.release();
             return new Plan.ComputeKill(computed.get());
         }
-        Optional<ErrPacket> refusal = refuse(sql);
+        Optional<ErrPacket> refusal = checkPolicy(sql);
         if (refusal.isPresent()) {
-            Optional<String> rest = passOver(text);
+            Optional<String> rest = skipClusterObjects(text);
             if (rest.isPresent()) {
-                return query(StatementText.replaced(packet, text, rest.get()));
+                return query(StatementText.replace(packet, text, rest.get()));
             } else {
                 packet.release();
                 return Plan.reject(refusal.get());
             }
         }
-        boolean aboutProxy = ProxyStatement.mayConcernProxy(sql) || (shape.isEmpty() && SessionReferences.mayBeIn(sql));
-        Optional<Plan> own = aboutProxy ? aboutProxy(sql, text, packet) : Optional.empty();
-        if (own.isPresent()) {
-            return own.get();
+        boolean mayConcernProxy =
+                ProxyStatement.mayConcernProxy(sql) || (normalizedSql.isEmpty() && SessionReferences.mayOccurIn(sql));
+        Optional<Plan> local = mayConcernProxy ? planProxyStatement(sql, text, packet) : Optional.empty();
+        if (local.isPresent()) {
+            return local.get();
         }
         Statement statement = classify(sql);
-        if (session.context().engine().last().isPresent()) {
-            shape.ifPresent(found -> session.context().shapes().learn(found, statement));
+        if (session.context().engine().lastKnown().isPresent()) {
+            normalizedSql.ifPresent(found -> session.context().classifications().put(found, statement));
         }
         log.trace("session {}: {}: {}", session.id(), statement, sql);
-        String repeated = statement.kind() == Kind.SET ? text : "";
-        Request request = new Request(CommandCode.QUERY, statement, repeated, Form.RESULTS, packet, false)
-                .showing(sql)
-                .countedBy(recorder.counter(shape.orElse(sql), sql));
-        return new Plan.Forward(aboutProxy ? request.with(ReadHint.of(sql)) : request);
+        String replaySql = statement.kind() == Kind.SET ? text : "";
+        Request request = new Request(CommandCode.QUERY, statement, replaySql, ResponseType.RESULTS, packet, false)
+                .withText(sql)
+                .countedBy(recorder.counter(normalizedSql.orElse(sql), sql));
+        return new Plan.Forward(mayConcernProxy ? request.withHint(ReadHint.of(sql)) : request);
     }
 
     /**
      * Removes the cluster's own objects from a statement of a dump. Returns empty if the statement must still be
      * rejected.
      */
-    private Optional<String> passOver(String sql) {
-        return session.context().engine().last().flatMap(engine -> engine.family()
+    private Optional<String> skipClusterObjects(String sql) {
+        return session.context().engine().lastKnown().flatMap(engine -> engine.flavor()
                 .statements()
-                .passOver(sql, backslashEscapes(), session.state().journal().database()));
+                .skipReservedStatements(
+                        sql, backslashEscapes(), session.state().variables().database()));
     }
 
     /** Returns the plan for a statement about the proxy itself. A returned plan takes ownership of {@code packet}. */
-    private Optional<Plan> aboutProxy(String sql, String text, ByteBuf packet) {
-        Optional<ProxyStatement> own = ProxyStatement.parse(sql);
-        if (own.isPresent() && SessionTokens.answers(own.get())) {
-            return Optional.of(
-                    new Plan.Forward(new Request(CommandCode.QUERY, AT_LEADER, "", Form.RESULTS, packet, false)
-                            .forLeadersProxy(own.get())));
+    private Optional<Plan> planProxyStatement(String sql, String text, ByteBuf packet) {
+        Optional<ProxyStatement> local = ProxyStatement.parse(sql);
+        if (local.isPresent() && TransactionTokens.handles(local.get())) {
+            return Optional.of(new Plan.Forward(
+                    new Request(CommandCode.QUERY, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
+                            .leaderProxyStatement(local.get())));
         }
-        Optional<Plan> answer =
-                own.flatMap(statement -> statements.execute(statement, text)).map(Plan::answer);
-        if (answer.isPresent()) {
+        Optional<Plan> result = local.flatMap(statement -> proxyStatements.execute(statement, text))
+                .map(Plan::replyWith);
+        if (result.isPresent()) {
             packet.release();
         }
-        return answer;
+        return result;
     }
 
     private Statement classify(String sql) {
@@ -278,54 +284,58 @@ final class CommandParser {
         return !session.state().lastStatus().has(StatusFlag.NO_BACKSLASH_ESCAPES);
     }
 
-    private Optional<ErrPacket> refuse(String sql) {
+    private Optional<ErrPacket> checkPolicy(String sql) {
         if (isReplayOfRows(sql)) {
             return Optional.empty();
         }
-        Optional<LocalEngine> engine = session.context().engine().last();
+        Optional<LocalEngine> engine = session.context().engine().lastKnown();
         if (engine.isEmpty()) {
             return Optional.empty(); // The node that executes the statement checks it again.
         }
         boolean backslashEscapes = backslashEscapes();
-        if (TrackerChange.isNamedIn(sql, backslashEscapes) && !leavesTrackers(classify(sql))) {
+        if (TrackerChange.isNamedIn(sql, backslashEscapes) && !preservesTracking(classify(sql))) {
             return Optional.of(ProxyErrors.refused(TrackerChange.REFUSAL));
         }
-        return engine.get().family().statements().refuse(sql, backslashEscapes).map(ProxyErrors::refused);
+        return engine.get()
+                .flavor()
+                .statements()
+                .findRefusal(sql, backslashEscapes)
+                .map(ProxyErrors::refused);
     }
 
     /**
      * Returns whether the statement leaves session tracking unchanged, or changes it in a way that the proxy detects
      * and repairs.
      */
-    private static boolean leavesTrackers(Statement statement) {
-        return statement.kind() == Kind.READ || statement.computes();
+    private static boolean preservesTracking(Statement statement) {
+        return statement.kind() == Kind.READ || statement.setsComputedValues();
     }
 
     private Plan prepare(ByteBuf received) {
-        session.state().prepared().forgetLast();
+        session.state().prepared().clearLast();
         Optional<String> text = StatementText.of(received, HEADER_BYTES, session.capabilities());
         if (text.isEmpty()) {
             received.release();
             return Plan.fatal(ProtocolErrors.malformed("query attributes"));
         }
-        SessionQueries.Preparation changed = sessions.prepare(text.get());
-        ByteBuf packet = StatementText.replaced(received, text.get(), changed.sql());
-        String sql = session.state().charset().hideTrailingBytes(changed.sql());
+        SessionQueries.Preparation preparation = sessionQueries.prepare(text.get());
+        ByteBuf packet = StatementText.replace(received, text.get(), preparation.sql());
+        String sql = session.state().charset().hideTrailingBytes(preparation.sql());
         Optional<ErrPacket> refusal = session.isReadOnly()
-                        && !ReadOnlyRules.allow(
+                        && !ReadOnlyRules.isAllowed(
                                 session.state().charset().hideTrailingBytes(text.get()), backslashEscapes())
                 ? Optional.of(ProxyErrors.readOnlySession())
-                : refuse(sql);
+                : checkPolicy(sql);
         if (refusal.isPresent()) {
             packet.release();
             return Plan.reject(refusal.get());
         }
         Statement found = classify(sql);
         return new Plan.Forward(
-                new Request(CommandCode.STMT_PREPARE, preparation(found), "", Form.PREPARED, packet, false)
+                new Request(CommandCode.STMT_PREPARE, preparation(found), "", ResponseType.PREPARED, packet, false)
                         .preparing(found)
-                        .showing(changed.template())
-                        .with(ReadHint.of(sql)));
+                        .withText(preparation.template())
+                        .withHint(ReadHint.of(sql)));
     }
 
     /** Returns the classification of the prepare step, which executes nothing but needs the statement's tables. */
@@ -342,21 +352,21 @@ final class CommandParser {
         }
         if (prepared.isLongDataLost()) {
             packet.release();
-            prepared.forgetLongData();
+            prepared.clearLongData();
             return Plan.reject(ProxyErrors.rolledBack());
         }
-        noteCursor(command, packet, HEADER_BYTES);
-        boolean bringsTypes = prepared.noteTypes(command, packet, HEADER_BYTES);
-        Request request = new Request(command, prepared.statementFor(packet), "", Form.EXECUTION, packet, false)
-                .about(prepared)
+        trackCursor(command, packet, HEADER_BYTES);
+        boolean includesTypes = prepared.recordTypes(command, packet, HEADER_BYTES);
+        Request request = new Request(command, prepared.statementFor(packet), "", ResponseType.EXECUTION, packet, false)
+                .withPrepared(prepared)
                 .countedBy(recorder.counter(prepared))
-                .with(prepared.hint())
-                .bringingTypes(bringsTypes);
-        Backend bound = prepared.longDataAt();
+                .withHint(prepared.hint())
+                .withTypesIncluded(includesTypes);
+        Backend bound = prepared.longDataBackend();
         if (bound == null && !prepared.template().isEmpty()) {
             return executeTemplate(prepared, request, packet);
         }
-        return new Plan.Forward(bound == null ? request : request.onlyOn(bound));
+        return new Plan.Forward(bound == null ? request : request.withRequiredBackend(bound));
     }
 
     private Plan executeTemplate(PreparedStatement prepared, Request request, ByteBuf packet) {
@@ -365,18 +375,18 @@ final class CommandParser {
             request.release();
             return new Plan.ComputeKill(kill.get());
         }
-        return new Plan.Deferred(sessions.refresh(prepared).thenApply(done -> new Plan.Forward(request)));
+        return new Plan.Deferred(sessionQueries.refresh(prepared).thenApply(done -> new Plan.Forward(request)));
     }
 
     /**
      * Keeps the backend if the execution opens a cursor, because a cursor exists only on the connection that opened it.
      */
-    private void noteCursor(int command, ByteBuf packet, int header) {
-        int flags = packet.readerIndex() + header + 1 + 4;
+    private void trackCursor(int command, ByteBuf packet, int headerBytes) {
+        int flags = packet.readerIndex() + headerBytes + 1 + 4;
         if (command == CommandCode.STMT_EXECUTE
                 && packet.writerIndex() > flags
-                && (packet.getByte(flags) & CURSORS) != 0) {
-            session.state().leavesUnseen();
+                && (packet.getByte(flags) & CURSOR_FLAGS) != 0) {
+            session.state().markHiddenState();
         }
     }
 
@@ -387,14 +397,15 @@ final class CommandParser {
             packet.release();
             return Plan.reject(ProxyErrors.unknownPrepared(id, "mysqld_stmt_fetch"));
         }
-        Backend backend = prepared.executedAt();
+        Backend backend = prepared.lastBackend();
         if (backend == null) {
             packet.release();
             return Plan.reject(ProxyErrors.noCursor(prepared.id()));
         }
-        return new Plan.Forward(new Request(CommandCode.STMT_FETCH, AT_LEADER, "", Form.ROWS, packet, false)
-                .about(prepared)
-                .onlyOn(backend));
+        return new Plan.Forward(
+                new Request(CommandCode.STMT_FETCH, READ_ON_LEADER, "", ResponseType.ROWS, packet, false)
+                        .withPrepared(prepared)
+                        .withRequiredBackend(backend));
     }
 
     private Plan resetStatement(ByteBuf packet) {
@@ -404,15 +415,16 @@ final class CommandParser {
             packet.release();
             return Plan.reject(ProxyErrors.unknownPrepared(id, "mysqld_stmt_reset"));
         }
-        Backend backend = prepared.longDataAt() == null ? prepared.executedAt() : prepared.longDataAt();
-        prepared.forgetLongData();
-        if (backend == null || !session.links().has(backend)) {
+        Backend backend = prepared.longDataBackend() == null ? prepared.lastBackend() : prepared.longDataBackend();
+        prepared.clearLongData();
+        if (backend == null || !session.backends().contains(backend)) {
             packet.release();
             return Plan.OK;
         }
-        return new Plan.Forward(new Request(CommandCode.STMT_RESET, AT_LEADER, "", Form.RESULTS, packet, false)
-                .about(prepared)
-                .onlyOn(backend));
+        return new Plan.Forward(
+                new Request(CommandCode.STMT_RESET, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
+                        .withPrepared(prepared)
+                        .withRequiredBackend(backend));
     }
 
     /**
@@ -425,9 +437,9 @@ final class CommandParser {
             packet.release();
             return Plan.SILENT;
         } else if (session.memory()
-                        .refuseToRetain(packet.readableBytes() + (long) PreparedStatement.OVERHEAD_BYTES)
+                        .checkRetainLimit(packet.readableBytes() + (long) PreparedStatement.OVERHEAD_BYTES)
                         .isEmpty()
-                && prepared.hold(packet)) {
+                && prepared.bufferLongData(packet)) {
             session.state().prepared().recount(prepared);
             return Plan.SILENT;
         } else {
@@ -436,10 +448,10 @@ final class CommandParser {
     }
 
     private static Request longData(PreparedStatement prepared, @Nullable ByteBuf packet) {
-        Request request = new Request(CommandCode.STMT_SEND_LONG_DATA, AT_LEADER, "", null, packet, packet == null)
-                .about(prepared);
-        Backend bound = prepared.longDataAt();
-        return bound == null ? request : request.onlyOn(bound);
+        Request request = new Request(CommandCode.STMT_SEND_LONG_DATA, READ_ON_LEADER, "", null, packet, packet == null)
+                .withPrepared(prepared);
+        Backend bound = prepared.longDataBackend();
+        return bound == null ? request : request.withRequiredBackend(bound);
     }
 
     private Plan closeStatement(ByteBuf packet) {
@@ -447,7 +459,7 @@ final class CommandParser {
         packet.release();
         if (prepared != null) {
             session.state().prepared().remove(prepared);
-            session.links().open().forEach(backend -> backend.uninstall(prepared.id()));
+            session.backends().all().forEach(backend -> backend.closeStatement(prepared.id()));
         }
         return Plan.SILENT;
     }
@@ -468,12 +480,12 @@ final class CommandParser {
                 if (prepared == null || prepared.isLongDataLost()) {
                     return Plan.fatal(ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"));
                 }
-                noteCursor(command, head, 0);
-                Request request = new Request(command, prepared.statement(), "", Form.EXECUTION, null, true)
-                        .about(prepared)
-                        .bringingTypes(prepared.noteTypes(command, head, 0));
-                Backend bound = prepared.longDataAt();
-                return new Plan.Forward(bound == null ? request : request.onlyOn(bound));
+                trackCursor(command, head, 0);
+                Request request = new Request(command, prepared.statement(), "", ResponseType.EXECUTION, null, true)
+                        .withPrepared(prepared)
+                        .withTypesIncluded(prepared.recordTypes(command, head, 0));
+                Backend bound = prepared.longDataBackend();
+                return new Plan.Forward(bound == null ? request : request.withRequiredBackend(bound));
             }
             case CommandCode.STMT_SEND_LONG_DATA -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));
@@ -483,35 +495,34 @@ final class CommandParser {
                 return new Plan.Forward(longData(prepared, null));
             }
             default -> {
-                return Plan.fatal(ProtocolErrors.tooLarge(CommandStream.WHOLE_BYTES));
+                return Plan.fatal(ProtocolErrors.tooLarge(CommandStream.MAX_BUFFERED_BYTES));
             }
         }
     }
 
     private Plan longStatement(int command, ByteBuf head) {
-        Optional<String> beginning = StatementText.of(head, 0, session.capabilities());
-        if (beginning.isEmpty()) {
+        Optional<String> prefix = StatementText.of(head, 0, session.capabilities());
+        if (prefix.isEmpty()) {
             return Plan.fatal(ProtocolErrors.malformed("query attributes"));
         }
         if (command == CommandCode.STMT_PREPARE) {
-            session.state().prepared().forgetLast();
+            session.state().prepared().clearLast();
         }
         if (session.isReadOnly()) { // The read-only rules need all tokens at once.
             return new Plan.RejectLong(ProxyErrors.readOnlySession());
         }
         Optional<StatementPolicy> policy = session.context()
                 .engine()
-                .last()
-                .filter(any -> !isReplayOfRows(beginning.get()))
-                .map(engine -> engine.family().statements());
+                .lastKnown()
+                .filter(any -> !isReplayOfRows(prefix.get()))
+                .map(engine -> engine.flavor().statements());
         LongStatementCheck check = new LongStatementCheck(
                 policy,
                 session.state().charset(),
                 backslashEscapes(),
                 session.capabilities().has(Capability.MULTI_STATEMENTS)
-                        || session.state().pins().isTiedBy(SessionPin.Reason.PROTOCOL_OPTION));
-        return new Plan.ReceiveLong(
-                command, head.readableBytes() - beginning.get().length(), check);
+                        || session.state().pins().isPinnedBy(SessionPin.Reason.PROTOCOL_OPTION));
+        return new Plan.ReceiveLong(command, head.readableBytes() - prefix.get().length(), check);
     }
 
     private boolean isReplayOfRows(String sql) {

@@ -34,18 +34,18 @@ final class IdleTimeout {
      * Timeouts up to this length get their own timer. The periodic check of all sessions is frequent enough for longer
      * ones.
      */
-    private static final Duration SHORT = Duration.ofMinutes(1);
+    private static final Duration MAX_SHORT_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration PRESSED = Duration.ofMillis(100);
+    private static final Duration RELEASE_DELAY_UNDER_PRESSURE = Duration.ofMillis(100);
 
     private final Session session;
     private final CommandExecutor executor;
 
     private long stuckSinceNanos;
     private long stuckBytes = -1;
-    private Optional<Duration> global = Optional.empty(); // The global value when the session started.
+    private Optional<Duration> globalTimeout = Optional.empty(); // The global value when the session started.
     private @Nullable Future<?> timer;
-    private boolean watched; // True while a check of the session's own timeout is scheduled.
+    private boolean timerScheduled; // True while a check of the session's own timeout is scheduled.
 
     IdleTimeout(Session session, CommandExecutor executor) {
         this.session = session;
@@ -53,43 +53,41 @@ final class IdleTimeout {
     }
 
     /** Initializes the timeout when the session starts or is reset. */
-    void startOver(SessionDefaults defaults) {
+    void reset(SessionDefaults defaults) {
         boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
-        global =
+        globalTimeout =
                 (interactive ? defaults.interactiveTimeout() : defaults.waitTimeout()).filter(any -> !session.isPeer());
-        watch();
+        startTimerIfShort();
     }
 
     /** Returns the session's {@code wait_timeout}, or empty if it has the engine's default value. */
     private Optional<Duration> waitTimeout() {
-        Optional<Duration> own = session.state().journal().waitTimeout();
-        return own.isPresent() ? own : global;
+        Optional<Duration> sessionTimeout = session.state().variables().waitTimeout();
+        return sessionTimeout.isPresent() ? sessionTimeout : globalTimeout;
     }
 
     /**
      * Marks the session as idle after a response has been sent, and starts the timer if the session has a short
      * timeout.
      */
-    void answered() {
-        session.client().active();
-        watch();
+    void onResponseSent() {
+        session.client().recordActivity();
+        startTimerIfShort();
     }
 
-    private void watch() {
-        if (!watched && waitTimeout().filter(IdleTimeout::isShort).isPresent()) {
-            watched = true;
-            watchIn(waitTimeout().orElseThrow());
+    private void startTimerIfShort() {
+        if (!timerScheduled && waitTimeout().filter(IdleTimeout::isShort).isPresent()) {
+            timerScheduled = true;
+            scheduleCheck(waitTimeout().orElseThrow());
         }
     }
 
-    private static boolean isShort(Duration limit) {
-        return limit.compareTo(SHORT) <= 0;
+    private static boolean isShort(Duration timeout) {
+        return timeout.compareTo(MAX_SHORT_TIMEOUT) <= 0;
     }
 
-    private void watchIn(Duration delay) {
-        timer = session.channel()
-                .eventLoop()
-                .schedule(this::lookAtOwnLimit, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
+    private void scheduleCheck(Duration delay) {
+        timer = session.channel().eventLoop().schedule(this::onTimer, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
     }
 
     /** Cancels the timer, which would otherwise keep the closed session in memory. */
@@ -99,24 +97,24 @@ final class IdleTimeout {
         }
     }
 
-    private void lookAtOwnLimit() {
+    private void onTimer() {
         long now = System.nanoTime();
-        look(now, false);
-        Optional<Duration> limit = waitTimeout().filter(IdleTimeout::isShort);
-        watched = !session.isClosed() && limit.isPresent();
-        if (watched) {
-            Duration left = limit.get().minusNanos(now - session.client().lastActivityNanos());
-            watchIn(left.isNegative() || left.isZero() ? limit.get() : left);
+        check(now, false);
+        Optional<Duration> timeout = waitTimeout().filter(IdleTimeout::isShort);
+        timerScheduled = !session.isClosed() && timeout.isPresent();
+        if (timerScheduled) {
+            Duration remaining = timeout.get().minusNanos(now - session.client().lastActivityNanos());
+            scheduleCheck(remaining.isNegative() || remaining.isZero() ? timeout.get() : remaining);
         }
     }
 
     /**
      * Checks the timeouts, and releases the backends or disconnects the client if one has expired.
      *
-     * @param pressed whether other sessions are waiting for engine connections
+     * @param underPressure whether other sessions are waiting for engine connections
      */
-    void look(long nowNanos, boolean pressed) {
-        ProxyConfig.Times times = session.context().config().times();
+    void check(long nowNanos, boolean underPressure) {
+        ProxyConfig.Timeouts times = session.context().config().timeouts();
         if (session.isClosed()) {
             return;
         }
@@ -126,7 +124,7 @@ final class IdleTimeout {
             session.channel().close();
             return;
         }
-        if (holdsMemoryOfOthers(times.slowReader(), nowNanos)) {
+        if (blocksOtherSessions(times.slowReader(), nowNanos)) {
             log.debug("session {} is cut: its client does not send the rest of a command", session.id());
             session.channel().close();
             return;
@@ -135,38 +133,40 @@ final class IdleTimeout {
             return;
         }
         long idleNanos = nowNanos - session.client().lastActivityNanos();
-        if (idleNanos > limit(times).toNanos()) {
-            session.context().metrics().idleCuts.increment();
+        if (idleNanos > idleTimeout(times).toNanos()) {
+            session.context().metrics().idleDisconnects.increment();
             log.debug(
                     "session {} was idle for {} ms",
                     session.id(),
                     Duration.ofNanos(idleNanos).toMillis());
-            hangUp();
-        } else if (idleNanos > restAfter(times, pressed).toNanos()) {
-            executor.rest();
+            disconnect();
+        } else if (idleNanos > releaseDelay(times, underPressure).toNanos()) {
+            executor.releaseBackends();
         }
     }
 
-    private boolean holdsMemoryOfOthers(Duration limit, long nowNanos) {
+    private boolean blocksOtherSessions(Duration timeout, long nowNanos) {
         return executor.isBusy()
                 ? executor.active()
                         .longStatement()
-                        .filter(statement -> statement.blocksOthersLongerThan(limit, nowNanos))
+                        .filter(statement -> statement.blocksOthersLongerThan(timeout, nowNanos))
                         .isPresent()
-                : session.memory().blocksOthersLongerThan(limit, nowNanos);
+                : session.memory().blocksOthersLongerThan(timeout, nowNanos);
     }
 
     /** Returns the session's own idle timeout if it has one, or else the configured default. */
-    private Duration limit(ProxyConfig.Times times) {
+    private Duration idleTimeout(ProxyConfig.Timeouts times) {
         boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
         return waitTimeout().orElse(interactive ? times.interactiveIdle() : times.idle());
     }
 
-    private Duration restAfter(ProxyConfig.Times times, boolean pressed) {
-        if (session.state().diagnosed()) {
+    private Duration releaseDelay(ProxyConfig.Timeouts times, boolean underPressure) {
+        if (session.state().hasDiagnostics()) {
             return times.engineIdle().multipliedBy(DIAGNOSTICS_FACTOR);
         }
-        return pressed && times.engineIdle().compareTo(PRESSED) > 0 ? PRESSED : times.engineIdle();
+        return underPressure && times.engineIdle().compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0
+                ? RELEASE_DELAY_UNDER_PRESSURE
+                : times.engineIdle();
     }
 
     /** Returns how long the pending output to the client has not decreased, in nanoseconds. */
@@ -185,12 +185,12 @@ final class IdleTimeout {
      * Disconnects the idle client as the engine would: MySQL sends an error first, and MariaDB just closes the
      * connection.
      */
-    private void hangUp() {
+    private void disconnect() {
         Optional<ErrPacket> reason = session.context()
                 .engine()
-                .last()
-                .flatMap(engine -> engine.family().sessions().idleTooLong())
-                .map(words -> new ErrPacket(4031, "HY000", words));
+                .lastKnown()
+                .flatMap(engine -> engine.flavor().sessions().idleTimeoutMessage())
+                .map(message -> new ErrPacket(4031, "HY000", message));
         if (reason.isPresent()) {
             session.client().refuseAndClose(reason.get(), 0);
         } else {

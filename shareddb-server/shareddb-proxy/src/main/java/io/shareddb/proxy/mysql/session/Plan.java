@@ -23,7 +23,7 @@ sealed interface Plan {
     }
 
     /** Returns a plan that sends {@code reply} when it completes. */
-    static Plan answer(CompletionStage<Reply> reply) {
+    static Plan replyWith(CompletionStage<Reply> reply) {
         return new Deferred(reply.thenApply(Local::new));
     }
 

@@ -36,7 +36,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     private final ClientConnection client;
     private final Session session;
     private final CommandExecutor executor;
-    private final IdleTimeout idleness;
+    private final IdleTimeout idleTimeout;
     private final SessionStarter starter;
     private final CommandHandler handler;
     private final SessionHandle handle;
@@ -48,10 +48,10 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         this.client = new ClientConnection(channel, commands, new Lifecycle());
         this.session = new Session(context, id, client);
         this.executor = new CommandExecutor(session);
-        this.idleness = new IdleTimeout(session, executor);
-        this.starter = new SessionStarter(session, executor, idleness);
+        this.idleTimeout = new IdleTimeout(session, executor);
+        this.starter = new SessionStarter(session, executor, idleTimeout);
         this.handler = new CommandHandler(session, executor, starter);
-        this.handle = new RegisteredSession(session, executor, idleness);
+        this.handle = new RegisteredSession(session, executor, idleTimeout);
     }
 
     /** Returns the view of this session for the registry. */
@@ -60,13 +60,13 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     }
 
     /** Counts a failed login, and completes with {@code error} after a delay. */
-    public CompletionStage<ErrPacket> denied(InetAddress address, String user, Supplier<ErrPacket> error) {
-        return starter.denied(address, user, error);
+    public CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
+        return starter.denyLogin(address, user, error);
     }
 
     /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
-    public CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Holder holder, boolean isPeer) {
-        return starter.open(attempt, holder, isPeer);
+    public CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Principal principal, boolean isPeer) {
+        return starter.open(attempt, principal, isPeer);
     }
 
     @Override
@@ -104,49 +104,49 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     /** Closes the session after its channel has closed. A pending commit with a token completes first. */
     public void channelClosed() {
         if (executor.isCommitting()) {
-            client.endAfterCommand();
+            client.closeAfterCommand();
         } else {
-            client.closed();
+            client.markClosed();
         }
     }
 
     /** Dispatches the client's packets. */
-    private final class Commands implements CommandStream.Sink {
+    private final class Commands implements CommandStream.Listener {
         @Override
         public boolean admits(int bytes) {
             return session.memory()
                     .admitCommand(
                             bytes,
-                            session.state().inTransaction() || session.state().tied());
+                            session.state().inTransaction() || session.state().isPinned());
         }
 
         @Override
-        public void command(ByteBuf packet) {
-            handler.command(packet);
+        public void onCommand(ByteBuf packet) {
+            handler.onCommand(packet);
         }
 
         @Override
-        public void largeCommand(ByteBuf head) {
-            handler.largeCommand(head);
+        public void onLargeCommand(ByteBuf head) {
+            handler.onLargeCommand(head);
         }
 
         @Override
-        public void pass(ByteBuf bytes) {
-            executor.pass(bytes);
+        public void onData(ByteBuf bytes) {
+            executor.forwardChunk(bytes);
         }
 
         @Override
-        public void passed() {
-            executor.passed();
+        public void onDataComplete() {
+            executor.endOfChunks();
         }
 
         @Override
-        public void answer(ByteBuf body) {
-            handler.answer(body);
+        public void onAuthResponse(ByteBuf body) {
+            handler.onAuthResponse(body);
         }
 
         @Override
-        public void broken(ErrPacket error) {
+        public void onProtocolError(ErrPacket error) {
             client.refuseAndClose(error);
         }
     }
@@ -157,7 +157,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         public void commandAnswered() {
             executor.active().finish();
             session.memory().commandEnded(session.state().retainedBytes());
-            idleness.answered();
+            idleTimeout.onResponseSent();
             client.expectCommand();
             session.nextCommand();
         }
@@ -174,9 +174,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
         @Override
         public void closed() {
-            boolean reusable = executor.leavesNothing();
+            boolean reusable = executor.areBackendsReusable();
             session.context().sessions().remove(handle);
-            idleness.close();
+            idleTimeout.close();
             client.discard();
             executor.close(reusable);
             session.state().discard();

@@ -13,10 +13,10 @@ import io.shareddb.proxy.mysql.client.SessionActivity;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.execution.ActiveCommand;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
+import io.shareddb.proxy.mysql.execution.DisplayedStatement;
 import io.shareddb.proxy.mysql.execution.Execution;
 import io.shareddb.proxy.mysql.execution.InFlightCommand;
 import io.shareddb.proxy.mysql.execution.Request;
-import io.shareddb.proxy.mysql.execution.ShownStatement;
 import io.shareddb.proxy.mysql.local.KillHandler;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -34,13 +34,13 @@ final class RegisteredSession implements SessionHandle {
     private final Session session;
     private final CommandExecutor executor;
     private final ActiveCommand active;
-    private final IdleTimeout idleness;
+    private final IdleTimeout idleTimeout;
 
-    RegisteredSession(Session session, CommandExecutor executor, IdleTimeout idleness) {
+    RegisteredSession(Session session, CommandExecutor executor, IdleTimeout idleTimeout) {
         this.session = session;
         this.executor = executor;
         this.active = executor.active();
-        this.idleness = idleness;
+        this.idleTimeout = idleTimeout;
     }
 
     @Override
@@ -70,12 +70,12 @@ final class RegisteredSession implements SessionHandle {
 
     @Override
     public Optional<Long> writerId() {
-        return session.links().writer().map(Backend::threadId);
+        return session.backends().writer().map(Backend::threadId);
     }
 
     @Override
-    public void checkIdle(long nowNanos, boolean pressed) {
-        idleness.look(nowNanos, pressed);
+    public void checkIdle(long nowNanos, boolean underPressure) {
+        idleTimeout.check(nowNanos, underPressure);
     }
 
     @Override
@@ -84,27 +84,28 @@ final class RegisteredSession implements SessionHandle {
     }
 
     @Override
-    public boolean executesFor(long nanos) {
-        InFlightCommand open = active.inFlight();
-        return open != null && System.nanoTime() - open.beganNanos() > nanos;
+    public boolean isExecutingLongerThan(long nanos) {
+        InFlightCommand inFlight = active.inFlight();
+        return inFlight != null && System.nanoTime() - inFlight.startNanos() > nanos;
     }
 
     @Override
     public void observe(LongFunction<@Nullable Observation> engine) {
-        InFlightCommand open = active.inFlight();
-        Observation seen = open == null || !open.backend().route().local()
-                ? null
-                : engine.apply(open.backend().threadId());
-        if (open != null && seen != null) {
-            open.observe(seen);
+        InFlightCommand inFlight = active.inFlight();
+        Observation observation =
+                inFlight == null || !inFlight.backend().route().local()
+                        ? null
+                        : engine.apply(inFlight.backend().threadId());
+        if (inFlight != null && observation != null) {
+            inFlight.observe(observation);
         }
     }
 
     @Override
     public Optional<ProcessEntry> processEntry() {
         Request request = active.current();
-        Optional<Backend> executing = executing();
-        String database = session.state().journal().database();
+        Optional<Backend> executing = executingBackend();
+        String database = session.state().variables().database();
         return session.account()
                 .filter(account -> !session.isClosed())
                 .map(account -> new ProcessEntry(
@@ -116,7 +117,7 @@ final class RegisteredSession implements SessionHandle {
                         session.client().isDumping() ? "Binlog Dump" : request == null ? "Sleep" : "Query",
                         millisInState(),
                         request == null || executing.isPresent() ? "" : "Waiting for a node that can execute it",
-                        request == null ? null : ShownStatement.whole(request),
+                        request == null ? null : DisplayedStatement.fullText(request),
                         executing.map(Backend::threadId).orElse(0L)));
     }
 
@@ -124,27 +125,28 @@ final class RegisteredSession implements SessionHandle {
     public Optional<SessionActivity> activity() {
         Request request = active.current();
         SessionState state = session.state();
-        Backend working = executing().orElse(session.links().at(ConnectionRole.WRITER));
-        String database = state.journal().database();
+        Backend backend = executingBackend().orElse(session.backends().get(ConnectionRole.WRITER));
+        String database = state.variables().database();
         long transactionMillis = state.inTransaction()
-                ? Duration.ofNanos(System.nanoTime() - state.transactionNanos()).toMillis()
+                ? Duration.ofNanos(System.nanoTime() - state.transactionStartNanos())
+                        .toMillis()
                 : -1;
         return session.login()
                 .filter(login -> !session.isClosed())
                 .map(login -> new SessionActivity(
                         session.id(),
                         session.isPeer(),
-                        login.holder().account().user(),
+                        login.principal().account().user(),
                         session.clientAddress(),
                         login.program(),
                         database.isEmpty() ? null : database,
                         phase(),
                         millisInState(),
-                        (request == null ? active.lastStatement() : ShownStatement.of(request)).summary(),
-                        List.copyOf(state.ties()),
+                        (request == null ? active.lastStatement() : DisplayedStatement.of(request)).summary(),
+                        List.copyOf(state.pinReasons()),
                         transactionMillis,
-                        working == null ? 0 : working.threadId(),
-                        working != null && working.route().local()));
+                        backend == null ? 0 : backend.threadId(),
+                        backend != null && backend.route().local()));
     }
 
     private SessionActivity.Phase phase() {
@@ -164,18 +166,18 @@ final class RegisteredSession implements SessionHandle {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
     }
 
-    private Optional<Backend> executing() {
+    private Optional<Backend> executingBackend() {
         return Optional.ofNullable(active.inFlight()).map(InFlightCommand::backend);
     }
 
     @Override
     public Load load() {
-        Backend writer = session.links().at(ConnectionRole.WRITER);
+        Backend writer = session.backends().get(ConnectionRole.WRITER);
         if (session.isClosed() || writer == null || !writer.route().local()) {
             return Load.NONE;
         }
-        InFlightCommand open = active.inFlight();
-        if (open != null && open.backend() == writer) {
+        InFlightCommand inFlight = active.inFlight();
+        if (inFlight != null && inFlight.backend() == writer) {
             return Load.EXECUTING;
         }
         return session.state().inTransaction() ? Load.IN_TRANSACTION : Load.NONE;
@@ -183,7 +185,7 @@ final class RegisteredSession implements SessionHandle {
 
     @Override
     public CompletionStage<Optional<ErrPacket>> kill(boolean queryOnly) {
-        Optional<Backend> executing = executing();
+        Optional<Backend> executing = executingBackend();
         Optional<SessionLogin> login = session.login();
         if (!queryOnly) {
             executor.kill();
@@ -198,7 +200,7 @@ final class RegisteredSession implements SessionHandle {
         if (active.current() == null && !session.client().isLoggingIn()) {
             session.client().refuseAndClose(ProxyErrors.shutdown(), 0);
         } else {
-            session.client().endAfterCommand();
+            session.client().closeAfterCommand();
         }
     }
 }

@@ -25,19 +25,19 @@ public final class SessionMonitor {
 
     /** Returns the activity of all authenticated sessions, including peer sessions. */
     public CompletionStage<List<SessionActivity>> all() {
-        List<CompletableFuture<Optional<SessionActivity>>> answers = new ArrayList<>();
+        List<CompletableFuture<Optional<SessionActivity>>> futures = new ArrayList<>();
         for (SessionHandle session : sessions.all()) {
-            answers.add(CompletableFuture.supplyAsync(session::activity, session.eventLoop()));
+            futures.add(CompletableFuture.supplyAsync(session::activity, session.eventLoop()));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(all -> answers.stream()
-                        .flatMap(answer -> answer.join().stream())
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(all -> futures.stream()
+                        .flatMap(future -> future.join().stream())
                         .toList());
     }
 
     /** Returns whether any statement has been running for longer than {@code limit}. This check is cheap. */
-    public boolean hasStatementOver(Duration limit) {
-        return sessions.all().stream().anyMatch(session -> session.executesFor(limit.toNanos()));
+    public boolean hasStatementLongerThan(Duration limit) {
+        return sessions.all().stream().anyMatch(session -> session.isExecutingLongerThan(limit.toNanos()));
     }
 
     /**
@@ -47,7 +47,7 @@ public final class SessionMonitor {
      */
     public void observe(Duration limit, LongFunction<@Nullable Observation> engine) {
         sessions.all().stream()
-                .filter(session -> session.executesFor(limit.toNanos()))
+                .filter(session -> session.isExecutingLongerThan(limit.toNanos()))
                 .forEach(session -> session.eventLoop().execute(() -> session.observe(engine)));
     }
 
@@ -64,7 +64,7 @@ public final class SessionMonitor {
      *
      * @return the error, or empty on success
      */
-    public CompletionStage<Optional<ErrPacket>> end(long id, boolean queryOnly) {
+    public CompletionStage<Optional<ErrPacket>> kill(long id, boolean queryOnly) {
         return sessions.find(id)
                 .map(session -> session.onLoop(() -> session.kill(queryOnly)))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));

@@ -33,28 +33,28 @@ final class SessionStarter {
     private final Session session;
     private final ProxyContext context;
     private final CommandExecutor executor;
-    private final IdleTimeout idleness;
+    private final IdleTimeout idleTimeout;
 
-    SessionStarter(Session session, CommandExecutor executor, IdleTimeout idleness) {
+    SessionStarter(Session session, CommandExecutor executor, IdleTimeout idleTimeout) {
         this.session = session;
         this.context = session.context();
         this.executor = executor;
-        this.idleness = idleness;
+        this.idleTimeout = idleTimeout;
     }
 
     /** Counts a failed login, and completes with {@code error} after a delay. */
-    CompletionStage<ErrPacket> denied(InetAddress address, String user, Supplier<ErrPacket> error) {
+    CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
         context.metrics().deniedLogins.increment();
-        CompletableFuture<ErrPacket> told = new CompletableFuture<>();
-        Duration delay = context.failedLogins().failed(address, user);
+        CompletableFuture<ErrPacket> result = new CompletableFuture<>();
+        Duration delay = context.failedLogins().recordFailure(address, user);
         session.channel()
                 .eventLoop()
-                .schedule(() -> told.complete(error.get()), delay.toMillis(), TimeUnit.MILLISECONDS);
-        return told;
+                .schedule(() -> result.complete(error.get()), delay.toMillis(), TimeUnit.MILLISECONDS);
+        return result;
     }
 
     /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
-    CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Holder holder, boolean isPeer) {
+    CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Principal principal, boolean isPeer) {
         if (session.isClosed()) { // The client disconnected while its password was being verified.
             return CompletableFuture.failedFuture(new SqlException(ProxyErrors.shutdown()));
         }
@@ -62,16 +62,16 @@ final class SessionStarter {
         if (isPeer) {
             context.sessions().peerAdmitted(session.id());
         } else {
-            context.sessions().clientAdmitted(session.id(), holder.address());
+            context.sessions().clientAdmitted(session.id(), principal.address());
         }
         if (ClientCapabilities.isCompressed(session.capabilities())) {
-            session.client().commands().takeAnySequence();
+            session.client().commands().acceptAnySequence();
         }
-        if (isPeer && PeerCredentials.isErrand(attempt.login().attributes())) {
-            session.logIn(holder, attempt.login().collation());
+        if (isPeer && PeerCredentials.isControlConnection(attempt.login().attributes())) {
+            session.logIn(principal, attempt.login().collation());
             return CompletableFuture.completedFuture(OkPacket.of(session.state().lastStatus()));
         }
-        return begin(holder, attempt.login().database(), attempt.login().collation());
+        return initialize(principal, attempt.login().database(), attempt.login().collation());
     }
 
     /**
@@ -80,16 +80,17 @@ final class SessionStarter {
      * @param collation the session's collation, or 0 for the engine's default. All ids that do not fit into a login
      *     packet belong to {@code utf8mb4}.
      */
-    CompletionStage<OkPacket> begin(SessionLogin.Holder holder, @Nullable String database, int collation) {
+    CompletionStage<OkPacket> initialize(SessionLogin.Principal principal, @Nullable String database, int collation) {
         boolean fitsLogin = collation <= SessionLogin.MAX_COLLATION;
-        int atLogin = fitsLogin ? collation : Collation.UTF8MB4_GENERAL_CI;
-        session.logIn(holder, atLogin);
-        startOver(database == null ? "" : database);
+        int loginCollation = fitsLogin ? collation : Collation.UTF8MB4_GENERAL_CI;
+        session.logIn(principal, loginCollation);
+        resetState(database == null ? "" : database);
         if (!fitsLogin) {
-            session.state().journal().add("COLLATION_CONNECTION", "SET collation_connection = " + collation, false);
+            session.state().variables().add("COLLATION_CONNECTION", "SET collation_connection = " + collation, false);
         }
-        boolean known = holder.account().identity().isEmpty() || context.pool().wouldLogIn(holder);
-        if (!session.isPeer() && database == null && known && engineServes()) {
+        boolean loginVerified =
+                principal.account().identity().isEmpty() || context.pool().hasValidRecentLogin(principal);
+        if (!session.isPeer() && database == null && loginVerified && isEngineAvailable()) {
             return CompletableFuture.completedFuture(OkPacket.of(session.state().lastStatus()));
         }
         CompletionStage<OkPacket> opened = session.client().beginLogin();
@@ -102,17 +103,17 @@ final class SessionStarter {
      * Returns whether a backend could be opened now. If so, and the login needs nothing else from the engine, the first
      * statement opens the backend.
      */
-    private boolean engineServes() {
+    private boolean isEngineAvailable() {
         var view = context.cluster().role();
-        return context.engine().now().isPresent() && (view.writable() || view.readable());
+        return context.engine().current().isPresent() && (view.writable() || view.readable());
     }
 
     /** Discards all session state except the default database. The next statement gets a fresh backend. */
     void reset() {
         if (context.engine().resetForgetsCharset()) {
-            session.useEnginesCollation();
+            session.useDefaultCollation();
         }
-        startOver(session.state().journal().database());
+        resetState(session.state().variables().database());
     }
 
     /**
@@ -124,22 +125,22 @@ final class SessionStarter {
         session.client().beginDump();
     }
 
-    private void startOver(String database) {
+    private void resetState(String database) {
         executor.reset();
         session.resetState();
         SessionState state = session.state();
         SessionDefaults defaults = context.cluster().sessionDefaults();
-        state.begin(defaults);
-        idleness.startOver(defaults);
+        state.applyDefaults(defaults);
+        idleTimeout.reset(defaults);
         session.login().ifPresent(login -> state.charset(ClientCharset.ofCollation(login.collation())));
         state.position()
-                .seen(Math.max(
+                .advanceMinSeq(Math.max(
                         context.cluster().history().committedSeq(),
-                        context.progress().seenSeq()));
-        state.journal().database(database);
+                        context.watermark().seenSeq()));
+        state.variables().database(database);
         if (session.isReadOnly()) {
             // Reader backends are read-only anyway.
-            state.journal().add("TX ACCESS", "SET SESSION TRANSACTION READ ONLY", true);
+            state.variables().add("TX ACCESS", "SET SESSION TRANSACTION READ ONLY", true);
         }
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A statement that a binlog reader sends before it requests the stream, and that the proxy must interpret. */
 public sealed interface BinlogStatement {
     /** A query that an engine would answer for its own binlog, which differs from the binlog that readers receive. */
-    enum Question implements BinlogStatement {
+    enum Query implements BinlogStatement {
         /** {@code SHOW MASTER STATUS} and its synonyms. */
         STATUS,
         /** {@code SHOW REPLICA STATUS}. The leader's engine would still report its earlier state as a follower. */
@@ -56,13 +56,13 @@ public sealed interface BinlogStatement {
     Pattern START = Pattern.compile("(?i)\\s*+(?:/\\*.{0,100}?\\*/\\s*+)?(?:set|show|select\\s*+@)");
 
     /** Matches keywords of which each of these statements contains at least one. */
-    Pattern HINT = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|replica");
+    Pattern KEYWORDS = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|replica");
 
     /** Parses {@code sql}, or returns empty if it is not a binlog statement. */
     static Optional<BinlogStatement> parse(String sql) {
         if (sql.length() > MAX_LENGTH
                 || !START.matcher(sql).lookingAt()
-                || !HINT.matcher(sql).find()) {
+                || !KEYWORDS.matcher(sql).find()) {
             return Optional.empty();
         }
         List<List<Token>> statements =
@@ -70,41 +70,42 @@ public sealed interface BinlogStatement {
         Map<Variable, String> values = new EnumMap<>(Variable.class);
         statements.stream()
                 .filter(tokens -> tokens.get(0).isWord("SET"))
-                .forEach(tokens -> assignments(tokens, values));
+                .forEach(tokens -> collectAssignments(tokens, values));
         if (!values.isEmpty()) {
             return Optional.of(new Settings(values));
         }
-        return statements.size() == 1 ? Optional.ofNullable(question(statements.get(0))) : Optional.empty();
+        return statements.size() == 1 ? Optional.ofNullable(parseQuery(statements.get(0))) : Optional.empty();
     }
 
-    private static @Nullable Question question(List<Token> tokens) {
+    private static @Nullable Query parseQuery(List<Token> tokens) {
         String words = tokens.stream()
                 .map(token -> token.kind() == Token.Kind.SYSTEM_VARIABLE ? "@@" + token.text() : token.text())
                 .collect(Collectors.joining(" "));
         return switch (words.toUpperCase(Locale.ROOT)) {
-            case "SHOW MASTER STATUS", "SHOW BINLOG STATUS", "SHOW BINARY LOG STATUS" -> Question.STATUS;
+            case "SHOW MASTER STATUS", "SHOW BINLOG STATUS", "SHOW BINARY LOG STATUS" -> Query.STATUS;
             case "SHOW SLAVE STATUS", "SHOW REPLICA STATUS", "SHOW ALL SLAVES STATUS", "SHOW ALL REPLICAS STATUS" ->
-                Question.REPLICA_STATUS;
-            case "SHOW BINARY LOGS", "SHOW MASTER LOGS" -> Question.FILES;
-            case "SELECT @@GLOBAL.GTID_PURGED" -> Question.SELECT_PURGED;
-            case "SHOW GLOBAL VARIABLES LIKE GTID_PURGED" -> Question.SHOW_PURGED;
+                Query.REPLICA_STATUS;
+            case "SHOW BINARY LOGS", "SHOW MASTER LOGS" -> Query.FILES;
+            case "SELECT @@GLOBAL.GTID_PURGED" -> Query.SELECT_PURGED;
+            case "SHOW GLOBAL VARIABLES LIKE GTID_PURGED" -> Query.SHOW_PURGED;
             case "SHOW VARIABLES LIKE LOG_SLAVE_UPDATES", "SHOW GLOBAL VARIABLES LIKE LOG_SLAVE_UPDATES" ->
-                Question.SLAVE_UPDATES;
+                Query.SLAVE_UPDATES;
             case "SHOW VARIABLES LIKE LOG_REPLICA_UPDATES", "SHOW GLOBAL VARIABLES LIKE LOG_REPLICA_UPDATES" ->
-                Question.REPLICA_UPDATES;
+                Query.REPLICA_UPDATES;
             default -> null;
         };
     }
 
-    private static void assignments(List<Token> tokens, Map<Variable, String> values) {
+    private static void collectAssignments(List<Token> tokens, Map<Variable, String> values) {
         for (int i = 1; i + 2 < tokens.size(); i++) {
             Variable variable = tokens.get(i).kind() == Token.Kind.USER_VARIABLE ? variable(tokens.get(i)) : null;
             if (variable != null
                     && (tokens.get(i + 1).isSymbol("=") || tokens.get(i + 1).isSymbol(":="))) {
                 Token value = tokens.get(i + 2);
                 boolean literal = value.kind() == Token.Kind.STRING || value.kind() == Token.Kind.NUMBER;
-                boolean alone = i + 3 == tokens.size() || tokens.get(i + 3).isSymbol(",");
-                values.put(variable, literal && alone ? value.text() : "?");
+                boolean isWholeValue =
+                        i + 3 == tokens.size() || tokens.get(i + 3).isSymbol(",");
+                values.put(variable, literal && isWholeValue ? value.text() : "?");
             }
         }
     }

@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
 /**
  * The statement {@code KILL [HARD | SOFT] [CONNECTION | QUERY] id}, where the id may be {@code CONNECTION_ID()}.
  *
- * @param connectionId 0 to 2^63 - 1, or {@link #OWN} for the current session
+ * @param connectionId 0 to 2^63 - 1, or {@link #CURRENT_SESSION} for the current session
  * @param queryOnly whether to kill only the running statement and keep the connection
  * @see <a href="https://mariadb.com/kb/en/kill/">manual</a>
  */
 public record KillStatement(long connectionId, boolean queryOnly) {
     /** The id that represents {@code CONNECTION_ID()}. */
-    public static final long OWN = -1;
+    public static final long CURRENT_SESSION = -1;
 
     private static final int MAX_LENGTH = 1000; // The limit includes comments.
 
@@ -24,31 +24,33 @@ public record KillStatement(long connectionId, boolean queryOnly) {
      * depend on {@code sql_mode}.
      */
     public static Optional<KillStatement> parse(CharSequence sql) {
-        if (!mayBeOne(sql)) {
+        if (!mayBeKill(sql)) {
             return Optional.empty();
         }
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql);
-        List<Token> tokens = all.list();
-        int at = 0;
-        if (all.executableComments() || tokens.isEmpty() || !tokens.get(at++).isWord("KILL")) {
+        Tokenizer.Tokens tokenized = Tokenizer.tokenize(sql);
+        List<Token> tokens = tokenized.list();
+        int index = 0;
+        if (tokenized.executableComments()
+                || tokens.isEmpty()
+                || !tokens.get(index++).isWord("KILL")) {
             return Optional.empty();
         }
-        if (at < tokens.size()
-                && (tokens.get(at).isWord("HARD") || tokens.get(at).isWord("SOFT"))) {
-            at++;
+        if (index < tokens.size()
+                && (tokens.get(index).isWord("HARD") || tokens.get(index).isWord("SOFT"))) {
+            index++;
         }
-        boolean queryOnly = at < tokens.size() && tokens.get(at).isWord("QUERY");
-        if (queryOnly || (at < tokens.size() && tokens.get(at).isWord("CONNECTION"))) {
-            at++;
+        boolean queryOnly = index < tokens.size() && tokens.get(index).isWord("QUERY");
+        if (queryOnly || (index < tokens.size() && tokens.get(index).isWord("CONNECTION"))) {
+            index++;
         }
         List<Token> id = tokens.subList(
-                Math.min(at, tokens.size()),
+                Math.min(index, tokens.size()),
                 tokens.get(tokens.size() - 1).isSymbol(";") ? tokens.size() - 1 : tokens.size());
         if (id.size() == 3
                 && id.get(0).isWord("CONNECTION_ID")
                 && id.get(1).isSymbol("(")
                 && id.get(2).isSymbol(")")) {
-            return Optional.of(new KillStatement(OWN, queryOnly));
+            return Optional.of(new KillStatement(CURRENT_SESSION, queryOnly));
         }
         if (id.size() != 1 || id.get(0).kind() != Token.Kind.NUMBER) {
             return Optional.empty();
@@ -66,21 +68,21 @@ public record KillStatement(long connectionId, boolean queryOnly) {
      * @param id the text of the expression
      */
     public record Computed(String id, boolean queryOnly) {
-        private static final Pattern FORM = Pattern.compile(
+        private static final Pattern SYNTAX = Pattern.compile(
                 "(?i)\\s*KILL\\s++(?:(?:HARD|SOFT)\\s++)?+(?:(QUERY)\\s++|CONNECTION\\s++)?+(?!(?:ID|USER)\\b)([^;#]+);?\\s*");
 
         /** Parses {@code sql}, or returns empty for other statements. */
         public static Optional<Computed> parse(String sql) {
             return Optional.of(sql)
-                    .filter(KillStatement::mayBeOne)
-                    .map(FORM::matcher)
+                    .filter(KillStatement::mayBeKill)
+                    .map(SYNTAX::matcher)
                     .filter(Matcher::matches)
-                    .filter(found -> isOneExpression(found.group(2)))
+                    .filter(matcher -> isSingleExpression(matcher.group(2)))
                     .map(found -> new Computed(found.group(2).strip(), found.group(1) != null));
         }
 
         /** Returns whether {@code id} is a single expression that cannot escape from enclosing parentheses. */
-        private static boolean isOneExpression(String id) {
+        private static boolean isSingleExpression(String id) {
             if (id.contains("--") || id.contains("/*") || id.contains("\\") || id.contains("[")) {
                 return false;
             }
@@ -96,11 +98,11 @@ public record KillStatement(long connectionId, boolean queryOnly) {
     }
 
     /** Rules out most statements cheaply by their first character. */
-    private static boolean mayBeOne(CharSequence sql) {
-        int at = 0;
-        while (at < sql.length() && sql.charAt(at) <= ' ') {
-            at++;
+    private static boolean mayBeKill(CharSequence sql) {
+        int index = 0;
+        while (index < sql.length() && sql.charAt(index) <= ' ') {
+            index++;
         }
-        return at < sql.length() && sql.length() <= MAX_LENGTH && "kK/#-".indexOf(sql.charAt(at)) >= 0;
+        return index < sql.length() && sql.length() <= MAX_LENGTH && "kK/#-".indexOf(sql.charAt(index)) >= 0;
     }
 }

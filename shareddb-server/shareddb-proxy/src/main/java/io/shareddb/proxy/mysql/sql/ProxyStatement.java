@@ -73,7 +73,7 @@ public sealed interface ProxyStatement {
      * The suffix of {@code Threads_connected}. It starts with the same letter as the prefixes, so one scan finds all
      * three.
      */
-    String CONNECTED = "s_connected";
+    String CONNECTED_SUFFIX = "s_connected";
 
     /** Parses {@code sql}, or returns empty if an engine must execute it. */
     static Optional<ProxyStatement> parse(CharSequence sql) {
@@ -87,14 +87,14 @@ public sealed interface ProxyStatement {
         }
         List<Token> words = tokens.subList(0, size);
         return switch (words.get(0).text()) {
-            case "SHOW" -> show(words);
-            case "SELECT" -> select(words);
-            case "SET" -> assign(words);
+            case "SHOW" -> parseShow(words);
+            case "SELECT" -> parseSelect(words);
+            case "SET" -> parseAssign(words);
             default -> Optional.empty();
         };
     }
 
-    private static Optional<ProxyStatement> show(List<Token> tokens) {
+    private static Optional<ProxyStatement> parseShow(List<Token> tokens) {
         String status = statusVariable(tokens);
         if (status.equals("threads_connected")) {
             return Optional.of(new ThreadsConnected());
@@ -136,21 +136,21 @@ public sealed interface ProxyStatement {
      */
     private static String statusVariable(List<Token> tokens) {
         Token scope = tokens.get(1);
-        int at = scope.isWord("SESSION") || scope.isWord("LOCAL") || scope.isWord("GLOBAL") ? 2 : 1;
-        boolean like = tokens.size() == at + 3 && tokens.get(at + 1).isWord("LIKE");
-        boolean where = tokens.size() == at + 5
-                && tokens.get(at + 1).isWord("WHERE")
-                && tokens.get(at + 2).text().equalsIgnoreCase("Variable_name")
-                && (tokens.get(at + 3).isSymbol("=") || tokens.get(at + 3).isWord("LIKE"));
+        int index = scope.isWord("SESSION") || scope.isWord("LOCAL") || scope.isWord("GLOBAL") ? 2 : 1;
+        boolean like = tokens.size() == index + 3 && tokens.get(index + 1).isWord("LIKE");
+        boolean where = tokens.size() == index + 5
+                && tokens.get(index + 1).isWord("WHERE")
+                && tokens.get(index + 2).text().equalsIgnoreCase("Variable_name")
+                && (tokens.get(index + 3).isSymbol("=") || tokens.get(index + 3).isWord("LIKE"));
         Token name = tokens.get(tokens.size() - 1);
-        return (like || where) && tokens.get(at).isWord("STATUS") && name.kind() == Token.Kind.STRING
+        return (like || where) && tokens.get(index).isWord("STATUS") && name.kind() == Token.Kind.STRING
                 ? name.text().replace("\\", "").toLowerCase(Locale.ROOT)
                 : "";
     }
 
-    private static Optional<ProxyStatement> select(List<Token> tokens) {
+    private static Optional<ProxyStatement> parseSelect(List<Token> tokens) {
         Token variable = tokens.get(1);
-        if (variable.kind() != Token.Kind.SYSTEM_VARIABLE || !isOurs(variable)) {
+        if (variable.kind() != Token.Kind.SYSTEM_VARIABLE || !isProxyVariable(variable)) {
             return Optional.empty();
         }
         String name = variable.text().toLowerCase(Locale.ROOT);
@@ -160,24 +160,24 @@ public sealed interface ProxyStatement {
         Token last = tokens.get(tokens.size() - 1);
         boolean alias =
                 tokens.size() == 3 || (tokens.size() == 4 && tokens.get(2).isWord("AS"));
-        return alias ? Optional.of(new Select(name, last.written())) : Optional.empty();
+        return alias ? Optional.of(new Select(name, last.originalText())) : Optional.empty();
     }
 
-    private static Optional<ProxyStatement> assign(List<Token> tokens) {
-        int at = tokens.get(1).isWord("SESSION") || tokens.get(1).isWord("LOCAL") ? 2 : 1;
-        if (tokens.size() != at + 3 || !isOurs(tokens.get(at))) {
+    private static Optional<ProxyStatement> parseAssign(List<Token> tokens) {
+        int index = tokens.get(1).isWord("SESSION") || tokens.get(1).isWord("LOCAL") ? 2 : 1;
+        if (tokens.size() != index + 3 || !isProxyVariable(tokens.get(index))) {
             return Optional.empty();
         }
         boolean assigned =
-                tokens.get(at + 1).isSymbol("=") || tokens.get(at + 1).isSymbol(":=");
+                tokens.get(index + 1).isSymbol("=") || tokens.get(index + 1).isSymbol(":=");
         return assigned
                 ? Optional.of(new Assign(
-                        tokens.get(at).text().toLowerCase(Locale.ROOT),
-                        tokens.get(at + 2).text()))
+                        tokens.get(index).text().toLowerCase(Locale.ROOT),
+                        tokens.get(index + 2).text()))
                 : Optional.empty();
     }
 
-    private static boolean isOurs(Token token) {
+    private static boolean isProxyVariable(Token token) {
         return token.kind() != Token.Kind.USER_VARIABLE
                 && token.kind() != Token.Kind.STRING
                 && token.text().toLowerCase(Locale.ROOT).startsWith(PREFIX + "_");
@@ -189,7 +189,7 @@ public sealed interface ProxyStatement {
             char first = sql.charAt(i);
             if ((first == 's' || first == 'S')
                     && (sql.regionMatches(true, i, PREFIX, 0, PREFIX.length())
-                            || sql.regionMatches(true, i, CONNECTED, 0, CONNECTED.length())
+                            || sql.regionMatches(true, i, CONNECTED_SUFFIX, 0, CONNECTED_SUFFIX.length())
                             || sql.regionMatches(true, i, TLS_PREFIX, 0, TLS_PREFIX.length()))) {
                 return true;
             }

@@ -17,7 +17,7 @@ public record ReadHint(Optional<Consistency> consistency, long minSeq) {
     public static final ReadHint NONE = new ReadHint(Optional.empty(), 0);
 
     private static final Pattern COMMENT = Pattern.compile("/\\*\\s*shareddb:([^*]*)\\*/", Pattern.CASE_INSENSITIVE);
-    private static final Pattern PART = Pattern.compile("(\\w+)\\s*=\\s*(\\w+)");
+    private static final Pattern KEY_VALUE = Pattern.compile("(\\w+)\\s*=\\s*(\\w+)");
     private static final Pattern SEQ = Pattern.compile("\\d{1,18}");
 
     /** Parses the first hint comment in {@code sql}. Unknown keys and invalid values are ignored. */
@@ -28,10 +28,10 @@ public record ReadHint(Optional<Consistency> consistency, long minSeq) {
         }
         Optional<Consistency> consistency = Optional.empty();
         long minSeq = 0;
-        Matcher part = PART.matcher(comment.group(1));
-        while (part.find()) {
-            String value = part.group(2);
-            switch (part.group(1).toLowerCase(Locale.ROOT)) {
+        Matcher pair = KEY_VALUE.matcher(comment.group(1));
+        while (pair.find()) {
+            String value = pair.group(2);
+            switch (pair.group(1).toLowerCase(Locale.ROOT)) {
                 case "consistency" -> consistency = Consistency.of(value);
                 case "min_seq" -> minSeq = SEQ.matcher(value).matches() ? Long.parseLong(value) : 0;
                 default -> {}

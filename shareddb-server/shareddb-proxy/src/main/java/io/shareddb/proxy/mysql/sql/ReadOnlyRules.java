@@ -12,14 +12,15 @@ import java.util.Set;
  * sessions, or calling procedures, which can begin their own transactions.
  */
 public final class ReadOnlyRules {
-    private static final Set<String> READS =
+    private static final Set<String> READ_KEYWORDS =
             Set.of("SELECT", "WITH", "TABLE", "VALUES", "SHOW", "EXPLAIN", "DESCRIBE", "DESC", "HELP");
 
     /** The keyword that assigns rows to variables or writes them to a file. */
     private static final String INTO = "INTO";
 
     /** The settings that could make transactions writable again. */
-    private static final Set<String> ACCESS = Set.of("tx access", "tx_read_only", "transaction_read_only");
+    private static final Set<String> ACCESS_MODE_SETTINGS =
+            Set.of("tx access", "tx_read_only", "transaction_read_only");
 
     private ReadOnlyRules() {}
 
@@ -29,7 +30,7 @@ public final class ReadOnlyRules {
      * @param sql the text, encoded as for {@link StatementClassifier#classify(CharSequence, boolean)}
      * @param backslashEscapes false if the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
      */
-    public static boolean allow(CharSequence sql, boolean backslashEscapes) {
+    public static boolean isAllowed(CharSequence sql, boolean backslashEscapes) {
         Tokenizer.Tokens tokens = Tokenizer.tokenize(sql, backslashEscapes);
         List<List<Token>> statements = StatementClassifier.split(tokens.list());
         if (tokens.executableComments() || statements.size() > 1) {
@@ -42,23 +43,23 @@ public final class ReadOnlyRules {
         if (statement.get(0).isWord("SET")) {
             return setsConstants(sql, backslashEscapes);
         }
-        return reads(statement) && statement.stream().noneMatch(token -> token.isWord(INTO));
+        return isRead(statement) && statement.stream().noneMatch(token -> token.isWord(INTO));
     }
 
-    private static boolean reads(List<Token> statement) {
+    private static boolean isRead(List<Token> statement) {
         int first = 0;
         while (first < statement.size() && statement.get(first).isSymbol("(")) {
             first++; // (SELECT …) UNION (SELECT …)
         }
         return first < statement.size()
                 && statement.get(first).kind() == Token.Kind.WORD
-                && READS.contains(statement.get(first).text());
+                && READ_KEYWORDS.contains(statement.get(first).text());
     }
 
     private static boolean setsConstants(CharSequence sql, boolean backslashEscapes) {
         Statement set = StatementClassifier.classify(sql, backslashEscapes);
         return set.kind() == Kind.SET
                 && !set.hasOwnSettings()
-                && set.settings().stream().noneMatch(ACCESS::contains);
+                && set.settings().stream().noneMatch(ACCESS_MODE_SETTINGS::contains);
     }
 }

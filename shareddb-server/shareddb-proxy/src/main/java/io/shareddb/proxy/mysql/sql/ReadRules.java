@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 /** Decides which statements only read, and which of those return the same result on every engine with the same rows. */
 final class ReadRules {
     /** Keywords that indicate a write or a lock. SQL requires quotes around identifiers with these names. */
-    private static final Set<String> WRITES =
+    private static final Set<String> WRITE_KEYWORDS =
             Set.of("INTO", "UPDATE", "DELETE", "LOCK", "CALL", "PROCEDURE", "NEXTVAL", "LASTVAL", "SETVAL", "CURRVAL");
 
     /** Tables, schemas and columns that describe the server or its sessions instead of the data. */
-    private static final Set<String> ABOUT_SERVER = Set.of(
+    private static final Set<String> SERVER_STATE_NAMES = Set.of(
             "PROCESSLIST",
             "PERFORMANCE_SCHEMA",
             "SYS",
@@ -71,11 +71,11 @@ final class ReadRules {
     private static final Pattern WRITE_COUNTERS = Pattern.compile(
             "(?i)(com|handler)\\\\?_(insert|write|update|delete|replace|load|call|begin|commit|rollback|create|alter|drop).*");
 
-    private static final Set<String> LAST_VARIABLES = Set.of("WARNING_COUNT", "ERROR_COUNT");
+    private static final Set<String> DIAGNOSTIC_VARIABLES = Set.of("WARNING_COUNT", "ERROR_COUNT");
 
-    private static final Set<String> ABOUT_LAST = Set.of("OPTIMIZER_TRACE", "PROFILING");
+    private static final Set<String> DIAGNOSTIC_TABLES = Set.of("OPTIMIZER_TRACE", "PROFILING");
 
-    private static final Set<String> SHOW_LAST = Set.of("WARNINGS", "ERRORS", "PROFILE", "PROFILES");
+    private static final Set<String> SHOW_DIAGNOSTICS = Set.of("WARNINGS", "ERRORS", "PROFILE", "PROFILES");
 
     private static final Set<String> SHOW_ANYWHERE = Set.of(
             "DATABASES",
@@ -93,36 +93,36 @@ final class ReadRules {
             "GRANTS");
 
     /** The {@code SHOW} subjects that describe the server software, which is the same on every node at all times. */
-    private static final Set<String> SHOW_PROGRAM =
+    private static final Set<String> SHOW_STATIC =
             Set.of("CHARACTER", "CHARSET", "COLLATION", "ENGINES", "PLUGINS", "PRIVILEGES");
 
     private ReadRules() {}
 
     /** Classifies a {@code SELECT}, {@code WITH} or {@code EXPLAIN} statement. */
-    static Statement read(List<Token> tokens) {
+    static Statement classifyRead(List<Token> tokens) {
         Target target = readsTables(tokens) ? Target.ANY : Target.NO_TABLES;
-        Set<SessionPin> leaves = SessionMarks.of(tokens);
+        Set<SessionPin> pins = PinDetector.detect(tokens);
         for (int i = 0; i < tokens.size(); i++) {
             Token token = tokens.get(i);
             Token next = i + 1 < tokens.size() ? tokens.get(i + 1) : Token.word("");
             switch (token.kind()) {
                 case WORD -> {
-                    if (isAboutLast(tokens, i)) {
-                        target = worse(target, Target.LAST);
+                    if (isDiagnosticTable(tokens, i)) {
+                        target = stricter(target, Target.LAST);
                     }
                     Token previous = i == 0 ? token : tokens.get(i - 1);
-                    if (locks(token, previous, next)) {
+                    if (isLockingClause(token, previous, next)) {
                         target = Target.LEADER;
                     } else if (isWrite(token, next) || (token.isWord("INSERT") && !next.isSymbol("("))) {
                         // An example is EXPLAIN ANALYZE DELETE.
-                        return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves);
+                        return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins);
                     }
-                    target = worse(target, ofWord(token, next, previous));
+                    target = stricter(target, targetOfWord(token, next, previous));
                 }
                 case USER_VARIABLE -> target = Target.LEADER;
-                case SYSTEM_VARIABLE -> target = worse(target, ofVariable(token.text()));
+                case SYSTEM_VARIABLE -> target = stricter(target, targetOfVariable(token.text()));
                 case QUOTED_NAME -> {
-                    if (ABOUT_SERVER.contains(Token.word(token.text()).text())) {
+                    if (SERVER_STATE_NAMES.contains(Token.word(token.text()).text())) {
                         target = Target.LEADER;
                     }
                 }
@@ -130,13 +130,13 @@ final class ReadRules {
             }
         }
         // An unknown function may have any effect. The engine rejects its writes where they are not allowed.
-        if (callsUnknown(tokens)) {
-            return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).leaving(SessionPin.Reason.ROUTINE);
+        if (callsUnknownFunction(tokens)) {
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).addingPins(SessionPin.Reason.ROUTINE);
         }
-        boolean atLeader = !leaves.isEmpty() || showsNextIds(tokens) || showsEvents(tokens);
+        boolean needsLeader = !pins.isEmpty() || showsAutoIncrement(tokens) || showsEvents(tokens);
         Statement read =
-                Statement.of(Kind.READ, atLeader ? Target.LEADER : target).leaving(leaves);
-        return SessionMarks.released(tokens).map(read::clearing).orElse(read);
+                Statement.of(Kind.READ, needsLeader ? Target.LEADER : target).addingPins(pins);
+        return PinDetector.releasedLock(tokens).map(read::removingPins).orElse(read);
     }
 
     /** Returns whether the result may depend on the data. A {@code FROM} inside a function call also counts. */
@@ -156,16 +156,16 @@ final class ReadRules {
     }
 
     /** Detects {@code SELECT * FROM information_schema.TABLES}, whose columns include the next auto-increment value. */
-    private static boolean showsNextIds(List<Token> tokens) {
-        boolean all = false;
+    private static boolean showsAutoIncrement(List<Token> tokens) {
+        boolean allColumns = false;
         boolean tables = false;
         for (int i = 1; i < tokens.size(); i++) {
             Token previous = tokens.get(i - 1);
-            all |= tokens.get(i).isSymbol("*")
+            allColumns |= tokens.get(i).isSymbol("*")
                     && (previous.isWord("SELECT") || previous.isSymbol(",") || previous.isSymbol("."));
             tables |= previous.isSymbol(".") && tokens.get(i).text().equalsIgnoreCase("TABLES");
         }
-        return all && tables;
+        return allColumns && tables;
     }
 
     /** Detects a read of an event table. All events appear as disabled on a follower's engine. */
@@ -184,32 +184,32 @@ final class ReadRules {
     }
 
     /** Detects an {@code INFORMATION_SCHEMA} table that describes the session's previous statements. */
-    private static boolean isAboutLast(List<Token> tokens, int at) {
-        return at > 1
-                && ABOUT_LAST.contains(tokens.get(at).text())
-                && tokens.get(at - 1).isSymbol(".")
-                && tokens.get(at - 2).isWord("INFORMATION_SCHEMA");
+    private static boolean isDiagnosticTable(List<Token> tokens, int index) {
+        return index > 1
+                && DIAGNOSTIC_TABLES.contains(tokens.get(index).text())
+                && tokens.get(index - 1).isSymbol(".")
+                && tokens.get(index - 2).isWord("INFORMATION_SCHEMA");
     }
 
     /**
      * Detects {@code FOR UPDATE}, {@code FOR SHARE} and {@code LOCK IN SHARE MODE}, which change nothing but block
      * other transactions.
      */
-    private static boolean locks(Token token, Token previous, Token next) {
+    private static boolean isLockingClause(Token token, Token previous, Token next) {
         return (previous.isWord("FOR") && (token.isWord("UPDATE") || token.isWord("SHARE")))
                 || (token.isWord("LOCK") && next.isWord("IN"));
     }
 
     private static boolean isWrite(Token token, Token next) {
         boolean sequence = (token.isWord("NEXT") || token.isWord("PREVIOUS")) && next.isWord("VALUE");
-        return sequence || WRITES.contains(token.text());
+        return sequence || WRITE_KEYWORDS.contains(token.text());
     }
 
-    private static Target ofWord(Token token, Token next, Token previous) {
+    private static Target targetOfWord(Token token, Token next, Token previous) {
         if (previous.isWord("FOR") && token.isWord("CONNECTION")) {
             return Target.LEADER; // EXPLAIN FOR CONNECTION describes another connection's statement.
         }
-        if (ABOUT_SERVER.contains(token.text()) && !previous.isWord("AS")) {
+        if (SERVER_STATE_NAMES.contains(token.text()) && !previous.isWord("AS")) {
             return Target.LEADER;
         }
         if (token.isWord("SESSION_STATUS")) {
@@ -240,67 +240,71 @@ final class ReadRules {
         return LEADER_VARIABLES.contains(variable) || variable.contains("GTID");
     }
 
-    private static Target ofVariable(String name) {
+    private static Target targetOfVariable(String name) {
         if (name.startsWith("GLOBAL.") || differsOnFollowers(name)) {
             return Target.LEADER;
         }
-        return LAST_VARIABLES.contains(name) ? Target.LAST : Target.NO_TABLES;
+        return DIAGNOSTIC_VARIABLES.contains(name) ? Target.LAST : Target.NO_TABLES;
     }
 
-    static Target worse(Target one, Target other) {
+    static Target stricter(Target one, Target other) {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
     /** Classifies a {@code SHOW} statement. */
-    static Statement show(List<Token> tokens) {
-        int at = 1;
-        while (at < tokens.size()
-                && (tokens.get(at).isWord("FULL")
-                        || tokens.get(at).isWord("EXTENDED")
-                        || tokens.get(at).isWord("SESSION")
-                        || tokens.get(at).isWord("LOCAL"))) {
-            at++;
+    static Statement classifyShow(List<Token> tokens) {
+        int index = 1;
+        while (index < tokens.size()
+                && (tokens.get(index).isWord("FULL")
+                        || tokens.get(index).isWord("EXTENDED")
+                        || tokens.get(index).isWord("SESSION")
+                        || tokens.get(index).isWord("LOCAL"))) {
+            index++;
         }
-        String what = at < tokens.size() ? tokens.get(at).text() : "";
-        if (what.equals("STATUS")) {
-            return Statement.of(Kind.READ, asksForSessionsWork(tokens, at) ? Target.LAST : Target.LEADER);
+        String subject = index < tokens.size() ? tokens.get(index).text() : "";
+        if (subject.equals("STATUS")) {
+            return Statement.of(Kind.READ, readsSessionCounters(tokens, index) ? Target.LAST : Target.LEADER);
         }
-        if (what.equals("CREATE")
-                && at + 1 < tokens.size()
-                && (tokens.get(at + 1).isWord("TABLE") || tokens.get(at + 1).isWord("EVENT"))) {
+        if (subject.equals("CREATE")
+                && index + 1 < tokens.size()
+                && (tokens.get(index + 1).isWord("TABLE")
+                        || tokens.get(index + 1).isWord("EVENT"))) {
             return Statement.of(Kind.READ, Target.LEADER); // It shows the next id or the event's status.
         }
-        boolean count = what.equals("COUNT"); // SHOW COUNT(*) WARNINGS
-        if (SHOW_LAST.contains(what) || count) {
+        boolean count = subject.equals("COUNT"); // SHOW COUNT(*) WARNINGS
+        if (SHOW_DIAGNOSTICS.contains(subject) || count) {
             return Statement.of(Kind.READ, Target.LAST);
         }
-        Target target = SHOW_PROGRAM.contains(what)
+        Target target = SHOW_STATIC.contains(subject)
                 ? Target.NO_TABLES
-                : SHOW_ANYWHERE.contains(what) ? Target.ANY : Target.LEADER;
+                : SHOW_ANYWHERE.contains(subject) ? Target.ANY : Target.LEADER;
         boolean variables = tokens.stream().anyMatch(token -> token.kind() == Token.Kind.USER_VARIABLE);
         return Statement.of(Kind.READ, variables ? Target.LEADER : target);
     }
 
     /** Detects {@code SHOW SESSION STATUS}, and {@code SHOW STATUS} for counters that measure a session's own work. */
-    private static boolean asksForSessionsWork(List<Token> tokens, int at) {
-        boolean like = at + 2 < tokens.size() && tokens.get(at + 1).isWord("LIKE");
-        if (like && WRITE_COUNTERS.matcher(tokens.get(at + 2).text()).matches()) {
+    private static boolean readsSessionCounters(List<Token> tokens, int index) {
+        boolean like = index + 2 < tokens.size() && tokens.get(index + 1).isWord("LIKE");
+        if (like && WRITE_COUNTERS.matcher(tokens.get(index + 2).text()).matches()) {
             return false;
         }
-        return at > 1
-                || (like && SESSION_COUNTERS.matcher(tokens.get(at + 2).text()).matches());
+        return index > 1
+                || (like
+                        && SESSION_COUNTERS
+                                .matcher(tokens.get(index + 2).text())
+                                .matches());
     }
 
     /** Returns whether the statement calls a function that may have side effects. */
-    static boolean callsUnknown(List<Token> tokens) {
+    static boolean callsUnknownFunction(List<Token> tokens) {
         for (int i = 0; i + 1 < tokens.size(); i++) {
             if (!tokens.get(i + 1).isSymbol("(") || !tokens.get(i).isName()) {
                 continue;
             }
             boolean qualified = i > 0 && tokens.get(i - 1).isSymbol(".");
             boolean quoted = tokens.get(i).kind() == Token.Kind.QUOTED_NAME;
-            boolean names = namesColumns(tokens, i);
-            if (!names
+            boolean columnList = precedesColumnList(tokens, i);
+            if (!columnList
                     && (qualified
                             || quoted
                             || !KnownFunctions.contains(tokens.get(i).text()))) {
@@ -314,10 +318,10 @@ final class ReadRules {
      * Detects a name that is followed by a column list and is not a function call, as in {@code WITH name (columns) AS}
      * or {@code AS name (columns)}.
      */
-    private static boolean namesColumns(List<Token> tokens, int at) {
-        return at > 0
-                && (tokens.get(at - 1).isWord("AS")
-                        || tokens.get(at - 1).isWord("WITH")
-                        || tokens.get(at - 1).isWord("RECURSIVE"));
+    private static boolean precedesColumnList(List<Token> tokens, int index) {
+        return index > 0
+                && (tokens.get(index - 1).isWord("AS")
+                        || tokens.get(index - 1).isWord("WITH")
+                        || tokens.get(index - 1).isWord("RECURSIVE"));
     }
 }

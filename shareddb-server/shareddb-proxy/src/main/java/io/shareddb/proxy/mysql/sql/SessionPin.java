@@ -11,11 +11,11 @@ import java.util.Set;
  * @param name the name of the lock, table or other object; empty if it is irrelevant or unknown
  */
 public record SessionPin(Reason reason, String name) {
-    /** The wildcard that matches every name in {@link Statement#clears}. */
-    static final String ALL = "*";
+    /** The wildcard that matches every name in {@link Statement#removesPins}. */
+    static final String ANY_NAME = "*";
 
     /** The separator between a database name and a table name. */
-    public static final char IN_DATABASE = 0;
+    public static final char DATABASE_SEPARATOR = 0;
 
     /**
      * Records that a table was renamed. If the session has temporary tables, the renamed table may be one of them, and
@@ -66,12 +66,12 @@ public record SessionPin(Reason reason, String name) {
 
     /** Returns whether this pin is a {@code GET_LOCK} with a known name. */
     public boolean isLockWithName() {
-        return reason == Reason.NAMED_LOCK && !name.isEmpty() && !name.equals(ALL);
+        return reason == Reason.NAMED_LOCK && !name.isEmpty() && !name.equals(ANY_NAME);
     }
 
-    /** Returns whether this pin, as an element of {@link Statement#clears}, removes {@code other}. */
+    /** Returns whether this pin, as an element of {@link Statement#removesPins}, removes {@code other}. */
     public boolean clears(SessionPin other) {
-        return reason == other.reason && (name.equals(ALL) || name.equals(other.name));
+        return reason == other.reason && (name.equals(ANY_NAME) || name.equals(other.name));
     }
 
     /** Returns whether this pin may remove {@code other}, given that either table name may lack its database. */

@@ -24,7 +24,7 @@ public final class SessionReferences {
     /**
      * Schemas and tables that contain the engine's connection ids, with which queries compare {@code CONNECTION_ID()}.
      */
-    private static final Set<String> WITH_IDS_OF_ENGINES = Set.of(
+    private static final Set<String> ENGINE_ID_TABLES = Set.of(
             "PERFORMANCE_SCHEMA", "SYS", "INNODB_TRX", "INNODB_LOCKS", "INNODB_LOCK_WAITS", "METADATA_LOCK_INFO");
 
     private static final Set<String> AFTER_SELECT_LIST =
@@ -61,7 +61,7 @@ public final class SessionReferences {
     /**
      * Returns whether {@code sql} may contain a session reference. If it does not, callers can skip the other methods.
      */
-    public static boolean mayBeIn(String sql) {
+    public static boolean mayOccurIn(String sql) {
         for (int i = sql.length() - KILL.length(); i >= 0; i--) {
             int letter = sql.charAt(i) | 0x20;
             String word =
@@ -84,10 +84,10 @@ public final class SessionReferences {
      * routines and views are not changed, nor are queries that use the engine's connection ids.
      */
     public static String withConnectionId(String sql, boolean backslashEscapes, long id) {
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
-        return all.list().stream().anyMatch(SessionReferences::isOfEngine)
+        Tokenizer.Tokens tokenized = Tokenizer.tokenize(sql, backslashEscapes);
+        return tokenized.list().stream().anyMatch(SessionReferences::isEngineIdTable)
                 ? sql
-                : withResult(sql, all, CONNECTION_ID, id);
+                : replaceCalls(sql, tokenized, CONNECTION_ID, id);
     }
 
     /** Returns whether {@code sql} may read the {@code FOUND_ROWS()} of an earlier statement. */
@@ -97,31 +97,31 @@ public final class SessionReferences {
 
     /** Replaces each {@code FOUND_ROWS()} with {@code rows}, in the manner of {@link #withConnectionId}. */
     public static String withFoundRows(String sql, boolean backslashEscapes, long rows) {
-        return withResult(sql, Tokenizer.tokenize(sql, backslashEscapes), "FOUND_ROWS", rows);
+        return replaceCalls(sql, Tokenizer.tokenize(sql, backslashEscapes), "FOUND_ROWS", rows);
     }
 
-    private static String withResult(String sql, Tokenizer.Tokens all, String function, long result) {
-        List<Token> tokens = all.list();
-        if (tokens.isEmpty() || tokens.stream().anyMatch(SessionReferences::isDefinition)) {
+    private static String replaceCalls(String sql, Tokenizer.Tokens tokenized, String function, long result) {
+        List<Token> tokens = tokenized.list();
+        if (tokens.isEmpty() || tokens.stream().anyMatch(SessionReferences::isDdlKeyword)) {
             return sql;
         }
         StringBuilder text = new StringBuilder(sql.length() + 32);
         int copied = 0;
         int depth = 0;
-        boolean selectList = false;
+        boolean inSelectList = false;
         for (int i = 0; i < tokens.size(); i++) {
             Token token = tokens.get(i);
             depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
             if (depth == 0 && token.kind() == Token.Kind.WORD) {
-                selectList = token.isWord("SELECT") || (selectList && !AFTER_SELECT_LIST.contains(token.text()));
+                inSelectList = token.isWord("SELECT") || (inSelectList && !AFTER_SELECT_LIST.contains(token.text()));
             }
             if (!isCall(tokens, i, function)) {
                 continue;
             }
-            int start = all.list().get(i).begin();
-            int end = all.list().get(i + 2).begin() + 1;
+            int start = tokenized.list().get(i).begin();
+            int end = tokenized.list().get(i + 2).begin() + 1;
             text.append(sql, copied, start).append(result);
-            if (selectList && depth == 0 && isWholeColumn(tokens, i, i + 2)) {
+            if (inSelectList && depth == 0 && isWholeColumn(tokens, i, i + 2)) {
                 text.append(" AS `").append(sql, start, end).append('`');
             }
             copied = end;
@@ -130,7 +130,7 @@ public final class SessionReferences {
     }
 
     /** Returns whether {@link #withLockOwners} changes {@code sql}. */
-    public static boolean asksForLockOwner(String sql, boolean backslashEscapes) {
+    public static boolean readsLockOwner(String sql, boolean backslashEscapes) {
         return !withLockOwners(sql, backslashEscapes, Map.of()).equals(sql);
     }
 
@@ -142,7 +142,7 @@ public final class SessionReferences {
      */
     public static String withLockOwners(String sql, boolean backslashEscapes, Map<Long, Long> sessions) {
         List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
-        if (tokens.stream().anyMatch(token -> isDefinition(token) || isOfEngine(token))) {
+        if (tokens.stream().anyMatch(token -> isDdlKeyword(token) || isEngineIdTable(token))) {
             return sql;
         }
         StringBuilder cases = new StringBuilder(", 0) WHEN 0 THEN NULL");
@@ -150,19 +150,19 @@ public final class SessionReferences {
         StringBuilder text = new StringBuilder();
         int copied = 0;
         int depth = 0;
-        boolean selectList = false;
+        boolean inSelectList = false;
         for (int i = 0; i + 1 < tokens.size() && text.length() < MAX_REWRITTEN_LENGTH; i++) {
             Token token = tokens.get(i);
             depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
             if (depth == 0 && token.kind() == Token.Kind.WORD) {
-                selectList = token.isWord("SELECT") || (selectList && !AFTER_SELECT_LIST.contains(token.text()));
+                inSelectList = token.isWord("SELECT") || (inSelectList && !AFTER_SELECT_LIST.contains(token.text()));
             }
             if (!token.isWord(IS_USED_LOCK)
                     || !tokens.get(i + 1).isSymbol("(")
                     || (i > 0 && tokens.get(i - 1).isSymbol("."))) {
                 continue;
             }
-            int last = closing(tokens, i + 1);
+            int last = closingParenthesis(tokens, i + 1);
             if (last < 0) {
                 break;
             }
@@ -171,7 +171,7 @@ public final class SessionReferences {
                     .append("CASE IFNULL(" + call)
                     .append(cases)
                     .append(" ELSE 1 END");
-            if (selectList && depth == 0 && isWholeColumn(tokens, i, last) && call.length() <= MAX_ALIAS_LENGTH) {
+            if (inSelectList && depth == 0 && isWholeColumn(tokens, i, last) && call.length() <= MAX_ALIAS_LENGTH) {
                 text.append(" AS `").append(call.replace("`", "``")).append('`');
             }
             copied = token.begin() + call.length();
@@ -181,7 +181,7 @@ public final class SessionReferences {
     }
 
     /** Returns the index of the parenthesis that closes the one at {@code open}, or -1. */
-    private static int closing(List<Token> tokens, int open) {
+    private static int closingParenthesis(List<Token> tokens, int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
             depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
@@ -192,41 +192,42 @@ public final class SessionReferences {
         return -1;
     }
 
-    private static boolean isDefinition(Token first) {
+    private static boolean isDdlKeyword(Token first) {
         return first.isWord("CREATE") || first.isWord("ALTER");
     }
 
-    private static boolean isOfEngine(Token token) {
+    private static boolean isEngineIdTable(Token token) {
         return token.isName()
-                && WITH_IDS_OF_ENGINES.contains(Token.word(token.text()).text());
+                && ENGINE_ID_TABLES.contains(Token.word(token.text()).text());
     }
 
-    private static boolean isCall(List<Token> tokens, int at, String function) {
-        return tokens.get(at).isWord(function)
-                && at + 2 < tokens.size()
-                && tokens.get(at + 1).isSymbol("(")
-                && tokens.get(at + 2).isSymbol(")")
-                && (at == 0 || !tokens.get(at - 1).isSymbol("."));
+    private static boolean isCall(List<Token> tokens, int index, String function) {
+        return tokens.get(index).isWord(function)
+                && index + 2 < tokens.size()
+                && tokens.get(index + 1).isSymbol("(")
+                && tokens.get(index + 2).isSymbol(")")
+                && (index == 0 || !tokens.get(index - 1).isSymbol("."));
     }
 
-    private static boolean isWholeColumn(List<Token> tokens, int at, int last) {
-        boolean begins = at > 0
-                && (tokens.get(at - 1).isWord("SELECT") || tokens.get(at - 1).isSymbol(","));
+    private static boolean isWholeColumn(List<Token> tokens, int index, int last) {
+        boolean startsColumn = index > 0
+                && (tokens.get(index - 1).isWord("SELECT")
+                        || tokens.get(index - 1).isSymbol(","));
         if (last + 1 >= tokens.size()) {
-            return begins;
+            return startsColumn;
         }
         Token next = tokens.get(last + 1);
-        return begins && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM"));
+        return startsColumn && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM"));
     }
 
     /** Qualifies the table {@code PROCESSLIST}, for a session whose default database is {@code information_schema}. */
     public static String withQualifiedProcessList(String sql, boolean backslashEscapes) {
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
+        Tokenizer.Tokens tokenized = Tokenizer.tokenize(sql, backslashEscapes);
         StringBuilder text = new StringBuilder(sql);
-        for (int i = all.list().size() - 1; i > 0; i--) {
-            Token before = all.list().get(i - 1);
-            if (isNamed(all.list().get(i), PROCESSLIST) && (before.isWord("FROM") || before.isWord("JOIN"))) {
-                text.insert(all.list().get(i).begin(), " information_schema.");
+        for (int i = tokenized.list().size() - 1; i > 0; i--) {
+            Token before = tokenized.list().get(i - 1);
+            if (isNamed(tokenized.list().get(i), PROCESSLIST) && (before.isWord("FROM") || before.isWord("JOIN"))) {
+                text.insert(tokenized.list().get(i).begin(), " information_schema.");
             }
         }
         return text.toString();
@@ -239,32 +240,32 @@ public final class SessionReferences {
 
     /** Replaces {@code information_schema.PROCESSLIST} in a query with the table expression {@code table}. */
     public static String withProcessList(String sql, boolean backslashEscapes, String table) {
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
-        List<Token> tokens = all.list();
+        Tokenizer.Tokens tokenized = Tokenizer.tokenize(sql, backslashEscapes);
+        List<Token> tokens = tokenized.list();
         boolean query = tokens.stream()
                 .filter(token -> !token.isSymbol("("))
                 .findFirst()
                 .filter(first ->
                         first.isWord("SELECT") || first.isWord("WITH") || first.isWord("SET") || first.isWord("INSERT"))
                 .isPresent();
-        if (!query || tokens.stream().anyMatch(SessionReferences::isOfEngine)) {
+        if (!query || tokens.stream().anyMatch(SessionReferences::isEngineIdTable)) {
             return sql;
         }
         StringBuilder text = new StringBuilder(sql.length() + table.length() + 32);
         int copied = 0;
         for (int i = 0;
-                i + 2 < tokens.size() && !isDefinition(tokens.get(i)) && text.length() < MAX_REWRITTEN_LENGTH;
+                i + 2 < tokens.size() && !isDdlKeyword(tokens.get(i)) && text.length() < MAX_REWRITTEN_LENGTH;
                 i++) {
             if (!isNamed(tokens.get(i), "INFORMATION_SCHEMA")
                     || !tokens.get(i + 1).isSymbol(".")
                     || !isNamed(tokens.get(i + 2), PROCESSLIST)) {
                 continue;
             }
-            int name = all.list().get(i + 2).begin();
+            int name = tokenized.list().get(i + 2).begin();
             boolean quoted = tokens.get(i + 2).kind() == Token.Kind.QUOTED_NAME;
             int end = name + PROCESSLIST.length() + (quoted ? 2 : 0);
             Token next = i + 3 < tokens.size() ? tokens.get(i + 3) : Token.word("WHERE");
-            text.append(sql, copied, all.list().get(i).begin());
+            text.append(sql, copied, tokenized.list().get(i).begin());
             if (next.isSymbol(".")) {
                 text.append(sql, name, end); // The name qualifies a column.
             } else {
@@ -294,12 +295,12 @@ public final class SessionReferences {
     /**
      * Returns the {@code KILL} statements of a multi-statement query in order, or an empty list for a single statement.
      */
-    public static List<Kill> kills(String sql, boolean backslashEscapes) {
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
-        List<Token> tokens = all.list();
+    public static List<Kill> findKills(String sql, boolean backslashEscapes) {
+        Tokenizer.Tokens tokenized = Tokenizer.tokenize(sql, backslashEscapes);
+        List<Token> tokens = tokenized.list();
         List<Kill> found = new ArrayList<>(0);
         if (tokens.isEmpty()
-                || isDefinition(tokens.get(0))
+                || isDdlKeyword(tokens.get(0))
                 || tokens.stream().noneMatch(token -> token.isSymbol(";"))) {
             return found;
         }
@@ -309,8 +310,8 @@ public final class SessionReferences {
                 continue;
             }
             if (i > first && tokens.get(first).isWord(KILL)) {
-                int start = all.list().get(first).begin();
-                int end = i < tokens.size() ? all.list().get(i).begin() : sql.length();
+                int start = tokenized.list().get(first).begin();
+                int end = i < tokens.size() ? tokenized.list().get(i).begin() : sql.length();
                 Optional<KillStatement> kill = KillStatement.parse(sql.substring(start, end));
                 kill.ifPresent(statement -> found.add(new Kill(statement, start, end)));
             }

@@ -11,7 +11,7 @@ import java.util.Set;
 /** Decides which {@code SET} statements can be replayed on another connection with the same effect. */
 final class SetRules {
     /** Variables that act as commands rather than settings, or that belong to one engine session. */
-    private static final Set<String> NOT_REPEATABLE = Set.of(
+    private static final Set<String> NOT_REPLAYABLE = Set.of(
             "INSERT_ID",
             "LAST_INSERT_ID",
             "IDENTITY",
@@ -22,14 +22,14 @@ final class SetRules {
             "PROFILING");
 
     /** Variables of which an assignment changes only a part, so that only the engine knows the complete value. */
-    private static final Set<String> IN_PARTS =
+    private static final Set<String> PARTIALLY_ASSIGNED =
             Set.of("OPTIMIZER_SWITCH", "OPTIMIZER_TRACE", "OPTIMIZER_TRACE_FEATURES", "DEBUG", "DEBUG_DBUG");
 
-    /** The variables in {@link #NOT_REPEATABLE} that can be switched off again. */
-    private static final Set<String> CAN_END = Set.of("TIMESTAMP", "PROFILING");
+    /** The variables in {@link #NOT_REPLAYABLE} that can be switched off again. */
+    private static final Set<String> RESETTABLE = Set.of("TIMESTAMP", "PROFILING");
 
     /** Variables that apply to the next transaction only if they are written with {@code @@} and no scope. */
-    private static final Set<String> OF_NEXT_TRANSACTION =
+    private static final Set<String> NEXT_TRANSACTION_VARIABLES =
             Set.of("TRANSACTION_ISOLATION", "TX_ISOLATION", "TRANSACTION_READ_ONLY", "TX_READ_ONLY");
 
     /**
@@ -43,138 +43,145 @@ final class SetRules {
      * The prefix of the session tracking variables. The proxy depends on them too, so it reads their values back from
      * the engine.
      */
-    private static final String TRACKERS = "SESSION_TRACK_";
+    private static final String TRACKER_PREFIX = "SESSION_TRACK_";
 
     private SetRules() {}
 
     /** Returns whether {@code name} is a session tracking variable. */
     static boolean isTracker(Token name) {
-        return name.text().toUpperCase(Locale.ROOT).startsWith(TRACKERS);
+        return name.text().toUpperCase(Locale.ROOT).startsWith(TRACKER_PREFIX);
     }
 
-    static Statement set(List<Token> tokens) {
+    static Statement classify(List<Token> tokens) {
         List<Token> rest = tokens.subList(1, tokens.size());
-        boolean session = !rest.isEmpty() && isScope(rest.get(0));
+        boolean session = !rest.isEmpty() && isSessionScope(rest.get(0));
         if (session && rest.size() > 1 && rest.get(1).isWord("TRANSACTION")) {
-            boolean access = rest.stream().anyMatch(token -> token.isWord("READ") || token.isWord("WRITE"))
+            boolean setsAccessMode = rest.stream().anyMatch(token -> token.isWord("READ") || token.isWord("WRITE"))
                     && rest.stream().anyMatch(token -> token.isWord("ONLY") || token.isWord("WRITE"));
             if (rest.stream().anyMatch(token -> token.isSymbol(","))) {
-                return Statement.of(Kind.OTHER, Target.LEADER).about("TX,TX ACCESS"); // A reader needs only the first.
+                return Statement.of(Kind.OTHER, Target.LEADER)
+                        .withDetail("TX,TX ACCESS"); // A reader needs only the first.
             }
-            return Statement.of(Kind.SET, access ? Target.LEADER : Target.ANY).about(access ? "TX ACCESS" : "TX");
+            return Statement.of(Kind.SET, setsAccessMode ? Target.LEADER : Target.ANY)
+                    .withDetail(setsAccessMode ? "TX ACCESS" : "TX");
         }
         if (rest.size() > 1 && rest.get(0).isWord("GLOBAL") && rest.get(1).isWord("TRANSACTION")) {
-            return Statement.of(Kind.OTHER, Target.LEADER).about(Statement.GLOBALS);
+            return Statement.of(Kind.OTHER, Target.LEADER).withDetail(Statement.GLOBALS);
         }
         if (rest.isEmpty() || rest.get(0).isWord("TRANSACTION")) {
-            return Statement.of(Kind.OTHER, Target.LEADER).leaving(SessionPin.Reason.NEXT_TRANSACTION);
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(SessionPin.Reason.NEXT_TRANSACTION);
         }
-        boolean ofAccount = rest.get(0).isWord("PASSWORD")
+        boolean changesAccount = rest.get(0).isWord("PASSWORD")
                 || (rest.get(0).isWord("DEFAULT")
                         && rest.size() > 1
                         && rest.get(1).isWord("ROLE"));
-        if (ofAccount) {
-            return Statement.of(Kind.OTHER, Target.LEADER).leaving(SessionMarks.of(rest));
+        if (changesAccount) {
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(PinDetector.detect(rest));
         }
         if (rest.get(0).isWord("ROLE") || rest.get(0).isWord("RESOURCE")) {
-            return Statement.of(Kind.OTHER, Target.LEADER).leaving(SessionPin.Reason.SETTING);
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(SessionPin.Reason.SETTING);
         }
-        return assignments(rest);
+        return classifyAssignments(rest);
     }
 
-    /** Returns whether a {@code NAMES} or {@code CHARACTER SET} clause starts at index {@code at}. */
-    private static boolean isNames(List<Token> tokens, int at) {
-        if (at + 1 >= tokens.size() || tokens.get(at + 1).isSymbol("=")) {
+    /** Returns whether a {@code NAMES} or {@code CHARACTER SET} clause starts at index {@code index}. */
+    private static boolean isCharsetClause(List<Token> tokens, int index) {
+        if (index + 1 >= tokens.size() || tokens.get(index + 1).isSymbol("=")) {
             return false;
         }
-        return tokens.get(at).isWord("NAMES")
-                || tokens.get(at).isWord("CHARSET")
-                || (tokens.get(at).isWord("CHARACTER") && tokens.get(at + 1).isWord("SET"))
-                || (tokens.get(at).isWord("CHAR") && tokens.get(at + 1).isWord("SET"));
+        return tokens.get(index).isWord("NAMES")
+                || tokens.get(index).isWord("CHARSET")
+                || (tokens.get(index).isWord("CHARACTER")
+                        && tokens.get(index + 1).isWord("SET"))
+                || (tokens.get(index).isWord("CHAR") && tokens.get(index + 1).isWord("SET"));
     }
 
-    private static boolean isScope(Token token) {
+    private static boolean isSessionScope(Token token) {
         return token.isWord("SESSION") || token.isWord("LOCAL");
     }
 
-    private static Statement assignments(List<Token> tokens) {
+    private static Statement classifyAssignments(List<Token> tokens) {
         List<String> names = new ArrayList<>(2);
-        Set<SessionPin> leaves = new HashSet<>(SessionMarks.of(tokens));
+        Set<SessionPin> pins = new HashSet<>(PinDetector.detect(tokens));
         Target target = Target.ANY;
-        boolean computed = ReadRules.callsUnknown(tokens);
-        boolean others = false;
+        boolean computed = ReadRules.callsUnknownFunction(tokens);
+        boolean setsGlobals = false;
         boolean globalScope = false; // A scope applies until the next scope keyword.
-        int at = 0;
-        while (at < tokens.size()) {
-            if (isNames(tokens, at)) {
+        int index = 0;
+        while (index < tokens.size()) {
+            if (isCharsetClause(tokens, index)) {
                 names.add("NAMES");
-                computed |= !tokens.get(at).isWord("NAMES") // The default database also affects the result.
-                        || tokens.get(at + 1).isWord("DEFAULT");
-                at = endOfValue(tokens, at) + 1;
+                computed |= !tokens.get(index).isWord("NAMES") // The default database also affects the result.
+                        || tokens.get(index + 1).isWord("DEFAULT");
+                index = endOfValue(tokens, index) + 1;
                 continue;
             }
-            boolean global = SystemVariableNames.isGlobalScope(tokens.get(at).text())
-                    && tokens.get(at).kind() == Token.Kind.WORD;
-            if (global || isScope(tokens.get(at))) {
+            boolean global = SystemVariableNames.isGlobalScope(tokens.get(index).text())
+                    && tokens.get(index).kind() == Token.Kind.WORD;
+            if (global || isSessionScope(tokens.get(index))) {
                 globalScope = global;
-                at++;
+                index++;
             }
-            if (at + 2 >= tokens.size()) {
+            if (index + 2 >= tokens.size()) {
                 return Statement.UNKNOWN;
             }
-            Token name = tokens.get(at);
+            Token name = tokens.get(index);
             boolean assigned =
-                    tokens.get(at + 1).isSymbol("=") || tokens.get(at + 1).isSymbol(":=");
-            boolean user = name.kind() == Token.Kind.USER_VARIABLE;
-            if (!assigned || !(user || name.isName() || name.kind() == Token.Kind.SYSTEM_VARIABLE)) {
+                    tokens.get(index + 1).isSymbol("=") || tokens.get(index + 1).isSymbol(":=");
+            boolean userVariable = name.kind() == Token.Kind.USER_VARIABLE;
+            if (!assigned || !(userVariable || name.isName() || name.kind() == Token.Kind.SYSTEM_VARIABLE)) {
                 return Statement.UNKNOWN;
             }
             String variable = name.text().toUpperCase(Locale.ROOT);
-            List<Token> value = tokens.subList(at + 2, endOfValue(tokens, at + 2));
-            at += 3 + value.size();
+            List<Token> value = tokens.subList(index + 2, endOfValue(tokens, index + 2));
+            index += 3 + value.size();
             if (value.isEmpty()) {
                 return Statement.UNKNOWN;
-            } else if (user) {
-                leaves.add(SessionPin.of(SessionPin.Reason.USER_VARIABLE));
-            } else if (NOT_REPEATABLE.contains(variable)) {
-                boolean ends = tokens.size() == 3 && CAN_END.contains(variable) && isEnd(value.get(0));
-                if (ends) {
+            } else if (userVariable) {
+                pins.add(SessionPin.of(SessionPin.Reason.USER_VARIABLE));
+            } else if (NOT_REPLAYABLE.contains(variable)) {
+                boolean resets = tokens.size() == 3 && RESETTABLE.contains(variable) && isReset(value.get(0));
+                if (resets) {
                     return Statement.of(Kind.OTHER, Target.LEADER)
-                            .clearing(new SessionPin(SessionPin.Reason.SETTING, variable));
+                            .removingPins(new SessionPin(SessionPin.Reason.SETTING, variable));
                 }
-                leaves.add(new SessionPin(SessionPin.Reason.SETTING, variable));
+                pins.add(new SessionPin(SessionPin.Reason.SETTING, variable));
             } else if (name.kind() == Token.Kind.SYSTEM_VARIABLE
-                    && !name.scoped()
-                    && OF_NEXT_TRANSACTION.contains(variable)) {
-                leaves.add(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
+                    && !name.hasScope()
+                    && NEXT_TRANSACTION_VARIABLES.contains(variable)) {
+                pins.add(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
             } else if ((globalScope && name.isName()) || SystemVariableNames.isGlobal(variable)) {
-                others = true;
+                setsGlobals = true;
                 if (!names.contains(Statement.GLOBALS)) {
                     names.add(Statement.GLOBALS);
                 }
             } else {
                 names.add(variable);
-                computed |= !isConstant(value) || variable.startsWith(TRACKERS) || IN_PARTS.contains(variable);
-                boolean on = variable.equals("AUTOCOMMIT") && value.size() == 1 && isOn(value.get(0));
-                boolean leadersDefault = value.get(0).isWord("DEFAULT") && ReadRules.differsOnFollowers(variable);
-                target = (LEADER_ONLY.contains(variable) && !on) || leadersDefault ? Target.LEADER : target;
+                computed |= !isConstant(value)
+                        || variable.startsWith(TRACKER_PREFIX)
+                        || PARTIALLY_ASSIGNED.contains(variable);
+                boolean enablesAutocommit = variable.equals("AUTOCOMMIT") && value.size() == 1 && isOn(value.get(0));
+                boolean usesLeaderDefault = value.get(0).isWord("DEFAULT") && ReadRules.differsOnFollowers(variable);
+                target = (LEADER_ONLY.contains(variable) && !enablesAutocommit) || usesLeaderDefault
+                        ? Target.LEADER
+                        : target;
             }
         }
         String detail = String.join(",", names);
-        if (others || !leaves.isEmpty()) {
-            return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).about(detail);
+        if (setsGlobals || !pins.isEmpty()) {
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).withDetail(detail);
         }
         boolean mixed = target == Target.LEADER && names.size() > 1; // A reader needs only some of these settings.
         if (computed || mixed) {
-            return Statement.of(Kind.OTHER, ReadRules.worse(target, targetOfValues(tokens)))
-                    .about(detail);
+            return Statement.of(Kind.OTHER, ReadRules.stricter(target, targetOfValues(tokens)))
+                    .withDetail(detail);
         }
-        return Statement.of(Kind.SET, target).about(detail);
+        return Statement.of(Kind.SET, target).withDetail(detail);
     }
 
     /** Returns the target on which all inputs of the assigned values are correct. */
     private static Target targetOfValues(List<Token> tokens) {
-        Statement read = ReadRules.read(tokens);
+        Statement read = ReadRules.classifyRead(tokens);
         return read.kind() == Kind.READ ? read.target() : Target.LEADER;
     }
 
@@ -203,7 +210,7 @@ final class SetRules {
      * Returns whether the value resets the variable, as in {@code SET timestamp = DEFAULT} or {@code SET profiling =
      * 0}.
      */
-    private static boolean isEnd(Token value) {
+    private static boolean isReset(Token value) {
         return value.isWord("DEFAULT") || value.isWord("OFF") || value.text().equals("0");
     }
 
@@ -220,13 +227,13 @@ final class SetRules {
             return false;
         }
         boolean number = value.get(first).kind() == Token.Kind.NUMBER;
-        boolean one =
+        boolean literal =
                 switch (value.get(first).kind()) {
                     case WORD, STRING, NUMBER, QUOTED_NAME -> true;
                     case USER_VARIABLE, SYSTEM_VARIABLE, SYMBOL -> false;
                 };
         List<Token> tail = value.subList(first + 1, value.size()); // This is the fraction of a number such as 0.5.
-        return one && (tail.isEmpty() || (number && tail.stream().allMatch(SetRules::isNumberTail)));
+        return literal && (tail.isEmpty() || (number && tail.stream().allMatch(SetRules::isNumberTail)));
     }
 
     /** Returns whether the token can be part of the fraction of a number such as {@code 0.5}. */

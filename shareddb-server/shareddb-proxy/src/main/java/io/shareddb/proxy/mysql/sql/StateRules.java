@@ -12,7 +12,7 @@ import java.util.Set;
 /** Determines which pins a statement adds and removes if it is neither a read nor DML. */
 final class StateRules {
     /** The kinds of pin that a later statement can remove. */
-    private static final Set<Reason> CAN_END = EnumSet.of(
+    private static final Set<Reason> REMOVABLE_PINS = EnumSet.of(
             Reason.TEMPORARY_TABLE, Reason.TABLE_LOCK, Reason.NAMED_LOCK, Reason.SETTING, Reason.NEXT_TRANSACTION);
 
     /** Includes {@code SEQUENCE}, because a temporary sequence is a temporary table. */
@@ -21,38 +21,38 @@ final class StateRules {
     private StateRules() {}
 
     /** Classifies a statement whose first keyword the classifier has recognized. */
-    static Statement other(List<Token> tokens) {
-        Statement plain = Statement.of(Kind.OTHER, Target.LEADER).leaving(SessionMarks.of(tokens));
+    static Statement classify(List<Token> tokens) {
+        Statement base = Statement.of(Kind.OTHER, Target.LEADER).addingPins(PinDetector.detect(tokens));
         Token second = tokens.size() > 1 ? tokens.get(1) : Token.word("");
         return switch (tokens.get(0).text()) {
-            case "CREATE" -> create(tokens, plain);
-            case "DROP" -> drop(tokens, plain, second);
+            case "CREATE" -> classifyCreate(tokens, base);
+            case "DROP" -> classifyDrop(tokens, base, second);
             case "ALTER", "RENAME" ->
-                renamesTable(tokens, second) ? plain.leaving(Set.of(SessionPin.RENAMED_TABLE)) : plain;
-            case "LOCK" -> plain.leaving(Set.of(lockMark(second)));
-            case "UNLOCK" -> plain.clearing(lockMark(second));
+                renamesTable(tokens, second) ? base.addingPins(Set.of(SessionPin.RENAMED_TABLE)) : base;
+            case "LOCK" -> base.addingPins(Set.of(lockPin(second)));
+            case "UNLOCK" -> base.removingPins(lockPin(second));
             case "FLUSH" -> {
                 boolean locks = tokens.stream().anyMatch(token -> token.isWord("LOCK") || token.isWord("EXPORT"));
                 boolean counters = tokens.stream().anyMatch(token -> token.isWord("STATUS"));
-                Statement flush = counters ? plain.leaving(Reason.SESSION_STATUS) : plain;
-                yield locks ? flush.leaving(Reason.TABLE_LOCK) : flush;
+                Statement flush = counters ? base.addingPins(Reason.SESSION_STATUS) : base;
+                yield locks ? flush.addingPins(Reason.TABLE_LOCK) : flush;
             }
-            case "PREPARE" -> prepare(tokens, plain, second);
-            case "DEALLOCATE" -> plain.clearing(statementMark(tokens, 2));
-            case "EXECUTE" -> second.isWord("IMMEDIATE") ? immediate(tokens) : plain;
-            case "CALL" -> call(tokens, plain);
-            default -> plain;
+            case "PREPARE" -> classifyPrepare(tokens, base, second);
+            case "DEALLOCATE" -> base.removingPins(preparedStatementPin(tokens, 2));
+            case "EXECUTE" -> second.isWord("IMMEDIATE") ? classifyExecuteImmediate(tokens) : base;
+            case "CALL" -> classifyCall(tokens, base);
+            default -> base;
         };
     }
 
     /** Classifies an XA statement. {@code XA START} pins the session until {@code XA COMMIT} or {@code XA ROLLBACK}. */
-    static Statement xa(Token second) {
-        Statement plain = Statement.of(Kind.OTHER, Target.LEADER);
-        SessionPin open = new SessionPin(Reason.UNKNOWN_STATEMENT, "XA");
+    static Statement classifyXa(Token second) {
+        Statement base = Statement.of(Kind.OTHER, Target.LEADER);
+        SessionPin xaPin = new SessionPin(Reason.UNKNOWN_STATEMENT, "XA");
         return switch (second.text()) {
-            case "START", "BEGIN" -> plain.leaving(Set.of(open));
-            case "COMMIT", "ROLLBACK" -> plain.clearing(open);
-            default -> plain;
+            case "START", "BEGIN" -> base.addingPins(Set.of(xaPin));
+            case "COMMIT", "ROLLBACK" -> base.removingPins(xaPin);
+            default -> base;
         };
     }
 
@@ -60,7 +60,7 @@ final class StateRules {
      * Returns the pin for a lock. {@code LOCK INSTANCE FOR BACKUP} has its own, because {@code UNLOCK TABLES} does not
      * release it.
      */
-    private static SessionPin lockMark(Token second) {
+    private static SessionPin lockPin(Token second) {
         return new SessionPin(Reason.TABLE_LOCK, second.isWord("INSTANCE") ? "INSTANCE" : "");
     }
 
@@ -85,105 +85,107 @@ final class StateRules {
      * Classifies a {@code CREATE}, whose longest relevant prefix is {@code CREATE OR REPLACE TEMPORARY TABLE IF NOT
      * EXISTS}.
      */
-    private static Statement create(List<Token> tokens, Statement plain) {
+    private static Statement classifyCreate(List<Token> tokens, Statement base) {
         if (StatementClassifier.definesRoutine(tokens)) {
             return Statement.of(Kind.OTHER, Target.LEADER);
         }
         for (int i = 1; i < Math.min(tokens.size(), 5); i++) {
             if (tokens.get(i).isWord("TEMPORARY")) {
-                int at = i + 2;
-                while (at < tokens.size()
-                        && (tokens.get(at).isWord("IF")
-                                || tokens.get(at).isWord("NOT")
-                                || tokens.get(at).isWord("EXISTS"))) {
-                    at++;
+                int index = i + 2;
+                while (index < tokens.size()
+                        && (tokens.get(index).isWord("IF")
+                                || tokens.get(index).isWord("NOT")
+                                || tokens.get(index).isWord("EXISTS"))) {
+                    index++;
                 }
-                return plain.leaving(Set.of(new SessionPin(Reason.TEMPORARY_TABLE, name(tokens, at))));
+                return base.addingPins(Set.of(new SessionPin(Reason.TEMPORARY_TABLE, tableName(tokens, index))));
             }
         }
-        return plain;
+        return base;
     }
 
     /**
      * Classifies a {@code DROP}. Only {@code DROP [TEMPORARY] TABLE [IF EXISTS] names} and {@code DROP PREPARE name}
      * remove pins.
      */
-    private static Statement drop(List<Token> tokens, Statement plain, Token second) {
+    private static Statement classifyDrop(List<Token> tokens, Statement base, Token second) {
         if (second.isWord("PREPARE")) {
-            return plain.clearing(statementMark(tokens, 2));
+            return base.removingPins(preparedStatementPin(tokens, 2));
         }
-        int at = second.isWord("TEMPORARY") ? 2 : 1;
-        if (at >= tokens.size() || TABLE_WORDS.stream().noneMatch(tokens.get(at)::isWord)) {
-            return plain;
+        int index = second.isWord("TEMPORARY") ? 2 : 1;
+        if (index >= tokens.size() || TABLE_WORDS.stream().noneMatch(tokens.get(index)::isWord)) {
+            return base;
         }
-        at++;
-        while (at < tokens.size()
-                && (tokens.get(at).isWord("IF") || tokens.get(at).isWord("EXISTS"))) {
-            at++;
+        index++;
+        while (index < tokens.size()
+                && (tokens.get(index).isWord("IF") || tokens.get(index).isWord("EXISTS"))) {
+            index++;
         }
         Set<SessionPin> tables = new HashSet<>();
-        for (int i = at; i < tokens.size(); i++) {
-            if ((i == at || tokens.get(i - 1).isSymbol(",")) && tokens.get(i).isName()) {
-                tables.add(new SessionPin(Reason.TEMPORARY_TABLE, name(tokens, i)));
+        for (int i = index; i < tokens.size(); i++) {
+            if ((i == index || tokens.get(i - 1).isSymbol(",")) && tokens.get(i).isName()) {
+                tables.add(new SessionPin(Reason.TEMPORARY_TABLE, tableName(tokens, i)));
             }
         }
-        return plain.clearing(tables);
+        return base.removingPins(tables);
     }
 
     /**
      * Classifies a {@code PREPARE}. The prepared text takes effect at execution, but its pins are added now, because
      * only this statement contains the text.
      */
-    private static Statement prepare(List<Token> tokens, Statement plain, Token name) {
-        Statement meaning =
-                tokens.size() == 4 && tokens.get(2).isWord("FROM") ? meaningOf(tokens.get(3)) : Statement.UNKNOWN;
-        Set<SessionPin> leaves = new HashSet<>(meaning.leaves());
-        leaves.add(statementMark(tokens, 1));
-        boolean endsOtherwise = meaning.leaves().stream().anyMatch(mark -> CAN_END.contains(mark.reason()));
-        if (endsOtherwise || !meaning.detail().isEmpty() || name.text().isEmpty()) {
-            leaves.add(SessionPin.of(Reason.UNKNOWN_STATEMENT)); // Each execution creates the state again.
+    private static Statement classifyPrepare(List<Token> tokens, Statement base, Token name) {
+        Statement inner =
+                tokens.size() == 4 && tokens.get(2).isWord("FROM") ? classifyLiteral(tokens.get(3)) : Statement.UNKNOWN;
+        Set<SessionPin> pins = new HashSet<>(inner.addsPins());
+        pins.add(preparedStatementPin(tokens, 1));
+        boolean hasRemovablePins = inner.addsPins().stream().anyMatch(pin -> REMOVABLE_PINS.contains(pin.reason()));
+        if (hasRemovablePins || !inner.detail().isEmpty() || name.text().isEmpty()) {
+            pins.add(SessionPin.of(Reason.UNKNOWN_STATEMENT)); // Each execution creates the state again.
         }
-        return plain.leaving(leaves);
+        return base.addingPins(pins);
     }
 
-    private static Statement immediate(List<Token> tokens) {
-        Statement meaning = tokens.size() == 3 ? meaningOf(tokens.get(2)) : Statement.UNKNOWN;
-        return Statement.of(Kind.OTHER, Target.LEADER).leaving(meaning.leaves()).about(meaning.detail());
+    private static Statement classifyExecuteImmediate(List<Token> tokens) {
+        Statement inner = tokens.size() == 3 ? classifyLiteral(tokens.get(2)) : Statement.UNKNOWN;
+        return Statement.of(Kind.OTHER, Target.LEADER)
+                .addingPins(inner.addsPins())
+                .withDetail(inner.detail());
     }
 
     /** Classifies the SQL in a string literal. */
-    private static Statement meaningOf(Token text) {
+    private static Statement classifyLiteral(Token text) {
         boolean literal = text.kind() == Token.Kind.STRING && text.text().indexOf('\\') < 0;
         return literal
                 ? StatementClassifier.classify(text.text().replace("''", "'").replace("\"\"", "\""))
                 : Statement.UNKNOWN;
     }
 
-    private static Statement call(List<Token> tokens, Statement plain) {
+    private static Statement classifyCall(List<Token> tokens, Statement base) {
         boolean variables = tokens.stream().anyMatch(token -> token.kind() == Token.Kind.USER_VARIABLE);
-        Statement call = plain.leaving(Reason.ROUTINE);
-        return variables ? call.leaving(Reason.USER_VARIABLE) : call;
+        Statement call = base.addingPins(Reason.ROUTINE);
+        return variables ? call.addingPins(Reason.USER_VARIABLE) : call;
     }
 
-    private static SessionPin statementMark(List<Token> tokens, int at) {
-        String name = at < tokens.size() ? tokens.get(at).text().toLowerCase(Locale.ROOT) : "";
+    private static SessionPin preparedStatementPin(List<Token> tokens, int index) {
+        String name = index < tokens.size() ? tokens.get(index).text().toLowerCase(Locale.ROOT) : "";
         return new SessionPin(Reason.SQL_STATEMENT, name);
     }
 
     /**
      * Returns the table name, qualified if the statement names the database, or an empty string if there is no name.
      */
-    private static String name(List<Token> tokens, int at) {
-        if (at >= tokens.size() || !tokens.get(at).isName()) {
+    private static String tableName(List<Token> tokens, int index) {
+        if (index >= tokens.size() || !tokens.get(index).isName()) {
             return "";
         }
-        boolean qualified = at + 2 < tokens.size()
-                && tokens.get(at + 1).isSymbol(".")
-                && tokens.get(at + 2).isName();
+        boolean qualified = index + 2 < tokens.size()
+                && tokens.get(index + 1).isSymbol(".")
+                && tokens.get(index + 2).isName();
         return qualified
-                ? tokens.get(at).written()
-                        + SessionPin.IN_DATABASE
-                        + tokens.get(at + 2).written()
-                : tokens.get(at).written();
+                ? tokens.get(index).originalText()
+                        + SessionPin.DATABASE_SEPARATOR
+                        + tokens.get(index + 2).originalText()
+                : tokens.get(index).originalText();
     }
 }

@@ -11,11 +11,12 @@ import java.util.stream.Stream;
  *
  * @param kind what the statement does
  * @param target where it may run while no transaction is open
- * @param leaves the state that it may leave in its engine session and that cannot be recreated on another connection
- * @param clears the state that it removes if it succeeds
+ * @param addsPins the state that it may leave in its engine session and that cannot be recreated on another connection
+ * @param removesPins the state that it removes if it succeeds
  * @param detail the comma-separated names of the variables that it sets, in order; may be empty
  */
-public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<SessionPin> clears, String detail) {
+public record Statement(
+        Kind kind, Target target, Set<SessionPin> addsPins, Set<SessionPin> removesPins, String detail) {
     /** The effect of a statement. */
     public enum Kind {
         /** Returns rows, and neither changes nor commits anything. */
@@ -73,11 +74,12 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
     }
 
     /** The classification of a text that the proxy does not recognize. */
-    public static final Statement UNKNOWN = of(Kind.OTHER, Target.LEADER).leaving(SessionPin.Reason.UNKNOWN_STATEMENT);
+    public static final Statement UNKNOWN =
+            of(Kind.OTHER, Target.LEADER).addingPins(SessionPin.Reason.UNKNOWN_STATEMENT);
 
     public Statement {
-        leaves = Set.copyOf(leaves);
-        clears = Set.copyOf(clears);
+        addsPins = Set.copyOf(addsPins);
+        removesPins = Set.copyOf(removesPins);
     }
 
     /** Returns a statement that neither adds nor removes pins. */
@@ -86,36 +88,36 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
     }
 
     /** Returns a copy that also adds a pin for {@code reason}. */
-    public Statement leaving(SessionPin.Reason reason) {
-        return leaving(Set.of(SessionPin.of(reason)));
+    public Statement addingPins(SessionPin.Reason reason) {
+        return addingPins(Set.of(SessionPin.of(reason)));
     }
 
-    Statement leaving(Set<SessionPin> more) {
-        if (more.isEmpty()) {
+    Statement addingPins(Set<SessionPin> added) {
+        if (added.isEmpty()) {
             return this;
         }
-        Set<SessionPin> all = new HashSet<>(leaves);
-        all.addAll(more);
-        return new Statement(kind, target, all, clears, detail);
+        Set<SessionPin> all = new HashSet<>(addsPins);
+        all.addAll(added);
+        return new Statement(kind, target, all, removesPins, detail);
     }
 
     /** Returns a copy that is known to need no disk space. */
-    Statement asUpkeep() {
-        return new Statement(Kind.UPKEEP, target, leaves, clears, detail);
+    Statement asMaintenance() {
+        return new Statement(Kind.UPKEEP, target, addsPins, removesPins, detail);
     }
 
-    /** Returns a copy that removes {@code mark} if it succeeds. */
-    public Statement clearing(SessionPin mark) {
-        return clearing(Set.of(mark));
+    /** Returns a copy that removes {@code pin} if it succeeds. */
+    public Statement removingPins(SessionPin pin) {
+        return removingPins(Set.of(pin));
     }
 
-    Statement clearing(Set<SessionPin> marks) {
-        return new Statement(kind, target, leaves, marks, detail);
+    Statement removingPins(Set<SessionPin> removed) {
+        return new Statement(kind, target, addsPins, removed, detail);
     }
 
     /** Returns the classification of this statement inside {@code SET STATEMENT … FOR}. */
     Statement withOwnSettings() {
-        return detail.isEmpty() ? about(OWN_SETTINGS) : this;
+        return detail.isEmpty() ? withDetail(OWN_SETTINGS) : this;
     }
 
     /**
@@ -126,17 +128,17 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
         return detail.equals(OWN_SETTINGS);
     }
 
-    Statement about(String newDetail) {
-        return new Statement(kind, target, leaves, clears, newDetail);
+    Statement withDetail(String newDetail) {
+        return new Statement(kind, target, addsPins, removesPins, newDetail);
     }
 
     /** Returns whether the statement may pin the session to the connection that executes it. */
-    public boolean pins() {
-        return !leaves.isEmpty();
+    public boolean mayPin() {
+        return !addsPins.isEmpty();
     }
 
     /** Returns whether the statement sets variables to values that only the engine knows. */
-    public boolean computes() {
+    public boolean setsComputedValues() {
         return kind == Kind.OTHER && !settings().isEmpty() && !hasOwnSettings();
     }
 
@@ -157,12 +159,12 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
 
     /** Returns whether the statement calls a procedure or an unknown function. */
     public boolean callsRoutine() {
-        return leaves.stream().anyMatch(mark -> mark.reason() == SessionPin.Reason.ROUTINE);
+        return addsPins.stream().anyMatch(pin -> pin.reason() == SessionPin.Reason.ROUTINE);
     }
 
     /** Returns whether the statement may need disk space. */
-    public boolean grows() {
-        return changesRows() || (kind == Kind.OTHER && !computes());
+    public boolean needsDiskSpace() {
+        return changesRows() || (kind == Kind.OTHER && !setsComputedValues());
     }
 
     /**

@@ -12,7 +12,8 @@ import java.util.Set;
 
 /** Parses a statement just far enough to determine its effect on the session. Stateless and thread-safe. */
 public final class StatementClassifier {
-    private static final Set<String> BODIES = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
+    private static final Set<String> STORED_PROGRAM_KINDS =
+            Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
 
     /** Beyond this number, the session stays pinned, because comparing all pins takes quadratic time. */
     private static final int MAX_CLEARED = 1_000;
@@ -37,12 +38,12 @@ public final class StatementClassifier {
         Tokenizer.Tokens tokens = Tokenizer.tokenize(sql, backslashEscapes);
         List<List<Token>> statements = split(tokens.list());
         Statement statement = classify(tokens, statements);
-        if (backslashEscapes && statement.kind() != Kind.OTHER && isSeveralWithAnsiQuotes(sql.toString())) {
-            statement = together(List.of(statement));
+        if (backslashEscapes && statement.kind() != Kind.OTHER && isMultiStatementWithAnsiQuotes(sql.toString())) {
+            statement = combine(List.of(statement));
         }
-        for (List<Token> one : statements) {
-            if (changesEvent(one)) {
-                return statement.about(
+        for (List<Token> statementTokens : statements) {
+            if (changesEvent(statementTokens)) {
+                return statement.withDetail(
                         statement.detail().isEmpty() ? Statement.EVENTS : statement.detail() + "," + Statement.EVENTS);
             }
         }
@@ -58,9 +59,9 @@ public final class StatementClassifier {
     public static Statement classifyLong(CharSequence sql, boolean backslashEscapes, boolean multiStatements) {
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
         tokens.advance();
-        boolean change = tokens.is("INSERT") || tokens.is("UPDATE") || tokens.is("DELETE") || tokens.is("REPLACE");
-        if (change && !multiStatements && !tokens.sawExecutableComment()) {
-            return Statement.of(Kind.CHANGE, Target.LEADER).leaving(SessionPin.Reason.LONG_STATEMENT);
+        boolean dml = tokens.is("INSERT") || tokens.is("UPDATE") || tokens.is("DELETE") || tokens.is("REPLACE");
+        if (dml && !multiStatements && !tokens.sawExecutableComment()) {
+            return Statement.of(Kind.CHANGE, Target.LEADER).addingPins(SessionPin.Reason.LONG_STATEMENT);
         }
         Set<String> changed = new LinkedHashSet<>();
         while (tokens.advance() != SqlTokens.Kind.END) {
@@ -71,15 +72,15 @@ public final class StatementClassifier {
             }
         }
         return Statement.of(Kind.OTHER, Target.LEADER)
-                .leaving(SessionPin.Reason.LONG_STATEMENT)
-                .about(String.join(",", changed));
+                .addingPins(SessionPin.Reason.LONG_STATEMENT)
+                .withDetail(String.join(",", changed));
     }
 
     /**
      * Returns whether the text has several statements under {@code ANSI_QUOTES}. MySQL's responses do not show whether
      * a session has that mode, and a hidden statement may be a {@code COMMIT}.
      */
-    private static boolean isSeveralWithAnsiQuotes(String sql) {
+    private static boolean isMultiStatementWithAnsiQuotes(String sql) {
         return sql.contains("\\\"")
                 && sql.indexOf(';') >= 0
                 && split(Tokenizer.tokenizeWithAnsiQuotes(sql).list()).size() > 1;
@@ -91,25 +92,27 @@ public final class StatementClassifier {
         }
         if (statements.size() > 1 && definesRoutine(statements.get(0))) {
             List<Token> last = statements.get(statements.size() - 1);
-            Statement definition = Statement.of(Kind.OTHER, Target.LEADER);
-            boolean whole = last.get(0).isWord("END"); // Otherwise, further statements may follow the body.
-            return whole ? definition : definition.leaving(SessionMarks.of(tokens.list()));
+            Statement ddl = Statement.of(Kind.OTHER, Target.LEADER);
+            boolean endsWithBody = last.get(0).isWord("END"); // Otherwise, further statements may follow the body.
+            return endsWithBody ? ddl : ddl.addingPins(PinDetector.detect(tokens.list()));
         }
         if (isBlock(statements.get(0))) {
             return Statement.of(Kind.OTHER, Target.LEADER)
-                    .leaving(SessionMarks.of(tokens.list()))
-                    .leaving(SessionPin.Reason.ROUTINE);
+                    .addingPins(PinDetector.detect(tokens.list()))
+                    .addingPins(SessionPin.Reason.ROUTINE);
         }
         if (statements.size() > 1) {
-            Iterable<Statement> each =
-                    () -> statements.stream().map(StatementClassifier::one).iterator();
-            return tokens.executableComments() ? together(each) : together(each).clearing(clearedInTheEnd(each));
+            Iterable<Statement> classified = () ->
+                    statements.stream().map(StatementClassifier::classifySingle).iterator();
+            return tokens.executableComments()
+                    ? combine(classified)
+                    : combine(classified).removingPins(pinsRemovedByAll(classified));
         }
-        Statement statement = one(statements.get(0));
+        Statement statement = classifySingle(statements.get(0));
         if (tokens.executableComments() && statement.kind() != Kind.OTHER) {
             return Statement.of(Kind.OTHER, Target.LEADER)
-                    .leaving(statement.leaves())
-                    .about(statement.detail());
+                    .addingPins(statement.addsPins())
+                    .withDetail(statement.detail());
         }
         return statement;
     }
@@ -118,30 +121,30 @@ public final class StatementClassifier {
      * Combines the statements of one text. The proxy reads their settings back from the engine afterwards, because some
      * of the statements may not be executed.
      */
-    private static Statement together(Iterable<Statement> statements) {
-        Set<SessionPin> leaves = new HashSet<>();
+    private static Statement combine(Iterable<Statement> statements) {
+        Set<SessionPin> pins = new HashSet<>();
         Set<String> settings = new LinkedHashSet<>();
         for (Statement statement : statements) {
-            leaves.addAll(statement.leaves());
+            pins.addAll(statement.addsPins());
             if (!statement.detail().isEmpty()) {
                 settings.add(statement.detail());
             }
         }
-        return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).about(String.join(",", settings));
+        return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).withDetail(String.join(",", settings));
     }
 
     /**
      * Returns the pins that are removed once all statements have succeeded. Returns none if the text contains
      * {@code USE} or unknown SQL, which make the result uncertain.
      */
-    private static Set<SessionPin> clearedInTheEnd(Iterable<Statement> statements) {
+    private static Set<SessionPin> pinsRemovedByAll(Iterable<Statement> statements) {
         Set<SessionPin> cleared = new HashSet<>();
         for (Statement statement : statements) {
             if (statement.kind() == Kind.USE || statement.equals(Statement.UNKNOWN) || cleared.size() > MAX_CLEARED) {
                 return Set.of();
             }
-            cleared.addAll(statement.clears());
-            statement.leaves().forEach(left -> cleared.removeIf(pin -> pin.mayClear(left)));
+            cleared.addAll(statement.removesPins());
+            statement.addsPins().forEach(added -> cleared.removeIf(pin -> pin.mayClear(added)));
         }
         return cleared;
     }
@@ -171,7 +174,7 @@ public final class StatementClassifier {
         };
     }
 
-    private static Statement one(List<Token> tokens) {
+    private static Statement classifySingle(List<Token> tokens) {
         int first = 0;
         while (first < tokens.size() && tokens.get(first).isSymbol("(")) {
             first++; // (SELECT …) UNION (SELECT …)
@@ -181,28 +184,28 @@ public final class StatementClassifier {
         }
         Token second = first + 1 < tokens.size() ? tokens.get(first + 1) : Token.word("");
         return switch (tokens.get(first).text()) {
-            case "SELECT", "WITH", "EXPLAIN", "DESCRIBE", "DESC" -> ReadRules.read(tokens);
-            case "SHOW" -> ReadRules.show(tokens);
-            case "INSERT", "UPDATE", "DELETE", "REPLACE" -> leader(Kind.CHANGE, tokens);
-            case "LOAD" -> load(tokens, second);
-            case "DO" -> ReadRules.read(tokens);
+            case "SELECT", "WITH", "EXPLAIN", "DESCRIBE", "DESC" -> ReadRules.classifyRead(tokens);
+            case "SHOW" -> ReadRules.classifyShow(tokens);
+            case "INSERT", "UPDATE", "DELETE", "REPLACE" -> onLeader(Kind.CHANGE, tokens);
+            case "LOAD" -> classifyLoad(tokens, second);
+            case "DO" -> ReadRules.classifyRead(tokens);
             case "BEGIN" -> Statement.of(Kind.BEGIN, Target.LEADER);
             case "START" -> Statement.of(second.isWord("TRANSACTION") ? Kind.BEGIN : Kind.OTHER, Target.LEADER);
-            case "COMMIT" -> ended(Statement.of(Kind.COMMIT, Target.LEADER));
-            case "ROLLBACK" -> rollback(tokens);
+            case "COMMIT" -> endingTransaction(Statement.of(Kind.COMMIT, Target.LEADER));
+            case "ROLLBACK" -> classifyRollback(tokens);
             case "SAVEPOINT" -> Statement.of(Kind.SAVEPOINT, Target.LEADER);
             case "RELEASE" -> Statement.of(second.isWord("SAVEPOINT") ? Kind.SAVEPOINT : Kind.OTHER, Target.LEADER);
-            case "SET" -> set(tokens, second);
-            case "USE" -> use(tokens, second);
+            case "SET" -> classifySet(tokens, second);
+            case "USE" -> classifyUse(tokens, second);
             case "KILL" -> Statement.of(Kind.KILL, Target.LEADER);
             case "HELP" -> Statement.of(Kind.READ, Target.LEADER);
-            case "TABLE", "VALUES" -> leader(Kind.READ, tokens);
+            case "TABLE", "VALUES" -> onLeader(Kind.READ, tokens);
             case "SIGNAL", "CACHE" -> Statement.of(Kind.OTHER, Target.LEADER);
             case "RESET" ->
-                Statement.of(Kind.OTHER, Target.LEADER).about(second.isWord("PERSIST") ? Statement.GLOBALS : "");
-            case "XA" -> StateRules.xa(second);
+                Statement.of(Kind.OTHER, Target.LEADER).withDetail(second.isWord("PERSIST") ? Statement.GLOBALS : "");
+            case "XA" -> StateRules.classifyXa(second);
             case "DROP", "TRUNCATE", "CHECKSUM", "LOCK", "UNLOCK", "FLUSH", "PREPARE", "DEALLOCATE" ->
-                StateRules.other(tokens).asUpkeep();
+                StateRules.classify(tokens).asMaintenance();
             case "CREATE",
                     "ALTER",
                     "RENAME",
@@ -213,7 +216,7 @@ public final class StatementClassifier {
                     "REPAIR",
                     "CHECK",
                     "EXECUTE",
-                    "CALL" -> StateRules.other(tokens);
+                    "CALL" -> StateRules.classify(tokens);
             default -> Statement.UNKNOWN;
         };
     }
@@ -223,7 +226,7 @@ public final class StatementClassifier {
      * now.
      */
     static boolean definesRoutine(List<Token> statement) {
-        return statement.get(0).isWord("CREATE") && BODIES.contains(objectKind(statement));
+        return statement.get(0).isWord("CREATE") && STORED_PROGRAM_KINDS.contains(objectKind(statement));
     }
 
     private static boolean changesEvent(List<Token> statement) {
@@ -234,12 +237,12 @@ public final class StatementClassifier {
 
     /** Returns the keyword for the kind of object that is created, altered or dropped, or an empty string. */
     private static String objectKind(List<Token> statement) {
-        int at = 1;
-        while (at < statement.size() && isBeforeKind(statement.get(at))) {
-            at += statement.get(at).isWord("DEFINER") ? 3 : 1; // This also skips the = and the user.
+        int index = 1;
+        while (index < statement.size() && isBeforeKind(statement.get(index))) {
+            index += statement.get(index).isWord("DEFINER") ? 3 : 1; // This also skips the = and the user.
         }
-        return at < statement.size() && statement.get(at).kind() == Token.Kind.WORD
-                ? statement.get(at).text()
+        return index < statement.size() && statement.get(index).kind() == Token.Kind.WORD
+                ? statement.get(index).text()
                 : "";
     }
 
@@ -265,19 +268,20 @@ public final class StatementClassifier {
                 && statement.get(2).isWord("ATOMIC");
     }
 
-    private static Statement set(List<Token> tokens, Token second) {
+    private static Statement classifySet(List<Token> tokens, Token second) {
         if (second.isWord("STATEMENT")) {
-            return setStatement(tokens);
+            return classifySetStatement(tokens);
         }
-        Statement set = SetRules.set(tokens);
-        boolean ofSession = set.computes() && !set.detail().equals(Statement.GLOBALS);
-        return set.kind() == Kind.OTHER && !ofSession ? set.asUpkeep() : set;
+        Statement set = SetRules.classify(tokens);
+        boolean computesSessionValues =
+                set.setsComputedValues() && !set.detail().equals(Statement.GLOBALS);
+        return set.kind() == Kind.OTHER && !computesSessionValues ? set.asMaintenance() : set;
     }
 
     /**
      * Classifies {@code SET STATEMENT variable = value, … FOR statement}, whose settings do not outlast the statement.
      */
-    private static Statement setStatement(List<Token> tokens) {
+    private static Statement classifySetStatement(List<Token> tokens) {
         int depth = 0;
         for (int i = 2; i < tokens.size() - 1; i++) {
             depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
@@ -288,38 +292,38 @@ public final class StatementClassifier {
                 if (nested || values.stream().anyMatch(SetRules::isTracker)) {
                     return Statement.UNKNOWN;
                 }
-                Statement executed = one(tokens.subList(i + 1, tokens.size()));
-                if (ReadRules.callsUnknown(values)) {
-                    executed = executed.leaving(SessionPin.Reason.ROUTINE);
+                Statement executed = classifySingle(tokens.subList(i + 1, tokens.size()));
+                if (ReadRules.callsUnknownFunction(values)) {
+                    executed = executed.addingPins(SessionPin.Reason.ROUTINE);
                 }
-                return executed.leaving(SessionMarks.of(values)).withOwnSettings();
+                return executed.addingPins(PinDetector.detect(values)).withOwnSettings();
             }
         }
         return Statement.UNKNOWN;
     }
 
-    private static Statement load(List<Token> tokens, Token second) {
+    private static Statement classifyLoad(List<Token> tokens, Token second) {
         boolean variables = tokens.stream().anyMatch(token -> token.kind() == Token.Kind.USER_VARIABLE);
-        Statement load = leader(second.isWord("DATA") ? Kind.LOAD : Kind.OTHER, tokens);
-        return variables ? load.leaving(SessionPin.Reason.USER_VARIABLE) : load;
+        Statement load = onLeader(second.isWord("DATA") ? Kind.LOAD : Kind.OTHER, tokens);
+        return variables ? load.addingPins(SessionPin.Reason.USER_VARIABLE) : load;
     }
 
-    private static Statement ended(Statement end) {
-        return end.clearing(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
+    private static Statement endingTransaction(Statement end) {
+        return end.removingPins(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
     }
 
-    private static Statement rollback(List<Token> tokens) {
+    private static Statement classifyRollback(List<Token> tokens) {
         if (tokens.stream().anyMatch(token -> token.isWord("TO"))) {
             return Statement.of(Kind.SAVEPOINT, Target.LEADER);
         }
-        return ended(Statement.of(tokens.size() > 2 ? Kind.OTHER : Kind.ROLLBACK, Target.LEADER));
+        return endingTransaction(Statement.of(tokens.size() > 2 ? Kind.OTHER : Kind.ROLLBACK, Target.LEADER));
     }
 
-    private static Statement leader(Kind kind, List<Token> tokens) {
-        return Statement.of(kind, Target.LEADER).leaving(SessionMarks.of(tokens));
+    private static Statement onLeader(Kind kind, List<Token> tokens) {
+        return Statement.of(kind, Target.LEADER).addingPins(PinDetector.detect(tokens));
     }
 
-    private static Statement use(List<Token> tokens, Token name) {
+    private static Statement classifyUse(List<Token> tokens, Token name) {
         boolean plain = tokens.size() == 2 && name.isName();
         return plain ? Statement.of(Kind.USE, Target.ANY) : Statement.UNKNOWN;
     }

@@ -13,9 +13,9 @@ public final class StatementDigest {
     /** The maximum length of a digest, in characters. */
     public static final int MAX_LENGTH = 1_000;
 
-    private static final int MAX_READ = 4_000; // The digest covers only this prefix of a statement.
-    private static final String VALUE = "?";
-    private static final String MORE = ", ...";
+    private static final int MAX_INPUT_LENGTH = 4_000; // The digest covers only this prefix of a statement.
+    private static final String PLACEHOLDER = "?";
+    private static final String ELLIPSIS = ", ...";
 
     /** Keywords that can precede a parenthesis and are not functions. */
     private static final Set<String> BEFORE_LIST = Set.of(
@@ -57,15 +57,15 @@ public final class StatementDigest {
             "WHERE",
             "XOR");
 
-    private static final String SECRETS = "IDENTIFIED PASSWORD";
+    private static final String SECRET_KEYWORDS = "IDENTIFIED PASSWORD";
 
     private final List<Token> tokens;
 
     private final StringBuilder text = new StringBuilder();
-    private int at;
+    private int position;
 
-    private StatementDigest(Tokenizer.Tokens all) {
-        this.tokens = all.list();
+    private StatementDigest(Tokenizer.Tokens tokenized) {
+        this.tokens = tokenized.list();
     }
 
     /**
@@ -73,26 +73,26 @@ public final class StatementDigest {
      * only comments.
      */
     public static String of(String sql, boolean backslashEscapes) {
-        String read = sql.length() <= MAX_READ ? sql : sql.substring(0, MAX_READ);
-        return new StatementDigest(Tokenizer.tokenize(read, backslashEscapes)).write();
+        String prefix = sql.length() <= MAX_INPUT_LENGTH ? sql : sql.substring(0, MAX_INPUT_LENGTH);
+        return new StatementDigest(Tokenizer.tokenize(prefix, backslashEscapes)).build();
     }
 
     /** Returns whether the text may contain a password. */
-    public static boolean mayHoldSecret(String sql) {
+    public static boolean mayContainSecret(String sql) {
         String upper = sql.toUpperCase(Locale.ROOT);
-        return List.of(SECRETS.split(" ", -1)).stream().anyMatch(upper::contains);
+        return List.of(SECRET_KEYWORDS.split(" ", -1)).stream().anyMatch(upper::contains);
     }
 
-    private String write() {
-        while (at < tokens.size() && text.length() < MAX_LENGTH) {
-            Token token = tokens.get(at);
-            if (token.isSymbol("(") && follows("IN") && isValues(at)) {
+    private String build() {
+        while (position < tokens.size() && text.length() < MAX_LENGTH) {
+            Token token = tokens.get(position);
+            if (token.isSymbol("(") && follows("IN") && isValueList(position)) {
                 append("(?, ...)");
-                at = closing(at) + 1;
+                position = closingParenthesis(position) + 1;
             } else if (token.isSymbol("(") && (follows("VALUES") || follows("VALUE"))) {
-                rows();
+                appendRows();
             } else {
-                one(token);
+                appendToken(token);
             }
         }
         if (text.length() > MAX_LENGTH) {
@@ -101,44 +101,44 @@ public final class StatementDigest {
         return text.toString();
     }
 
-    private void one(Token token) {
+    private void appendToken(Token token) {
         if (isIntroducer() || isSign(token)) {
-            at++;
+            position++;
             return;
         }
         if (token.kind() == Token.Kind.NUMBER) {
-            while (isSymbol(at + 1, ".") && isKind(at + 2, Token.Kind.NUMBER)) {
-                at += 2; // This skips the fraction of a number such as 1.5.
+            while (isSymbol(position + 1, ".") && isKind(position + 2, Token.Kind.NUMBER)) {
+                position += 2; // This skips the fraction of a number such as 1.5.
             }
         }
         append(
                 switch (token.kind()) {
-                    case NUMBER, STRING -> VALUE;
+                    case NUMBER, STRING -> PLACEHOLDER;
                     case QUOTED_NAME -> "`" + token.text() + "`";
                     case USER_VARIABLE -> "@" + token.text();
                     case SYSTEM_VARIABLE -> "@@" + token.text().toLowerCase(Locale.ROOT);
-                    case WORD, SYMBOL -> token.written();
+                    case WORD, SYMBOL -> token.originalText();
                 });
-        at++;
+        position++;
     }
 
     /** Appends the first row of a {@code VALUES} list and abbreviates the remaining rows. */
-    private void rows() {
-        int end = closing(at);
-        while (at <= end && at < tokens.size() && text.length() < MAX_LENGTH) {
-            one(tokens.get(at));
+    private void appendRows() {
+        int end = closingParenthesis(position);
+        while (position <= end && position < tokens.size() && text.length() < MAX_LENGTH) {
+            appendToken(tokens.get(position));
         }
-        boolean more = false;
-        while (isSymbol(at, ",") && isSymbol(at + 1, "(")) {
-            at = closing(at + 1) + 1;
-            more = true;
+        boolean moreRows = false;
+        while (isSymbol(position, ",") && isSymbol(position + 1, "(")) {
+            position = closingParenthesis(position + 1) + 1;
+            moreRows = true;
         }
-        if (isSymbol(at, ",") && at + 1 == tokens.size()) {
-            at++; // The text was truncated before the next row.
-            more = true;
+        if (isSymbol(position, ",") && position + 1 == tokens.size()) {
+            position++; // The text was truncated before the next row.
+            moreRows = true;
         }
-        if (more) {
-            text.append(MORE);
+        if (moreRows) {
+            text.append(ELLIPSIS);
         }
     }
 
@@ -146,7 +146,7 @@ public final class StatementDigest {
      * Returns the index of the parenthesis that closes the one at {@code open}, or the number of tokens if there is
      * none.
      */
-    private int closing(int open) {
+    private int closingParenthesis(int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
             depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
@@ -158,8 +158,8 @@ public final class StatementDigest {
     }
 
     /** Returns whether the parentheses that start at {@code open} contain only values. */
-    private boolean isValues(int open) {
-        int end = closing(open);
+    private boolean isValueList(int open) {
+        int end = closingParenthesis(open);
         for (int i = open + 1; i < end; i++) {
             Token token = tokens.get(i);
             boolean value = token.kind() == Token.Kind.NUMBER
@@ -174,7 +174,7 @@ public final class StatementDigest {
     }
 
     private boolean follows(String word) {
-        return at > 0 && tokens.get(at - 1).isWord(word);
+        return position > 0 && tokens.get(position - 1).isWord(word);
     }
 
     private boolean isSymbol(int index, String symbol) {
@@ -187,23 +187,25 @@ public final class StatementDigest {
 
     /** Returns whether the current token is the prefix of a literal, as in {@code x'4D'} or {@code _utf8mb4'a'}. */
     private boolean isIntroducer() {
-        Token token = tokens.get(at);
+        Token token = tokens.get(position);
         return token.kind() == Token.Kind.WORD
-                && isKind(at + 1, Token.Kind.STRING)
+                && isKind(position + 1, Token.Kind.STRING)
                 && (token.text().startsWith("_")
                         || (token.text().length() == 1
                                 && "XBN".contains(token.text())
-                                && tokens.get(at + 1).begin() == tokens.get(at).begin() + 1));
+                                && tokens.get(position + 1).begin()
+                                        == tokens.get(position).begin() + 1));
     }
 
     /** Returns whether the token is the sign of a number rather than a binary operator. */
     private boolean isSign(Token token) {
         boolean sign = token.isSymbol("-") || token.isSymbol("+");
-        if (!sign || !isKind(at + 1, Token.Kind.NUMBER) || at == 0) {
+        if (!sign || !isKind(position + 1, Token.Kind.NUMBER) || position == 0) {
             return false;
         }
-        Token before = tokens.get(at - 1);
-        return (before.kind() == Token.Kind.SYMBOL && !before.isSymbol(")")) || BEFORE_LIST.contains(before.text());
+        Token previous = tokens.get(position - 1);
+        return (previous.kind() == Token.Kind.SYMBOL && !previous.isSymbol(")"))
+                || BEFORE_LIST.contains(previous.text());
     }
 
     private void append(String piece) {
@@ -219,20 +221,21 @@ public final class StatementDigest {
         if (last == '(' || last == '.' || first == ',' || first == ')' || first == '.' || first == ';') {
             return false;
         }
-        Token before = tokens.get(Math.max(0, at - 1));
+        Token previous = tokens.get(Math.max(0, position - 1));
         if (first == '(') {
-            return before.kind() != Token.Kind.WORD || BEFORE_LIST.contains(before.text()) || isColumnList();
+            return previous.kind() != Token.Kind.WORD || BEFORE_LIST.contains(previous.text()) || isColumnList();
         }
         boolean operator = isOperator(last) && isOperator(first);
         return !operator
-                || tokens.get(at).begin()
-                        > tokens.get(at - 1).begin() + before.text().length();
+                || tokens.get(position).begin()
+                        > tokens.get(position - 1).begin() + previous.text().length();
     }
 
     /** Returns whether the current parenthesis opens a column list, as in {@code INSERT INTO t (a, b)}. */
     private boolean isColumnList() {
-        return at > 1
-                && (tokens.get(at - 2).isWord("INTO") || tokens.get(at - 2).isWord("TABLE"));
+        return position > 1
+                && (tokens.get(position - 2).isWord("INTO")
+                        || tokens.get(position - 2).isWord("TABLE"));
     }
 
     private static boolean isOperator(char c) {

@@ -53,13 +53,13 @@ final class Token {
         return begin;
     }
 
-    /** Returns {@link #written}, converted to upper case if the token is a word. */
+    /** Returns {@link #originalText}, converted to upper case if the token is a word. */
     String text() {
-        return kind == Kind.WORD ? written().toUpperCase(Locale.ROOT) : written();
+        return kind == Kind.WORD ? originalText().toUpperCase(Locale.ROOT) : originalText();
     }
 
     /** Returns the text without its outer quotes. Doubled quotes and backslashes remain. */
-    String written() {
+    String originalText() {
         return switch (kind) {
             case WORD, NUMBER, SYMBOL -> sql.substring(begin, end);
             case QUOTED_NAME, STRING -> unquoted(begin);
@@ -77,7 +77,7 @@ final class Token {
     }
 
     /** Returns whether this is a system variable with an explicit scope. */
-    boolean scoped() {
+    boolean hasScope() {
         return kind == Kind.SYSTEM_VARIABLE && sql.substring(begin, end).indexOf('.') >= 0;
     }
 

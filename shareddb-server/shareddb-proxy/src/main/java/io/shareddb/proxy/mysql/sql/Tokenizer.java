@@ -69,8 +69,9 @@ final class Tokenizer {
     /** Skips the names and dots that directly follow {@code @@}. */
     private static void skipSystemName(String sql, SqlTokens cursor) {
         while (true) {
-            int at = cursor.mark();
-            if (at < sql.length() && (sql.charAt(at) == '`' || SqlTokens.isWord(sql.charAt(at)))) {
+            int position = cursor.mark();
+            if (position < sql.length()
+                    && (sql.charAt(position) == '`' || SqlTokens.isWordChar(sql.charAt(position)))) {
                 cursor.advance();
             }
             if (!sql.startsWith(".", cursor.mark())) {
@@ -90,8 +91,8 @@ final class Tokenizer {
         }
 
         @Override
-        public Token get(int at) {
-            return new Token(KINDS[index.kind(at)], sql, index.begin(at), index.end(at));
+        public Token get(int position) {
+            return new Token(KINDS[index.kind(position)], sql, index.begin(position), index.end(position));
         }
 
         @Override

@@ -19,14 +19,14 @@ public record BinlogSettings(Map<Variable, String> values) {
 
     private static final int CAPABILITY_GTID = 4;
 
-    public BinlogSettings with(BinlogStatement.Settings more) {
-        Map<Variable, String> all = new HashMap<>(values);
-        all.putAll(more.values());
-        return new BinlogSettings(all);
+    public BinlogSettings with(BinlogStatement.Settings settings) {
+        Map<Variable, String> merged = new HashMap<>(values);
+        merged.putAll(settings.values());
+        return new BinlogSettings(merged);
     }
 
     /** Returns the reason why these settings are not supported, or empty if they are. */
-    public Optional<String> unsupported() {
+    public Optional<String> unsupportedReason() {
         if (number(Variable.SEMI_SYNC) != 0) {
             return Optional.of("commits do not wait for external replicas; turn semi-synchronous replication off");
         }
@@ -40,19 +40,20 @@ public record BinlogSettings(Map<Variable, String> values) {
      *
      * @param command one of the two dump commands
      */
-    public ReaderRequest request(Command command) {
+    public ReaderRequest toRequest(Command command) {
         if (command instanceof ComBinlogDumpGtid dump) {
             boolean byFile =
                     // MySQL pads the file name with zero bytes.
-                    dump.have().isEmpty() && !dump.file().replace("\0", "").isEmpty();
-            return request(
-                    byFile ? null : dump.have().toString(),
+                    dump.executedGtids().isEmpty()
+                            && !dump.file().replace("\0", "").isEmpty();
+            return toRequest(
+                    byFile ? null : dump.executedGtids().toString(),
                     new ComBinlogDump(dump.position(), dump.flags(), dump.serverId(), dump.file()));
         }
-        return request(values.get(Variable.GTIDS), (ComBinlogDump) command);
+        return toRequest(values.get(Variable.GTIDS), (ComBinlogDump) command);
     }
 
-    private ReaderRequest request(@Nullable String gtids, ComBinlogDump dump) {
+    private ReaderRequest toRequest(@Nullable String gtids, ComBinlogDump dump) {
         return new ReaderRequest(
                 Optional.ofNullable(gtids),
                 dump.file().replace("\0", ""),

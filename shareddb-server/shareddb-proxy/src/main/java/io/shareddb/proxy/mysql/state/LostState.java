@@ -40,7 +40,7 @@ public final class LostState {
     }
 
     /** Records the loss of a setting that existed only on the lost connection. */
-    public void settingLost() {
+    public void markSettingLost() {
         stateLost = true;
     }
 

@@ -13,69 +13,68 @@ import java.util.stream.Stream;
  * The state on the leader's connection that pins a session to it, such as locks and temporary tables. Event loop only.
  */
 public final class Pins {
-    private final SessionSettings journal;
-    private final Set<SessionPin> marks = new HashSet<>(0);
-    private final Set<SessionPin> fresh = new HashSet<>(0);
+    private final SessionSettings settings;
+    private final Set<SessionPin> pins = new HashSet<>(0);
+    private final Set<SessionPin> addedByLastStatement = new HashSet<>(0);
 
-    /** @param journal supplies the default database, which qualifies the names of temporary tables */
-    Pins(SessionSettings journal) {
-        this.journal = journal;
+    /** @param settings supplies the default database, which qualifies the names of temporary tables */
+    Pins(SessionSettings settings) {
+        this.settings = settings;
     }
 
     boolean isEmpty() {
-        return marks.isEmpty();
+        return pins.isEmpty();
     }
 
     /** Returns whether any pin represents state that would be lost with its connection. */
     boolean isIrreplaceable() {
-        return marks.stream().anyMatch(mark -> mark.reason() != Reason.SESSION_STATUS);
+        return pins.stream().anyMatch(pin -> pin.reason() != Reason.SESSION_STATUS);
     }
 
     void addLabelsTo(Set<String> labels) {
-        marks.forEach(mark -> labels.add(mark.reason().label()));
+        pins.forEach(pin -> labels.add(pin.reason().label()));
     }
 
     long retainedBytes() {
-        return marks.isEmpty() ? 0 : SessionPin.retainedBytes(marks);
+        return pins.isEmpty() ? 0 : SessionPin.retainedBytes(pins);
     }
 
-    /** Begins a statement, whose pins {@link #unmark} can remove again. */
+    /** Begins a statement, whose pins {@link #undoLastStatement} can remove again. */
     void beginStatement() {
-        fresh.clear();
+        addedByLastStatement.clear();
     }
 
-    void mark(SessionPin mark, ProxyMetrics metrics) {
-        if (mark.equals(SessionPin.RENAMED_TABLE)
-                && marks.stream().noneMatch(other -> other.reason() == mark.reason())) {
+    void add(SessionPin pin, ProxyMetrics metrics) {
+        if (pin.equals(SessionPin.RENAMED_TABLE) && pins.stream().noneMatch(other -> other.reason() == pin.reason())) {
             return; // The session has no temporary table to rename.
         }
-        if (marks.isEmpty()) {
-            metrics.tied(mark.reason());
+        if (pins.isEmpty()) {
+            metrics.recordPin(pin.reason());
         }
-        if (marks.add(qualified(mark))) {
-            fresh.add(qualified(mark));
+        if (pins.add(qualified(pin))) {
+            addedByLastStatement.add(qualified(pin));
         }
     }
 
     /** Removes the pins of the last statement, after the engine failed to parse it and executed nothing. */
-    public void unmark() {
-        marks.removeAll(fresh);
+    public void undoLastStatement() {
+        pins.removeAll(addedByLastStatement);
     }
 
     /** Removes the table pins of the last statement, which failed and therefore neither created nor locked a table. */
-    public void unmarkTables() {
-        marks.removeIf(mark -> fresh.contains(mark)
-                && (mark.reason() == Reason.TEMPORARY_TABLE || mark.reason() == Reason.TABLE_LOCK));
+    public void undoLastTablePins() {
+        pins.removeIf(pin -> addedByLastStatement.contains(pin)
+                && (pin.reason() == Reason.TEMPORARY_TABLE || pin.reason() == Reason.TABLE_LOCK));
     }
 
     /**
      * Removes the pins that {@code statement} has released by succeeding. Locks with a known name are kept, because
-     * they may still be held; see {@link #locksAfter}.
+     * they may still be held; see {@link #locksToVerify}.
      */
-    public void clear(Statement statement) {
-        for (SessionPin cleared : statement.clears()) {
+    public void removeReleasedBy(Statement statement) {
+        for (SessionPin cleared : statement.removesPins()) {
             if (!cleared.isLockWithName()) {
-                marks.removeIf(qualified(cleared)::clears);
+                pins.removeIf(qualified(cleared)::clears);
             }
         }
     }
@@ -84,14 +83,14 @@ public final class Pins {
      * Returns the session's named locks if {@code statement} acquires or releases any. The caller must check them with
      * the engine, because a lock may be acquired several times or belong to another session.
      */
-    public List<String> locksAfter(Statement statement) {
-        if (statement.leaves().isEmpty() && statement.clears().isEmpty()) {
+    public List<String> locksToVerify(Statement statement) {
+        if (statement.addsPins().isEmpty() && statement.removesPins().isEmpty()) {
             return List.of(); // This is by far the most common case.
         }
-        boolean about = Stream.concat(statement.leaves().stream(), statement.clears().stream())
-                .anyMatch(mark -> mark.reason() == Reason.NAMED_LOCK);
-        return about
-                ? marks.stream()
+        boolean usesLocks = Stream.concat(statement.addsPins().stream(), statement.removesPins().stream())
+                .anyMatch(pin -> pin.reason() == Reason.NAMED_LOCK);
+        return usesLocks
+                ? pins.stream()
                         .filter(SessionPin::isLockWithName)
                         .map(SessionPin::name)
                         .toList()
@@ -99,24 +98,26 @@ public final class Pins {
     }
 
     /** Records that the session does not hold the lock {@code name}. */
-    public void lockIsFree(String name) {
-        marks.remove(new SessionPin(Reason.NAMED_LOCK, name));
+    public void removeLock(String name) {
+        pins.remove(new SessionPin(Reason.NAMED_LOCK, name));
     }
 
     /** Removes the pin of {@code SET TRANSACTION} after its characteristics were used or reset. */
-    public void nextTransactionIsAsAny() {
-        marks.remove(SessionPin.of(Reason.NEXT_TRANSACTION));
+    public void removeNextTransactionPin() {
+        pins.remove(SessionPin.of(Reason.NEXT_TRANSACTION));
     }
 
     /**
      * Qualifies a temporary table with the default database, because {@code USE} changes the meaning of an unqualified
      * name.
      */
-    private SessionPin qualified(SessionPin mark) {
-        boolean plain = mark.reason() == Reason.TEMPORARY_TABLE
-                && !mark.equals(SessionPin.RENAMED_TABLE)
-                && mark.name().indexOf(SessionPin.IN_DATABASE) < 0;
-        return plain ? new SessionPin(mark.reason(), journal.database() + SessionPin.IN_DATABASE + mark.name()) : mark;
+    private SessionPin qualified(SessionPin pin) {
+        boolean unqualified = pin.reason() == Reason.TEMPORARY_TABLE
+                && !pin.equals(SessionPin.RENAMED_TABLE)
+                && pin.name().indexOf(SessionPin.DATABASE_SEPARATOR) < 0;
+        return unqualified
+                ? new SessionPin(pin.reason(), settings.database() + SessionPin.DATABASE_SEPARATOR + pin.name())
+                : pin;
     }
 
     /**
@@ -125,25 +126,26 @@ public final class Pins {
      * @param name the name in upper case, qualified if the statement names the database
      */
     public boolean isTemporaryTable(String name) {
-        String full = qualified(new SessionPin(Reason.TEMPORARY_TABLE, name.replace('.', SessionPin.IN_DATABASE)))
+        String qualifiedName = qualified(
+                        new SessionPin(Reason.TEMPORARY_TABLE, name.replace('.', SessionPin.DATABASE_SEPARATOR)))
                 .name();
-        return marks.contains(SessionPin.RENAMED_TABLE)
-                || marks.stream()
-                        .anyMatch(mark -> mark.reason() == Reason.TEMPORARY_TABLE
-                                && mark.name().equalsIgnoreCase(full));
+        return pins.contains(SessionPin.RENAMED_TABLE)
+                || pins.stream()
+                        .anyMatch(pin -> pin.reason() == Reason.TEMPORARY_TABLE
+                                && pin.name().equalsIgnoreCase(qualifiedName));
     }
 
-    public boolean isTiedBy(Reason reason) {
-        return marks.stream().anyMatch(mark -> mark.reason() == reason);
+    public boolean isPinnedBy(Reason reason) {
+        return pins.stream().anyMatch(pin -> pin.reason() == reason);
     }
 
     /** Pins the session because one of its settings cannot be replayed on another connection. */
-    public void cannotRepeatSetting(ProxyMetrics metrics) {
-        mark(SessionPin.of(Reason.SETTING), metrics);
+    public void pinForSetting(ProxyMetrics metrics) {
+        add(SessionPin.of(Reason.SETTING), metrics);
     }
 
     /** Pins the session because a routine changed state that cannot be recreated on another connection. */
-    public void changedByRoutine(ProxyMetrics metrics) {
-        mark(SessionPin.of(Reason.ROUTINE), metrics);
+    public void pinForRoutine(ProxyMetrics metrics) {
+        add(SessionPin.of(Reason.ROUTINE), metrics);
     }
 }

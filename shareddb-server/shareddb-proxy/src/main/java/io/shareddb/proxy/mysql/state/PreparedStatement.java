@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PreparedStatement {
     /** The maximum amount of long data that the proxy buffers. Larger data is sent to the leader immediately. */
-    public static final int MAX_HELD_BYTES = 1 << 20;
+    public static final int MAX_BUFFERED_BYTES = 1 << 20;
 
     /** The estimated heap that a statement or a piece of long data occupies in addition to its content. */
     public static final int OVERHEAD_BYTES = 512;
@@ -37,17 +37,17 @@ public final class PreparedStatement {
     private static final int ID_OFFSET = Packets.HEADER_BYTES + 1;
     private static final Pattern LOCK_BY_PARAMETER =
             Pattern.compile("(?i)\\s*(SELECT|DO)\\s+(GET|RELEASE)_LOCK\\s*[(]\\s*[?]\\s*[,)]");
-    private static final Pattern PLAIN = Pattern.compile("[\\w .:/@#=+-]{1,192}");
+    private static final Pattern PLAIN_VALUE = Pattern.compile("[\\w .:/@#=+-]{1,192}");
 
     private final long id;
-    private final boolean namesLock;
+    private final boolean hasLockNameParameter;
     private final Statement statement;
     private byte @Nullable [] sql;
     private String template = "";
     private List<String> cleanup = List.of();
     private final String database;
-    private final int parameters;
-    private final boolean attributes;
+    private final int parameterCount;
+    private final boolean queryAttributes;
     private ReadHint hint = ReadHint.NONE;
     private @Nullable StatementCounter counter;
     private final List<ByteBuf> longData = new ArrayList<>(0); // This object owns and releases the buffers.
@@ -56,9 +56,9 @@ public final class PreparedStatement {
     private byte @Nullable [] types;
     private int typesCount;
     private long typesVersion;
-    private @Nullable Backend longDataAt;
+    private @Nullable Backend longDataBackend;
     private boolean longDataLost;
-    private @Nullable Backend executedAt;
+    private @Nullable Backend lastBackend;
 
     /**
      * Creates a prepared statement.
@@ -68,18 +68,23 @@ public final class PreparedStatement {
      * @param sql the text, or null if it was too long to keep, in which case the statement exists only on the backend
      *     that prepared it
      * @param database the default database when it was prepared; empty for none
-     * @param parameters the number of parameters, 0 to 65,535
-     * @param attributes whether executions may carry query attributes
+     * @param parameterCount the number of parameters, 0 to 65,535
+     * @param queryAttributes whether executions may carry query attributes
      */
     public PreparedStatement(
-            long id, Statement statement, byte @Nullable [] sql, String database, int parameters, boolean attributes) {
+            long id,
+            Statement statement,
+            byte @Nullable [] sql,
+            String database,
+            int parameterCount,
+            boolean queryAttributes) {
         this.id = id;
         this.statement = statement;
         this.sql = sql;
         this.database = database;
-        this.parameters = parameters;
-        this.attributes = attributes;
-        this.namesLock = LOCK_BY_PARAMETER.matcher(text()).lookingAt();
+        this.parameterCount = parameterCount;
+        this.queryAttributes = queryAttributes;
+        this.hasLockNameParameter = LOCK_BY_PARAMETER.matcher(text()).lookingAt();
     }
 
     public long id() {
@@ -121,32 +126,33 @@ public final class PreparedStatement {
     }
 
     /** Replaces the text that backends prepare from now on. The text has one character per byte. */
-    public void redefine(String text) {
+    public void replaceText(String text) {
         sql = text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Returns the classification of one execution, whose first parameter may be the name of a lock. */
     public Statement statementFor(ByteBuf packet) {
-        String name = namesLock ? firstParameter(packet) : "";
+        String name = hasLockNameParameter ? firstParameter(packet) : "";
         return name.isEmpty() ? statement : StatementClassifier.classify(text().replaceFirst("[?]", "'" + name + "'"));
     }
 
     /**
-     * Returns the first parameter of an execution whose {@linkplain #noteTypes types are known}. Returns an empty
+     * Returns the first parameter of an execution whose {@linkplain #recordTypes types are known}. Returns an empty
      * string unless the parameter is a number or a plain name.
      */
     public String firstParameter(ByteBuf packet) {
-        byte[] known = types;
-        Optional<ExecutionLayout> layout =
-                ExecutionLayout.of(CommandCode.STMT_EXECUTE, packet, packet.readerIndex(), parameters, attributes);
-        if (known == null || layout.isEmpty() || hasHeld() || longDataAt != null) {
+        byte[] knownTypes = types;
+        Optional<ExecutionLayout> layout = ExecutionLayout.of(
+                CommandCode.STMT_EXECUTE, packet, packet.readerIndex(), parameterCount, queryAttributes);
+        if (knownTypes == null || layout.isEmpty() || hasBufferedLongData() || longDataBackend != null) {
             return "";
         }
         try {
             ByteBuf value = packet.slice()
-                    .skipBytes(Math.max(layout.get().end(), layout.get().types()));
+                    .skipBytes(
+                            Math.max(layout.get().typesEndOffset(), layout.get().typesOffset()));
             String text =
-                    switch (known[0] & 0xff) {
+                    switch (knownTypes[0] & 0xff) {
                         case ColumnType.LONG -> Integer.toString(value.readIntLE());
                         case ColumnType.LONGLONG -> Long.toString(value.readLongLE());
                         case ColumnType.DOUBLE -> Long.toString((long) value.readDoubleLE());
@@ -154,7 +160,7 @@ public final class PreparedStatement {
                             Fields.readLengthEncodedString(value);
                         default -> "";
                     };
-            return PLAIN.matcher(text).matches() ? text : "";
+            return PLAIN_VALUE.matcher(text).matches() ? text : "";
         } catch (IndexOutOfBoundsException | MalformedPacketException e) {
             return "";
         }
@@ -165,11 +171,11 @@ public final class PreparedStatement {
         return hint;
     }
 
-    public void hint(ReadHint asked) {
-        hint = asked;
+    public void hint(ReadHint newHint) {
+        hint = newHint;
     }
 
-    /** Returns a counter that increases whenever {@link #noteTypes the parameter types} change. It starts at 0. */
+    /** Returns a counter that increases whenever {@link #recordTypes the parameter types} change. It starts at 0. */
     public long typesVersion() {
         return typesVersion;
     }
@@ -202,7 +208,7 @@ public final class PreparedStatement {
                         + template.length()
                         + longDataBytes
                         + (types == null ? 0 : types.length)
-                        + SessionPin.retainedBytes(statement.leaves())
+                        + SessionPin.retainedBytes(statement.addsPins())
                         + statement.detail().length();
         return countedBytes - before;
     }
@@ -215,8 +221,8 @@ public final class PreparedStatement {
      * @return false if the data exceeds the limit or earlier data was already sent to a backend, in which case the
      *     caller still owns the packet
      */
-    public boolean hold(ByteBuf packet) {
-        if (longDataAt != null || longDataBytes + packet.readableBytes() > MAX_HELD_BYTES) {
+    public boolean bufferLongData(ByteBuf packet) {
+        if (longDataBackend != null || longDataBytes + packet.readableBytes() > MAX_BUFFERED_BYTES) {
             return false;
         }
         // A slice would retain the whole underlying buffer.
@@ -227,28 +233,28 @@ public final class PreparedStatement {
     }
 
     /**
-     * Sends the buffered long data to {@code backend}, where this statement has the id {@code installedId}. The data
+     * Sends the buffered long data to {@code backend}, where this statement has the id {@code serverStatementId}. The data
      * stays buffered for a retry.
      */
-    public void sendHeld(Backend backend, long installedId) {
+    public void sendBufferedLongData(Backend backend, long serverStatementId) {
         for (ByteBuf packet : longData) {
-            setId(packet, installedId);
+            setId(packet, serverStatementId);
             backend.write(packet.retainedDuplicate());
         }
     }
 
-    public boolean hasHeld() {
+    public boolean hasBufferedLongData() {
         return !longData.isEmpty();
     }
 
     /** Records that only {@code backend} has the long data, so the next execution must run there. */
-    public void longDataAt(Backend backend) {
-        longDataAt = backend;
-        dropHeld();
+    public void longDataBackend(Backend backend) {
+        longDataBackend = backend;
+        releaseBufferedLongData();
     }
 
     /** Records that some long data could not be sent, so the next execution would use incomplete data. */
-    public void longDataLost() {
+    public void markLongDataLost() {
         longDataLost = true;
     }
 
@@ -257,18 +263,18 @@ public final class PreparedStatement {
     }
 
     @Nullable
-    public Backend longDataAt() {
-        return longDataAt;
+    public Backend longDataBackend() {
+        return longDataBackend;
     }
 
     /** Discards the long data after the statement was executed or reset. */
-    public void forgetLongData() {
+    public void clearLongData() {
         longDataLost = false;
-        longDataAt = null;
-        dropHeld();
+        longDataBackend = null;
+        releaseBufferedLongData();
     }
 
-    private void dropHeld() {
+    private void releaseBufferedLongData() {
         longData.forEach(ByteBuf::release);
         longData.clear();
         longDataBytes = 0;
@@ -278,40 +284,40 @@ public final class PreparedStatement {
 
     /** Returns the backend of the last execution, which may have an open cursor. */
     @Nullable
-    public Backend executedAt() {
-        return executedAt;
+    public Backend lastBackend() {
+        return lastBackend;
     }
 
-    public void executedAt(Backend backend) {
-        executedAt = backend;
+    public void lastBackend(Backend backend) {
+        lastBackend = backend;
     }
 
-    public static void setId(ByteBuf packet, long installedId) {
-        packet.setIntLE(packet.readerIndex() + ID_OFFSET, (int) installedId);
+    public static void setId(ByteBuf packet, long serverStatementId) {
+        packet.setIntLE(packet.readerIndex() + ID_OFFSET, (int) serverStatementId);
     }
 
     /**
      * Records the parameter types if the execution contains them.
      *
      * @param packet the complete packet or its beginning
-     * @param header the offset of the command byte in the packet
+     * @param commandOffset the offset of the command byte in the packet
      * @return whether the execution contains the types or needs none
      */
-    public boolean noteTypes(int command, ByteBuf packet, int header) {
-        int start = packet.readerIndex() + header - Packets.HEADER_BYTES; // Offsets include a packet header.
-        Optional<ExecutionLayout> layout = ExecutionLayout.of(command, packet, start, parameters, attributes);
+    public boolean recordTypes(int command, ByteBuf packet, int commandOffset) {
+        int start = packet.readerIndex() + commandOffset - Packets.HEADER_BYTES; // Offsets include a packet header.
+        Optional<ExecutionLayout> layout = ExecutionLayout.of(command, packet, start, parameterCount, queryAttributes);
         if (layout.isEmpty()) {
-            return parameters == 0;
+            return parameterCount == 0;
         }
         ExecutionLayout found = layout.get();
-        if (found.end() >= 0) {
-            byte[] brought = new byte[found.end() - found.types()];
-            packet.getBytes(start + found.types(), brought);
-            types = brought;
-            typesCount = found.count();
+        if (found.typesEndOffset() >= 0) {
+            byte[] sentTypes = new byte[found.typesEndOffset() - found.typesOffset()];
+            packet.getBytes(start + found.typesOffset(), sentTypes);
+            types = sentTypes;
+            typesCount = found.parameterCount();
             typesVersion++;
         }
-        return found.brings();
+        return found.hasTypes();
     }
 
     /**
@@ -319,20 +325,20 @@ public final class PreparedStatement {
      * the result.
      */
     public ByteBuf withTypes(ByteBufAllocator allocator, int command, ByteBuf packet) {
-        byte[] known = types;
+        byte[] knownTypes = types;
         Optional<ExecutionLayout> layout =
-                ExecutionLayout.of(command, packet, packet.readerIndex(), parameters, attributes);
-        if (known == null || layout.isEmpty() || layout.get().count() != typesCount) {
+                ExecutionLayout.of(command, packet, packet.readerIndex(), parameterCount, queryAttributes);
+        if (knownTypes == null || layout.isEmpty() || layout.get().parameterCount() != typesCount) {
             return packet.retainedDuplicate();
         }
-        int at = layout.get().types();
+        int typesOffset = layout.get().typesOffset();
         int length = packet.readableBytes();
-        ByteBuf out = allocator.buffer(length + known.length);
-        out.writeBytes(packet, packet.readerIndex(), at);
-        out.writeBytes(known);
-        out.writeBytes(packet, packet.readerIndex() + at, length - at);
+        ByteBuf out = allocator.buffer(length + knownTypes.length);
+        out.writeBytes(packet, packet.readerIndex(), typesOffset);
+        out.writeBytes(knownTypes);
+        out.writeBytes(packet, packet.readerIndex() + typesOffset, length - typesOffset);
         out.setMediumLE(0, out.readableBytes() - Packets.HEADER_BYTES);
-        int bound = layout.get().bound();
+        int bound = layout.get().typesFlagOffset();
         if (command == CommandCode.STMT_BULK_EXECUTE) {
             out.setShortLE(bound, out.getUnsignedShortLE(bound) | ExecutionLayout.BULK_SENDS_TYPES);
         } else {

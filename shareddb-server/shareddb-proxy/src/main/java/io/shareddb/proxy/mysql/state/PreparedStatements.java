@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The prepared statements of a session, indexed by the ids that its client sees. Event loop only. */
 public final class PreparedStatements {
     /** The id with which MariaDB refers to the most recently prepared statement. */
-    private static final long LAST = 0xffff_ffffL;
+    private static final long LAST_PREPARED_ID = 0xffff_ffffL;
 
     private final Map<Long, PreparedStatement> statements = new HashMap<>();
     private long nextId = 1;
@@ -17,12 +17,13 @@ public final class PreparedStatements {
 
     /** Registers a statement under a new id. The parameters are those of the {@link PreparedStatement} constructor. */
     public PreparedStatement add(
-            Statement statement, byte @Nullable [] sql, String database, int parameters, boolean attributes) {
-        while (nextId == LAST || nextId == 0 || statements.containsKey(nextId)) {
-            nextId = (nextId + 1) & LAST;
+            Statement statement, byte @Nullable [] sql, String database, int parameterCount, boolean queryAttributes) {
+        while (nextId == LAST_PREPARED_ID || nextId == 0 || statements.containsKey(nextId)) {
+            nextId = (nextId + 1) & LAST_PREPARED_ID;
         }
-        PreparedStatement added = new PreparedStatement(nextId, statement, sql, database, parameters, attributes);
-        nextId = (nextId + 1) & LAST;
+        PreparedStatement added =
+                new PreparedStatement(nextId, statement, sql, database, parameterCount, queryAttributes);
+        nextId = (nextId + 1) & LAST_PREPARED_ID;
         statements.put(added.id(), added);
         last = added;
         return added;
@@ -31,18 +32,18 @@ public final class PreparedStatements {
     /** Returns the statement with this id, or null if there is none. */
     @Nullable
     public PreparedStatement find(long id) {
-        return id == LAST ? last : statements.get(id);
+        return id == LAST_PREPARED_ID ? last : statements.get(id);
     }
 
     /** Clears the most recently prepared statement after a prepare has failed. */
-    public void forgetLast() {
+    public void clearLast() {
         last = null;
     }
 
     /** Removes {@code statement} from this session and releases its long data. */
     public void remove(PreparedStatement statement) {
         statements.remove(statement.id());
-        statement.forgetLongData();
+        statement.clearLongData();
         retainedBytes += statement.recount(true);
         if (last == statement) {
             last = null;
@@ -52,7 +53,7 @@ public final class PreparedStatements {
     /** Returns whether the next execution of any statement needs long data that only an engine has. */
     boolean hasLongDataAtEngine() {
         return !statements.isEmpty()
-                && statements.values().stream().anyMatch(statement -> statement.longDataAt() != null);
+                && statements.values().stream().anyMatch(statement -> statement.longDataBackend() != null);
     }
 
     public int count() {
@@ -61,7 +62,7 @@ public final class PreparedStatements {
 
     /** Removes all statements and releases their long data. */
     public void clear() {
-        statements.values().forEach(PreparedStatement::forgetLongData);
+        statements.values().forEach(PreparedStatement::clearLongData);
         statements.clear();
         retainedBytes = 0;
         last = null;

@@ -20,8 +20,8 @@ public final class ReadPosition {
         return Optional.ofNullable(consistency);
     }
 
-    public void consistency(@Nullable Consistency wanted) {
-        consistency = wanted;
+    public void consistency(@Nullable Consistency level) {
+        consistency = level;
     }
 
     /**
@@ -32,7 +32,7 @@ public final class ReadPosition {
         return minSeq;
     }
 
-    public void seen(long seq) {
+    public void advanceMinSeq(long seq) {
         minSeq = Math.max(minSeq, seq);
     }
 
@@ -49,12 +49,12 @@ public final class ReadPosition {
      * Resets the applied position for a new connection to the local engine, which may have been reseeded in the
      * meantime.
      */
-    public void readerOpened() {
+    public void onReaderOpened() {
         appliedSeq = 0;
         appliedGtid = null;
     }
 
-    public void committed(String gtid) {
+    public void recordCommit(String gtid) {
         lastGtid = gtid;
     }
 
@@ -68,12 +68,12 @@ public final class ReadPosition {
     }
 
     /** Records the sequence number that the leader reported for the last commit. */
-    public void committedIn(long seq) {
+    public void recordCommitSeq(long seq) {
         lastGtid = null;
-        seen(seq);
+        advanceMinSeq(seq);
     }
 
-    public void applied(String gtid) {
+    public void recordApplied(String gtid) {
         appliedGtid = gtid;
     }
 }

@@ -25,11 +25,11 @@ public final class SessionConnections {
 
     /** Returns the connection with the given role, or null if it is not open. */
     @Nullable
-    public Backend at(ConnectionRole link) {
-        return link == ConnectionRole.WRITER ? writer : reader;
+    public Backend get(ConnectionRole role) {
+        return role == ConnectionRole.WRITER ? writer : reader;
     }
 
-    public boolean has(Backend backend) {
+    public boolean contains(Backend backend) {
         return writer == backend || reader == backend;
     }
 
@@ -42,7 +42,7 @@ public final class SessionConnections {
     }
 
     public void add(Backend backend) {
-        if (backend.route().link() == ConnectionRole.WRITER) {
+        if (backend.route().role() == ConnectionRole.WRITER) {
             writer = backend;
             engineId = backend.route().local() ? backend.threadId() : 0;
         } else {
@@ -51,7 +51,7 @@ public final class SessionConnections {
     }
 
     /** Removes {@code backend} from this session. The caller is responsible for closing it. */
-    public void forget(Backend backend) {
+    public void remove(Backend backend) {
         if (writer == backend) {
             writer = null;
             engineId = 0;
@@ -60,7 +60,7 @@ public final class SessionConnections {
         }
     }
 
-    public List<Backend> open() {
+    public List<Backend> all() {
         List<Backend> open = new ArrayList<>(2);
         if (writer != null) {
             open.add(writer);
@@ -81,36 +81,36 @@ public final class SessionConnections {
     }
 
     public void closeAll() {
-        for (Backend backend : open()) {
-            forget(backend);
+        for (Backend backend : all()) {
+            remove(backend);
             backend.close();
         }
     }
 
     /** Releases all connections to the pool, where other sessions may reuse them. */
-    public void giveAllTo(BackendPool pool) {
-        for (Backend backend : open()) {
-            forget(backend);
-            pool.give(backend);
+    public void releaseAllTo(BackendPool pool) {
+        for (Backend backend : all()) {
+            remove(backend);
+            pool.release(backend);
         }
     }
 
     /** Closes the reader connection if the node's role no longer allows local reads. A busy connection stays open. */
-    public void closeUnfitReader(RoleView view) {
+    public void closeStaleReader(RoleView view) {
         Backend local = reader;
-        if (local != null && !local.busy() && (view.writable() || !view.readable())) {
+        if (local != null && !local.isBusy() && (view.writable() || !view.readable())) {
             reader = null;
             local.close();
         }
     }
 
     /** Returns the writer connection if it points to a former leader. */
-    public Optional<Backend> unfitWriter(RoleView view) {
-        return writer().filter(open -> !fits(open.route(), view));
+    public Optional<Backend> staleWriter(RoleView view) {
+        return writer().filter(open -> !isCurrent(open.route(), view));
     }
 
     /** Returns whether a writer connection with this route is still valid in the node's current role. */
-    public static boolean fits(Backend.Route route, RoleView view) {
+    public static boolean isCurrent(Backend.Route route, RoleView view) {
         if (route.local()) {
             return view.writable() && view.epoch() == route.epoch();
         }

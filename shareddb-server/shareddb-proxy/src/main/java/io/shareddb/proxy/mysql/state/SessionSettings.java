@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * up to date once it has executed all entries up to {@link #version()} and has the same {@link Backend#database}.
  */
 public final class SessionSettings {
-    /** The threshold for {@link #isLong}. It leaves room for the entries that one more command may add. */
-    private static final int MANY_ENTRIES = 64;
+    /** The threshold for {@link #isNearlyFull}. It leaves room for the entries that one more command may add. */
+    private static final int NEARLY_FULL_ENTRIES = 64;
 
     private static final long ENTRY_BYTES = 128;
-    private static final int MAX_ENTRIES = 2 * MANY_ENTRIES;
-    private static final Set<String> ACCESS = Set.of("tx_read_only", "transaction_read_only");
-    private static final Pattern WORD = Pattern.compile("[a-z0-9_]+");
+    private static final int MAX_ENTRIES = 2 * NEARLY_FULL_ENTRIES;
+    private static final Set<String> ACCESS_MODE_VARIABLES = Set.of("tx_read_only", "transaction_read_only");
+    private static final Pattern VARIABLE_NAME = Pattern.compile("[a-z0-9_]+");
 
     private static final Pattern WAIT_TIMEOUT =
             Pattern.compile("\\bwait_timeout`?\\s*:?=\\s*(\\d{1,8})\\b", Pattern.CASE_INSENSITIVE);
@@ -79,19 +79,19 @@ public final class SessionSettings {
      * Adds a variable with the value that the engine reported.
      *
      * @param value the value, or empty for NULL
-     * @param number whether the value must be written without quotes
+     * @param numeric whether the value must be written without quotes
      * @return false if the assignment cannot be written as SQL
      */
-    public boolean addValue(String variable, Optional<String> value, boolean number) {
+    public boolean addValue(String variable, Optional<String> value, boolean numeric) {
         String text = value.orElse("");
-        if (text.indexOf('\\') >= 0 || !WORD.matcher(variable).matches()) {
+        if (text.indexOf('\\') >= 0 || !VARIABLE_NAME.matcher(variable).matches()) {
             return false;
         }
-        boolean none = value.isEmpty() || (text.isEmpty() && variable.startsWith("character_set_"));
-        boolean transactions = variable.equals("autocommit") && !(text.equals("ON") || text.equals("1"));
+        boolean isNull = value.isEmpty() || (text.isEmpty() && variable.startsWith("character_set_"));
+        boolean disablesAutocommit = variable.equals("autocommit") && !(text.equals("ON") || text.equals("1"));
         String sql = "SET SESSION " + variable + " = "
-                + (none ? "NULL" : number ? text : "'" + text.replace("'", "''") + "'");
-        add(variable.toUpperCase(Locale.ROOT), sql, transactions || ACCESS.contains(variable));
+                + (isNull ? "NULL" : numeric ? text : "'" + text.replace("'", "''") + "'");
+        add(variable.toUpperCase(Locale.ROOT), sql, disablesAutocommit || ACCESS_MODE_VARIABLES.contains(variable));
         return true;
     }
 
@@ -114,12 +114,12 @@ public final class SessionSettings {
     }
 
     /** Clears the insert id after it was lost with the connection to the leader. */
-    void forgetInsertId() {
+    void clearInsertId() {
         insertId = null;
     }
 
     /** Returns the statement that a new connection to the leader must execute first. */
-    public Optional<String> first() {
+    public Optional<String> initialStatement() {
         return Optional.ofNullable(insertId).map(id -> "SET SESSION last_insert_id = " + id);
     }
 
@@ -137,8 +137,8 @@ public final class SessionSettings {
      * Returns whether there are so many entries that further ones may not fit. The session must then execute all
      * statements on one connection.
      */
-    boolean isLong() {
-        return entries.size() >= MANY_ENTRIES;
+    boolean isNearlyFull() {
+        return entries.size() >= NEARLY_FULL_ENTRIES;
     }
 
     /** Returns whether settings were dropped, so that the session cannot be restored on another connection. */
@@ -151,14 +151,14 @@ public final class SessionSettings {
     }
 
     /**
-     * Returns the entries that a connection still needs if it has executed all entries up to version {@code applied}.
+     * Returns the entries that a connection still needs if it has executed all entries up to version {@code appliedVersion}.
      */
-    public List<Entry> after(long applied, boolean leader) {
-        if (applied == version) {
+    public List<Entry> entriesAfter(long appliedVersion, boolean leader) {
+        if (appliedVersion == version) {
             return List.of();
         }
         return entries.stream()
-                .filter(entry -> entry.version() > applied && (leader || !entry.leaderOnly()))
+                .filter(entry -> entry.version() > appliedVersion && (leader || !entry.leaderOnly()))
                 .toList();
     }
 

@@ -18,38 +18,38 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that the proxy keeps for a session between commands. Event loop only. */
 public final class SessionState {
-    private final SessionSettings journal = new SessionSettings();
+    private final SessionSettings variables = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();
     private final TrackedChanges tracked = new TrackedChanges();
     private final ProgramState programs = new ProgramState();
     private final TransactionState transaction = new TransactionState();
-    private final Pins pins = new Pins(journal);
+    private final Pins pins = new Pins(variables);
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
     private ClientCharset charset = ClientCharset.PLAIN;
-    private boolean unseen;
-    private boolean settingUnseen;
-    private boolean diagnosed;
+    private boolean hiddenState;
+    private boolean peerSetting;
+    private boolean hasDiagnostics;
     private boolean insertIdUnknown;
     private BinlogSettings binlog = BinlogSettings.NONE;
-    private @Nullable ConnectionRole lastLink;
+    private @Nullable ConnectionRole lastRole;
     private boolean selectedLocally;
 
     /**
      * Applies the engine's defaults. Drivers escape strings according to the status flags, starting with the login
      * response.
      */
-    public void begin(SessionDefaults defaults) {
+    public void applyDefaults(SessionDefaults defaults) {
         if (!defaults.backslashEscapes()) {
             transaction.disableBackslashEscapes();
         }
         if (defaults.autoIsNull()) {
-            journal.addValue("sql_auto_is_null", Optional.of("1"), true);
+            variables.addValue("sql_auto_is_null", Optional.of("1"), true);
         }
     }
 
-    public SessionSettings journal() {
-        return journal;
+    public SessionSettings variables() {
+        return variables;
     }
 
     /** Returns the character set in which the client sends SQL. */
@@ -57,12 +57,12 @@ public final class SessionState {
         return charset;
     }
 
-    public void charset(ClientCharset sent) {
-        charset = sent;
+    public void charset(ClientCharset newCharset) {
+        charset = newCharset;
     }
 
     /** Records the new value that the engine has reported for {@code variable}. */
-    public void changed(String variable, String value) {
+    public void onVariableChanged(String variable, String value) {
         if (variable.equals("character_set_client")) {
             charset = ClientCharset.of(value);
         }
@@ -80,14 +80,14 @@ public final class SessionState {
         return lost;
     }
 
-    /** Records the status flags of a response on the connection with the role {@code link}. */
-    public void answered(ConnectionRole link, ServerStatus status) {
-        transaction.answered(link, status);
+    /** Records the status flags of a response on the connection with the role {@code role}. */
+    public void onResponse(ConnectionRole role, ServerStatus status) {
+        transaction.onResponse(role, status);
     }
 
     /** Returns the {@link System#nanoTime} at which the open transaction began. */
-    public long transactionNanos() {
-        return transaction.transactionNanos();
+    public long transactionStartNanos() {
+        return transaction.transactionStartNanos();
     }
 
     public ServerStatus lastStatus() {
@@ -100,55 +100,55 @@ public final class SessionState {
     }
 
     /** Returns whether every statement must run on the connection to the leader. */
-    public boolean tied() {
+    public boolean isPinned() {
         return !pins.isEmpty()
-                || programs.isHeld()
-                || journal.isLong()
-                || journal.autoIsNull()
+                || programs.holdsState()
+                || variables.isNearlyFull()
+                || variables.autoIsNull()
                 || inTransaction()
                 || !transaction.isAutocommit();
     }
 
     /** Returns whether the connection to the leader holds state that cannot be restored on another connection. */
-    boolean irreplaceable() {
-        return journal.overflowed() || programs.isHeld() || pins.isIrreplaceable();
+    boolean hasIrreplaceableState() {
+        return variables.overflowed() || programs.holdsState() || pins.isIrreplaceable();
     }
 
     /**
      * Returns whether the backends hold no state that this session needs, apart from its {@link #insertIdUnknown insert
      * id}. Stored procedures and functions may leave state that the proxy cannot detect.
      */
-    public boolean mayRest() {
-        return leavesNothing() && !settingUnseen && !prepared.hasLongDataAtEngine();
+    public boolean isMultiplexable() {
+        return isClean() && !peerSetting && !prepared.hasLongDataAtEngine();
     }
 
     /**
      * Returns whether the backends can be reused after the session ends: a reset cleans them completely, and they block
      * no other session until then.
      */
-    public boolean leavesNothing() {
-        return !tied() && !unseen;
+    public boolean isClean() {
+        return !isPinned() && !hiddenState;
     }
 
     /** Records that the engine may hold session state that the proxy cannot detect. */
-    public void leavesUnseen() {
-        unseen = true;
+    public void markHiddenState() {
+        hiddenState = true;
     }
 
     /**
      * Records that the forwarding proxy relies on a variable set on this backend, so the backend must not be released.
      */
-    public void leavesUnseenSetting() {
-        settingUnseen = true;
+    public void markPeerSetting() {
+        peerSetting = true;
     }
 
     /** Returns whether the last statement left an error or warnings that the client may query. */
-    public boolean diagnosed() {
-        return diagnosed;
+    public boolean hasDiagnostics() {
+        return hasDiagnostics;
     }
 
-    public void diagnosed(boolean now) {
-        diagnosed = now;
+    public void hasDiagnostics(boolean present) {
+        hasDiagnostics = present;
     }
 
     /** Returns whether only the connection to the leader knows the current {@code LAST_INSERT_ID()}. */
@@ -157,33 +157,33 @@ public final class SessionState {
     }
 
     /** Records that the engine generated an id, which may or may not be the new {@code LAST_INSERT_ID()}. */
-    public void insertIdMade() {
+    public void onInsertIdGenerated() {
         insertIdUnknown = true;
         lost.insertIdReplaced();
     }
 
     /** Records that the engine may have generated an id without reporting it. */
-    public void insertIdMayBeMade() {
+    public void invalidateInsertId() {
         insertIdUnknown = true;
     }
 
     /** Records the {@code LAST_INSERT_ID()} that the engine has reported. */
-    public void insertIdKnown(String id) {
+    public void recordInsertId(String id) {
         insertIdUnknown = false;
-        journal.insertId(id);
+        variables.insertId(id);
     }
 
     /** Returns readable labels for the reasons that currently pin the session to the leader. */
-    public Set<String> ties() {
+    public Set<String> pinReasons() {
         Set<String> reasons = new TreeSet<>();
         pins.addLabelsTo(reasons);
-        if (programs.isHeld()) {
+        if (programs.holdsState()) {
             reasons.add(Reason.ROUTINE.label());
         }
-        if (journal.isLong()) {
+        if (variables.isNearlyFull()) {
             reasons.add("many_settings");
         }
-        if (journal.autoIsNull()) {
+        if (variables.autoIsNull()) {
             reasons.add("sql_auto_is_null");
         }
         if (inTransaction()) {
@@ -196,16 +196,16 @@ public final class SessionState {
     }
 
     /** Adds the pins of {@code statement} before it runs, because it may leave state even if it fails halfway. */
-    public void mark(Statement statement, ProxyMetrics metrics) {
+    public void beginStatement(Statement statement, ProxyMetrics metrics) {
         pins.beginStatement();
         if (statement.changesRows() || statement.callsRoutine()) {
             lost.sequenceValuesReplaced();
         }
-        for (SessionPin mark : statement.leaves()) {
-            if (mark.reason() == Reason.ROUTINE) {
-                unseen = true;
+        for (SessionPin pin : statement.addsPins()) {
+            if (pin.reason() == Reason.ROUTINE) {
+                hiddenState = true;
             } else {
-                pins.mark(mark, metrics);
+                pins.add(pin, metrics);
             }
         }
     }
@@ -227,8 +227,8 @@ public final class SessionState {
      * @param stateChanged whether the engine reported a state change, which may concern these variables or other state
      * @param explained whether the state change may have a cause other than the executed statement
      */
-    public record Reported(Map<String, String> variables, boolean stateChanged, boolean explained) {
-        public static final Reported NOTHING = new Reported(Map.of(), false, false);
+    public record ReportedChanges(Map<String, String> variables, boolean stateChanged, boolean explained) {
+        public static final ReportedChanges NOTHING = new ReportedChanges(Map.of(), false, false);
     }
 
     public ProgramState programs() {
@@ -241,7 +241,7 @@ public final class SessionState {
 
     /** Returns an estimate of the heap that the client's statements, settings and names occupy, in bytes. */
     public long retainedBytes() {
-        return prepared.retainedBytes() + journal.retainedBytes() + pins.retainedBytes();
+        return prepared.retainedBytes() + variables.retainedBytes() + pins.retainedBytes();
     }
 
     /** Releases the prepared statements when the session is closed or reset. */
@@ -250,23 +250,23 @@ public final class SessionState {
     }
 
     /** Records that the connection to the leader was lost while no command was running on it. */
-    public void writerLost() {
-        lost.add(inTransaction(), irreplaceable(), unseen, insertIdUnknown);
+    public void onWriterLost() {
+        lost.add(inTransaction(), hasIrreplaceableState(), hiddenState, insertIdUnknown);
         if (insertIdUnknown) {
             insertIdUnknown = false;
 
-            journal.forgetInsertId();
+            variables.clearInsertId();
         }
-        transaction.transactionEnded();
+        transaction.onTransactionEnded();
     }
 
     @Nullable
-    public ConnectionRole lastLink() {
-        return lastLink;
+    public ConnectionRole lastRole() {
+        return lastRole;
     }
 
-    public void lastLink(ConnectionRole link) {
-        lastLink = link;
+    public void lastRole(ConnectionRole role) {
+        lastRole = role;
     }
 
     /**
@@ -277,8 +277,8 @@ public final class SessionState {
         return selectedLocally;
     }
 
-    public void selectedAt(ConnectionRole link) {
-        selectedLocally = link == ConnectionRole.READER;
+    public void recordSelect(ConnectionRole role) {
+        selectedLocally = role == ConnectionRole.READER;
     }
 
     public BinlogSettings binlog() {

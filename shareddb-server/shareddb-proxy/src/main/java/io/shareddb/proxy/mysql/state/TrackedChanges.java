@@ -18,10 +18,10 @@ public final class TrackedChanges {
 
     private static final String VARIABLES = "session_track_system_variables";
     private static final String ALL = "*";
-    private static final Set<String> DEFAULT = Set.of(
+    private static final Set<String> DEFAULT_VARIABLES = Set.of(
             "autocommit", "character_set_client", "character_set_connection", "character_set_results", "time_zone");
 
-    private Set<String> variables = DEFAULT;
+    private Set<String> variables = DEFAULT_VARIABLES;
     private boolean seq;
     private boolean schema = true;
     private boolean state;
@@ -30,7 +30,7 @@ public final class TrackedChanges {
     private boolean transactionSql;
 
     /** Returns whether the lower-case name {@code variable} is a session tracking variable. */
-    public static boolean isAbout(String variable) {
+    public static boolean isTrackingVariable(String variable) {
         return variable.startsWith("session_track_");
     }
 
@@ -39,8 +39,8 @@ public final class TrackedChanges {
         return seq || variables.contains(ALL);
     }
 
-    public void seq(boolean wanted) {
-        seq = wanted;
+    public void seq(boolean enabled) {
+        seq = enabled;
     }
 
     /** Returns the lower-case names of the tracked variables, where {@code *} means all. */
@@ -52,15 +52,15 @@ public final class TrackedChanges {
      * Records that the client has set a tracking variable.
      *
      * @param value the value that the engine now has
-     * @param needed the names that the proxy added for itself, which remain in the value if the client appended to it
+     * @param proxyNames the names that the proxy added for itself, which remain in the value if the client appended to it
      */
-    public void set(String variable, String value, Set<String> needed) {
+    public void set(String variable, String value, Set<String> proxyNames) {
         boolean on = value.equals("1") || value.equalsIgnoreCase("ON");
         switch (variable) {
             case VARIABLES -> {
-                Set<String> names = namesIn(value);
-                if (names.containsAll(needed)) {
-                    names.removeIf(name -> needed.contains(name) && !variables.contains(name));
+                Set<String> names = parseNames(value);
+                if (names.containsAll(proxyNames)) {
+                    names.removeIf(name -> proxyNames.contains(name) && !variables.contains(name));
                 }
                 variables = Set.copyOf(names);
             }
@@ -76,7 +76,7 @@ public final class TrackedChanges {
     }
 
     /** Parses a value of {@code session_track_system_variables} into a mutable set of names. */
-    static Set<String> namesIn(String value) {
+    static Set<String> parseNames(String value) {
         Set<String> names = new TreeSet<>();
         for (String name : value.split(",", -1)) {
             if (!name.isBlank()) {
@@ -87,16 +87,16 @@ public final class TrackedChanges {
     }
 
     /** Returns the changes that the client tracks, or the same list if it tracks all of them. */
-    public List<SessionChange> shown(List<SessionChange> changes) {
+    public List<SessionChange> filter(List<SessionChange> changes) {
         for (SessionChange change : changes) {
-            if (!shows(change)) {
-                return changes.stream().filter(this::shows).toList();
+            if (!isTracked(change)) {
+                return changes.stream().filter(this::isTracked).toList();
             }
         }
         return changes;
     }
 
-    private boolean shows(SessionChange change) {
+    private boolean isTracked(SessionChange change) {
         if (change instanceof SessionChange.SystemVariable variable) {
             return variables.contains(variable.name())
                     || (variables.contains(ALL) && !variable.name().equals(ProgramState.CHANGED))

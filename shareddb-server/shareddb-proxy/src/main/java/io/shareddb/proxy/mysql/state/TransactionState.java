@@ -8,22 +8,22 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 final class TransactionState {
     private ServerStatus writerStatus = ServerStatus.AUTOCOMMIT;
     private ServerStatus lastStatus = ServerStatus.AUTOCOMMIT;
-    private long transactionNanos;
+    private long transactionStartNanos;
 
-    void answered(ConnectionRole link, ServerStatus status) {
-        lastStatus = status.ofSession();
-        if (link == ConnectionRole.WRITER) {
+    void onResponse(ConnectionRole role, ServerStatus status) {
+        lastStatus = status.sessionFlags();
+        if (role == ConnectionRole.WRITER) {
             boolean begins = !inTransaction() && lastStatus.has(StatusFlag.IN_TRANSACTION);
             writerStatus = lastStatus;
             if (begins) {
-                transactionNanos = System.nanoTime();
+                transactionStartNanos = System.nanoTime();
             }
         }
     }
 
     /** Returns the {@link System#nanoTime} at which the open transaction began. */
-    long transactionNanos() {
-        return transactionNanos;
+    long transactionStartNanos() {
+        return transactionStartNanos;
     }
 
     ServerStatus lastStatus() {
@@ -35,7 +35,7 @@ final class TransactionState {
         return writerStatus.has(StatusFlag.IN_TRANSACTION);
     }
 
-    void transactionEnded() {
+    void onTransactionEnded() {
         writerStatus = writerStatus.without(StatusFlag.IN_TRANSACTION);
         lastStatus = lastStatus.without(StatusFlag.IN_TRANSACTION);
     }

@@ -16,12 +16,12 @@ public final class ProxyErrors {
     public static final int OPTION_PREVENTS = 1290;
 
     /** The engine's error for a statement that it cannot parse. */
-    public static final int SYNTAX = 1064;
+    public static final int SYNTAX_ERROR = 1064;
 
     private static final int CONNECTION_LOST = 2013; // No engine sends this client-side error.
-    private static final int NOT_LEADING = 9001; // No engine uses this number.
-    private static final String NOT_LEADING_STATE = "SD001";
-    private static final String UNKNOWN_STATE = "08007";
+    private static final int NOT_LEADER = 9001; // No engine uses this number.
+    private static final String NOT_LEADER_SQL_STATE = "SD001";
+    private static final String OUTCOME_UNKNOWN_SQL_STATE = "08007";
 
     private ProxyErrors() {}
 
@@ -62,13 +62,13 @@ public final class ProxyErrors {
      * Returns the error for a client whose account cannot be used, because the engine matches the node's address to
      * another account.
      */
-    public static ErrPacket accountUnreachable(String identity, String found) {
+    public static ErrPacket accountUnreachable(String identity, String matchedAccount) {
         return new ErrPacket(
                 1045,
                 "28000",
                 "Access denied: " + identity
                         + " cannot be used through Shared DB, because the node logs in to the engine from its"
-                        + " own address, which matches the account " + found
+                        + " own address, which matches the account " + matchedAccount
                         + "; create the account with a host pattern that includes that address");
     }
 
@@ -158,23 +158,23 @@ public final class ProxyErrors {
                 1290, "HY000", "A restore is being applied; nothing was executed. Try again when it is done");
     }
 
-    public static ErrPacket engineUnreachable(String where, String cause) {
+    public static ErrPacket engineUnreachable(String target, String cause) {
         return new ErrPacket(
                 OPTION_PREVENTS,
                 "HY000",
-                "no connection to " + where + ": " + cause + "; nothing was executed, try again");
+                "no connection to " + target + ": " + cause + "; nothing was executed, try again");
     }
 
     /**
      * Returns the error with which a node reports that it is not the leader and has executed nothing. It is sent only
      * to other nodes, never to clients.
      */
-    public static ErrPacket notLeading() {
-        return new ErrPacket(NOT_LEADING, NOT_LEADING_STATE, "this node does not lead; nothing was executed");
+    public static ErrPacket notLeader() {
+        return new ErrPacket(NOT_LEADER, NOT_LEADER_SQL_STATE, "this node does not lead; nothing was executed");
     }
 
-    public static boolean isNotLeading(ErrPacket error) {
-        return error.equals(notLeading());
+    public static boolean isNotLeader(ErrPacket error) {
+        return error.equals(notLeader());
     }
 
     /** Returns whether another node reports that the outcome of a forwarded command is unknown. */
@@ -202,7 +202,7 @@ public final class ProxyErrors {
     }
 
     /** Returns the error for a statement that is refused because it has crashed engines. */
-    public static ErrPacket endsEngines(Duration pause) {
+    public static ErrPacket poisonQuery(Duration pause) {
         return new ErrPacket(
                 OPTION_PREVENTS,
                 "HY000",
@@ -218,7 +218,7 @@ public final class ProxyErrors {
     public static ErrPacket outcomeUnknown() {
         return new ErrPacket(
                 1105,
-                UNKNOWN_STATE,
+                OUTCOME_UNKNOWN_SQL_STATE,
                 "outcome unknown: the leader changed or its engine was lost while this statement may"
                         + " have been committing; check whether it committed before you retry");
     }
@@ -336,7 +336,7 @@ public final class ProxyErrors {
      * Returns whether the error terminates a block without running its handler. This applies to {@code KILL QUERY}, a
      * statement timeout, and an error with the SQLSTATE of a warning.
      */
-    public static boolean escapesHandlers(ErrPacket error) {
+    public static boolean bypassesHandlers(ErrPacket error) {
         return error.number() == 1317 || error.number() == 1969 || "01000".equals(error.sqlState());
     }
 
@@ -370,7 +370,7 @@ public final class ProxyErrors {
         return new ErrPacket(1095, "HY000", "You are not owner of thread " + id);
     }
 
-    public static ErrPacket notKilled(Throwable cause) {
+    public static ErrPacket killFailed(Throwable cause) {
         return new ErrPacket(
                 1105,
                 "HY000",

@@ -67,7 +67,7 @@ class HostPatternTest {
     }
 
     @Test
-    void accountWithoutANameCanComeFirst() throws UnknownHostException {
+    void anonymousAccountCanTakePrecedence() throws UnknownHostException {
         List<StoredAccount> accounts = List.of(account("%", "app"), account("10.0.0.%", ""));
         assertThat(EngineAccounts.choose(accounts, inet("10.0.0.5"))).contains(account("10.0.0.%", ""));
         assertThat(EngineAccounts.choose(accounts, inet("10.0.1.5"))).contains(account("%", "app"));

@@ -16,25 +16,25 @@ import org.junit.jupiter.api.Test;
 class LeaderOnlyAccountsTest {
     private static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
 
-    private boolean leads;
+    private boolean isLeader;
     private Optional<InetSocketAddress> leader = Optional.empty();
     private final Accounts accounts =
-            new LeaderOnlyAccounts(Accounts.single(new Credentials("root", "secret")), () -> leads, () -> leader);
+            new LeaderOnlyAccounts(Accounts.single(new Credentials("root", "secret")), () -> isLeader, () -> leader);
 
     private CompletableFuture<Optional<Accounts.Entry>> find(String user) {
         return accounts.find(user, CLIENT).toCompletableFuture();
     }
 
     @Test
-    void leadersNodeAdmitsWhomItKnows() {
-        leads = true;
+    void leaderAdmitsOnlyExistingAccounts() {
+        isLeader = true;
 
         assertThat(find("root").join()).isPresent();
         assertThat(find("nobody").join()).isEmpty();
     }
 
     @Test
-    void otherNodeNamesTheLeadersInsteadOfDenyingTheAccount() {
+    void followerNamesTheLeaderInsteadOfDenyingAccess() {
         leader = Optional.of(InetSocketAddress.createUnresolved("db2.example.org", 3307));
 
         assertThatThrownBy(() -> find("root").join())
@@ -47,7 +47,7 @@ class LeaderOnlyAccountsTest {
     }
 
     @Test
-    void withoutALeaderItSaysSo() {
+    void errorReportsThatNoLeaderIsKnown() {
         assertThatThrownBy(() -> find("root").join()).hasMessageContaining("no leader is known now, try again");
     }
 }

@@ -4,28 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
-import io.shareddb.proxy.mysql.auth.ClientCapabilities.Position;
+import io.shareddb.proxy.mysql.auth.ClientCapabilities.Handling;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ClientCapabilitiesTest {
     @ParameterizedTest
     @EnumSource
-    void isOfferedAndPassedOnAsTheTableSays(Capability capability) {
-        Position position = ClientCapabilities.of(capability);
+    void capabilityIsOfferedAndForwardedAccordingToItsHandling(Capability capability) {
+        Handling handling = ClientCapabilities.handlingOf(capability);
         assertThat(ClientCapabilities.offered(true).has(capability))
-                .isEqualTo(position != Position.ABSENT && position != Position.MYSQL);
+                .isEqualTo(handling != Handling.NOT_OFFERED && handling != Handling.MYSQL);
         assertThat(ClientCapabilities.offered(false).has(capability))
-                .isEqualTo(position != Position.ABSENT && position != Position.MARIADB);
-        boolean forUs =
+                .isEqualTo(handling != Handling.NOT_OFFERED && handling != Handling.MARIADB);
+        boolean requiredByProxy =
                 switch (capability) {
                     case DEPRECATE_EOF, SESSION_TRACK, PLUGIN_AUTH, PLUGIN_AUTH_LENENC_CLIENT_DATA, SECURE_CONNECTION ->
                         true;
                     default -> false;
                 };
-        assertThat(ClientCapabilities.atEngine(Capabilities.NONE).has(capability))
-                .isEqualTo(forUs);
-        assertThat(ClientCapabilities.atEngine(Capabilities.of(capability)).has(capability))
-                .isEqualTo(forUs || position != Position.OURS);
+        assertThat(ClientCapabilities.forBackend(Capabilities.NONE).has(capability))
+                .isEqualTo(requiredByProxy);
+        assertThat(ClientCapabilities.forBackend(Capabilities.of(capability)).has(capability))
+                .isEqualTo(requiredByProxy || handling != Handling.PROXY_ONLY);
     }
 }

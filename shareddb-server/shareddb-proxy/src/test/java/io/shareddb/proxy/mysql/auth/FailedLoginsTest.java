@@ -16,38 +16,38 @@ class FailedLoginsTest {
     private final FailedLogins failures = new FailedLogins(clock::get);
 
     @Test
-    void waitsDoubleUpToALimit() {
-        List<Long> waits = new ArrayList<>();
+    void delayDoublesUpToALimit() {
+        List<Long> delaysMillis = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            waits.add(failures.failed(CLIENT, "root").toMillis());
+            delaysMillis.add(failures.recordFailure(CLIENT, "root").toMillis());
         }
-        assertThat(waits).containsExactly(100L, 200L, 400L, 800L, 1600L, 3200L, 5000L, 5000L);
+        assertThat(delaysMillis).containsExactly(100L, 200L, 400L, 800L, 1600L, 3200L, 5000L, 5000L);
         for (int i = 0; i < 100; i++) {
-            assertThat(failures.failed(CLIENT, "root").toMillis()).isEqualTo(5000);
+            assertThat(failures.recordFailure(CLIENT, "root").toMillis()).isEqualTo(5000);
         }
     }
 
     @Test
-    void othersDoNotWait() {
-        failures.failed(CLIENT, "root");
-        assertThat(failures.failed(CLIENT, "app").toMillis()).isEqualTo(100);
+    void delayIsTrackedPerUser() {
+        failures.recordFailure(CLIENT, "root");
+        assertThat(failures.recordFailure(CLIENT, "app").toMillis()).isEqualTo(100);
     }
 
     @Test
-    void successAndTimeStartOver() {
-        failures.failed(CLIENT, "root");
-        failures.failed(CLIENT, "root");
-        failures.succeeded(CLIENT, "root");
-        assertThat(failures.failed(CLIENT, "root").toMillis()).isEqualTo(100);
+    void successOrExpiryResetsTheDelay() {
+        failures.recordFailure(CLIENT, "root");
+        failures.recordFailure(CLIENT, "root");
+        failures.recordSuccess(CLIENT, "root");
+        assertThat(failures.recordFailure(CLIENT, "root").toMillis()).isEqualTo(100);
         clock.addAndGet(Duration.ofMinutes(9).toNanos());
-        assertThat(failures.failed(CLIENT, "root").toMillis()).isEqualTo(200);
+        assertThat(failures.recordFailure(CLIENT, "root").toMillis()).isEqualTo(200);
         clock.addAndGet(Duration.ofMinutes(10).toNanos());
-        assertThat(failures.failed(CLIENT, "root").toMillis()).isEqualTo(100);
+        assertThat(failures.recordFailure(CLIENT, "root").toMillis()).isEqualTo(100);
     }
 
     @Test
-    void clientThatHangsUpEarlyWaitsBeforeItsNextAttempt() {
-        failures.failed(CLIENT, "root");
+    void clientThatDisconnectsEarlyWaitsBeforeItsNextAttempt() {
+        failures.recordFailure(CLIENT, "root");
         clock.addAndGet(Duration.ofMillis(30).toNanos());
         assertThat(failures.remainingDelay(CLIENT, "root")).hasMillis(70);
         clock.addAndGet(Duration.ofMillis(80).toNanos());

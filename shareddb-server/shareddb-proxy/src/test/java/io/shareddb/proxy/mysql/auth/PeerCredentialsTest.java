@@ -9,36 +9,36 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PeerCredentialsTest {
-    private final PeerCredentials before = PeerCredentials.of("old key", Optional.empty());
-    private final PeerCredentials first = PeerCredentials.of("old key", Optional.of("new key"));
-    private final PeerCredentials second = PeerCredentials.of("new key", Optional.of("old key"));
-    private final PeerCredentials third = PeerCredentials.of("new key", Optional.empty());
+    private final PeerCredentials beforeRotation = PeerCredentials.of("old key", Optional.empty());
+    private final PeerCredentials afterStep1 = PeerCredentials.of("old key", Optional.of("new key"));
+    private final PeerCredentials afterStep2 = PeerCredentials.of("new key", Optional.of("old key"));
+    private final PeerCredentials afterStep3 = PeerCredentials.of("new key", Optional.empty());
 
     private static Map<String, String> sentBy(PeerCredentials peer) {
         Accounts.Account account = new Accounts.Account("app", Optional.empty(), false);
-        return peer.attributes(new SessionLogin.Holder(
+        return peer.attributes(new SessionLogin.Principal(
                 account, new LoginSecret.Password("hers"), InetAddress.getLoopbackAddress(), false));
     }
 
-    private static Optional<String> key(PeerCredentials at, PeerCredentials of) {
-        return at.keyOf(PeerCredentials.USER, sentBy(of));
+    private static Optional<String> acceptedKey(PeerCredentials receiver, PeerCredentials sender) {
+        return receiver.keyOf(PeerCredentials.USER, sentBy(sender));
     }
 
     @Test
-    void aKeyIsReplacedInThreeStepsWithEveryTwoNeighboursConnected() {
-        assertThat(key(first, before)).contains("old key");
-        assertThat(key(before, first)).contains("old key");
-        assertThat(key(first, second)).contains("new key");
-        assertThat(key(second, first)).contains("old key");
-        assertThat(key(third, second)).contains("new key");
-        assertThat(key(second, third)).contains("new key");
-        assertThat(key(third, first)).isEmpty();
-        assertThat(third.keyOf("root", sentBy(third))).isEmpty();
-        assertThat(third.keyOf(PeerCredentials.USER, Map.of())).isEmpty();
+    void nodesInAdjacentStepsOfAKeyRotationAcceptEachOther() {
+        assertThat(acceptedKey(afterStep1, beforeRotation)).contains("old key");
+        assertThat(acceptedKey(beforeRotation, afterStep1)).contains("old key");
+        assertThat(acceptedKey(afterStep1, afterStep2)).contains("new key");
+        assertThat(acceptedKey(afterStep2, afterStep1)).contains("old key");
+        assertThat(acceptedKey(afterStep3, afterStep2)).contains("new key");
+        assertThat(acceptedKey(afterStep2, afterStep3)).contains("new key");
+        assertThat(acceptedKey(afterStep3, afterStep1)).isEmpty();
+        assertThat(afterStep3.keyOf("root", sentBy(afterStep3))).isEmpty();
+        assertThat(afterStep3.keyOf(PeerCredentials.USER, Map.of())).isEmpty();
     }
 
     @Test
-    void neverShowsItsKey() {
-        assertThat(first.toString()).doesNotContain("key");
+    void toStringOmitsTheKey() {
+        assertThat(afterStep1.toString()).doesNotContain("key");
     }
 }

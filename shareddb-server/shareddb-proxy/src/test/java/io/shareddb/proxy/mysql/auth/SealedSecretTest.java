@@ -32,16 +32,16 @@ class SealedSecretTest {
     }
 
     @Test
-    void peersSayForWhomTheyWork() {
+    void peerAttributesCarryThePrincipal() {
         PeerCredentials peers = PeerCredentials.of("key", Optional.empty());
         Accounts.Account account = new Accounts.Account("app", Optional.of("app@10.%"), true);
-        SessionLogin.Holder holder =
-                new SessionLogin.Holder(account, SECRETS.get(1), InetAddress.getLoopbackAddress(), true);
-        Map<String, String> attributes = peers.attributes(holder);
+        SessionLogin.Principal principal =
+                new SessionLogin.Principal(account, SECRETS.get(1), InetAddress.getLoopbackAddress(), true);
+        Map<String, String> attributes = peers.attributes(principal);
         assertThat(attributes.toString()).doesNotContain("secret'").doesNotContain("sëcret");
-        assertThat(peers.holder(PeerCredentials.USER, attributes)).contains(holder);
-        assertThat(PeerCredentials.of("other", Optional.empty()).holder(PeerCredentials.USER, attributes))
+        assertThat(peers.principal(PeerCredentials.USER, attributes)).contains(principal);
+        assertThat(PeerCredentials.of("other", Optional.empty()).principal(PeerCredentials.USER, attributes))
                 .isEmpty();
-        assertThat(peers.holder(PeerCredentials.USER, Map.of())).isEmpty();
+        assertThat(peers.principal(PeerCredentials.USER, Map.of())).isEmpty();
     }
 }

@@ -32,14 +32,14 @@ class ZstdCompressionTest {
     }
 
     /** Decodes a packet whose body arrives in small chunks. */
-    private static byte[] decode(Compression compression, ByteBuf body, int announced) {
+    private static byte[] decode(Compression compression, ByteBuf body, int declaredLength) {
         EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
         CompressedPackets.addTo(channel.pipeline(), channel.pipeline().firstContext(), compression);
         try {
             channel.writeInbound(Unpooled.buffer()
                     .writeMediumLE(body.readableBytes())
                     .writeByte(0)
-                    .writeMediumLE(announced));
+                    .writeMediumLE(declaredLength));
             while (body.isReadable()) {
                 channel.writeInbound(body.readBytes(Math.min(body.readableBytes(), 17)));
             }
@@ -52,28 +52,28 @@ class ZstdCompressionTest {
     }
 
     @Test
-    void longPacketComesBackInPieces() {
+    void longPacketIsDecompressedInChunks() {
         byte[] text = "0123456789".repeat(1_000_000).getBytes(StandardCharsets.US_ASCII);
         Compression compression = BudgetedCompression.zstd(3, memory);
-        ByteBuf packed = Unpooled.buffer();
-        compression.compress(Unpooled.wrappedBuffer(text), packed);
-        assertThat(decode(compression, packed, text.length)).isEqualTo(text);
+        ByteBuf compressed = Unpooled.buffer();
+        compression.compress(Unpooled.wrappedBuffer(text), compressed);
+        assertThat(decode(compression, compressed, text.length)).isEqualTo(text);
     }
 
     @Test
-    void packetsBeyondTheNodesMemoryAreRefused() {
+    void packetThatExceedsTheMemoryBudgetIsRejected() {
         Compression compression = BudgetedCompression.zstd(3, memory);
-        ByteBuf packed = Unpooled.buffer();
-        compression.compress(Unpooled.wrappedBuffer(new byte[15 << 20]), packed);
+        ByteBuf compressed = Unpooled.buffer();
+        compression.compress(Unpooled.wrappedBuffer(new byte[15 << 20]), compressed);
         memory.acquireUninterruptibly(MEMORY_KB / 2);
-        assertThatThrownBy(() -> decode(compression, packed, 15 << 20))
+        assertThatThrownBy(() -> decode(compression, compressed, 15 << 20))
                 .hasMessageContaining("half of the operator's heap");
         memory.release(MEMORY_KB / 2);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 0, 1, 3, 6, 22, 255})
-    void bytesComeBackAtEveryLevelThatAClientMayAskFor(int level) {
+    void roundTripsAtEveryRequestedLevel(int level) {
         Compression compression = BudgetedCompression.zstd(level, memory);
         ByteBuf out = Unpooled.buffer().writeByte(7);
         assertThat(compression.compress(Unpooled.wrappedBuffer(TEXT), out)).isTrue();
@@ -82,7 +82,7 @@ class ZstdCompressionTest {
     }
 
     @Test
-    void whatWouldNotBeShorterIsNotCompressed() {
+    void incompressibleDataIsNotCompressed() {
         byte[] noise = new byte[1000];
         new Random(1).nextBytes(noise);
         assertThat(BudgetedCompression.zstd(3, memory).compress(Unpooled.wrappedBuffer(noise), Unpooled.buffer()))
@@ -90,17 +90,17 @@ class ZstdCompressionTest {
     }
 
     @Test
-    void cutOrChangedOrMisnamedIsRefused() {
+    void truncatedOrCorruptPacketOrWrongLengthIsRejected() {
         Compression compression = BudgetedCompression.zstd(3, memory);
-        ByteBuf packed = Unpooled.buffer();
-        compression.compress(Unpooled.wrappedBuffer(TEXT), packed);
-        for (int cut = 0; cut < packed.readableBytes(); cut++) {
-            ByteBuf shorter = packed.copy(0, cut);
-            assertThatThrownBy(() -> decode(compression, shorter, TEXT.length))
+        ByteBuf compressed = Unpooled.buffer();
+        compression.compress(Unpooled.wrappedBuffer(TEXT), compressed);
+        for (int cut = 0; cut < compressed.readableBytes(); cut++) {
+            ByteBuf truncated = compressed.copy(0, cut);
+            assertThatThrownBy(() -> decode(compression, truncated, TEXT.length))
                     .isInstanceOf(MalformedPacketException.class);
         }
         for (int claimed : new int[] {1, TEXT.length - 1, TEXT.length + 1, 0xffffff}) {
-            assertThatThrownBy(() -> decode(compression, packed.copy(), claimed))
+            assertThatThrownBy(() -> decode(compression, compressed.copy(), claimed))
                     .isInstanceOf(MalformedPacketException.class);
         }
         for (int seed = 0; seed < 1000; seed++) {

@@ -33,12 +33,12 @@ class InternalQueryTest {
                     CAPABILITIES,
                     OkPacket.of(ServerStatus.AUTOCOMMIT),
                     false),
-            Backend.Owner.NOBODY);
+            Backend.Owner.NONE);
 
     @Test
-    void anErrorThatComesTogetherWithDefinitionsIsTheAnswer() {
+    void errorInTheSameReadAsColumnDefinitionsIsReported() {
         channel.pipeline().addLast(backend);
-        CompletableFuture<InternalQuery.Answer> answer =
+        CompletableFuture<InternalQuery.Result> answer =
                 InternalQuery.run(backend, "SELECT 1").toCompletableFuture();
         ByteBuf response = Unpooled.buffer()
                 .writeBytes(ByteBufUtil.decodeHexDump("01000001" + "01")) // one column
@@ -55,9 +55,9 @@ class InternalQueryTest {
     }
 
     @Test
-    void connectionThatASlowClientPausedIsReadAgainAfterTheAnswer() {
+    void backendPausedByASlowClientResumesReadingAfterTheResponse() {
         channel.config().setAutoRead(false);
-        backend.answered();
+        backend.endResponse();
         assertThat(channel.config().isAutoRead()).isTrue();
         assertThat(channel.finish()).isFalse();
     }

@@ -32,14 +32,14 @@ class NodeMemoryTest {
     }
 
     @Test
-    void holderOfLocksDoesNotWaitForTheCommandsThatWaitForIt() {
+    void lockHolderBypassesTheQueue() {
         assertThat(session("blocked").admitCommand(MEGABYTE, false)).isTrue();
         assertThat(session("queued").admitCommand(MEGABYTE, false)).isFalse();
         assertThat(session("holder").admitCommand(MEGABYTE, true)).isTrue();
     }
 
     @Test
-    void slowSenderIsCutOnlyIfOthersWait() {
+    void slowSenderTimesOutOnlyIfOtherCommandsWait() {
         SessionMemory slow = session("slow");
         slow.admitCommand(MEGABYTE, false);
         long later = System.nanoTime() + Duration.ofHours(1).toNanos();

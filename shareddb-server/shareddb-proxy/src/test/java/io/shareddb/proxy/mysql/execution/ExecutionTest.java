@@ -22,7 +22,7 @@ class ExecutionTest {
             CommandCode.QUERY,
             Statement.of(Statement.Kind.READ, Statement.Target.ANY),
             "",
-            ResponseStream.Form.RESULTS,
+            ResponseStream.ResponseType.RESULTS,
             packet,
             false));
     private final LongAdder waiting = new LongAdder();
@@ -36,7 +36,7 @@ class ExecutionTest {
             }
 
             @Override
-            public void expired(Execution late, Duration waited) {
+            public void expired(Execution timedOut, Duration waited) {
                 events.add("expired");
             }
         });
@@ -78,7 +78,7 @@ class ExecutionTest {
     @Test
     void lateStepDoesNotReviveAnEndedExecution() {
         execution.end();
-        execution.prepare(Execution.Phase.SYNCING);
+        execution.enterPhase(Execution.Phase.SYNCING);
         startTimer(Duration.ZERO);
         runTimers();
         assertThat(execution.phase()).isEqualTo(Execution.Phase.DONE);

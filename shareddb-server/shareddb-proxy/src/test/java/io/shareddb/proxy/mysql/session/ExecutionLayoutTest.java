@@ -38,7 +38,7 @@ class ExecutionLayoutTest {
     }
 
     @Test
-    void typesStandBehindTheNulls() {
+    void typesFollowTheNullBitmap() {
         assertThat(ExecutionLayout.of(CommandCode.STMT_EXECUTE, hex(PLAIN), 0, 2, false))
                 .contains(new ExecutionLayout(2, 15, 16, true, 20));
         assertThat(ExecutionLayout.of(CommandCode.STMT_EXECUTE, hex(ATTRIBUTES), 0, 2, true))
@@ -48,26 +48,27 @@ class ExecutionLayoutTest {
     }
 
     @Test
-    void typesOfAnEarlierExecutionArePutWhereTheyBelong() {
+    void typesOfAnEarlierExecutionAreInsertedAtTheCorrectOffset() {
         for (String first : new String[] {PLAIN, ATTRIBUTES}) {
             boolean attributes = first.equals(ATTRIBUTES);
             String types = attributes ? "0300 00 fd00 00 fd00 05 7472616365" : "0300 fd00";
-            String bare = first.replace("01 " + types, "00").replace(" 01" + types, "00");
+            String withoutTypes = first.replace("01 " + types, "00").replace(" 01" + types, "00");
             PreparedStatement statement = statement(attributes);
-            assertThat(statement.noteTypes(CommandCode.STMT_EXECUTE, hex(first), 4))
+            assertThat(statement.recordTypes(CommandCode.STMT_EXECUTE, hex(first), 4))
                     .isTrue();
-            assertThat(statement.noteTypes(CommandCode.STMT_EXECUTE, hex(bare), 4))
+            assertThat(statement.recordTypes(CommandCode.STMT_EXECUTE, hex(withoutTypes), 4))
                     .isFalse();
-            ByteBuf again = statement.withTypes(UnpooledByteBufAllocator.DEFAULT, CommandCode.STMT_EXECUTE, hex(bare));
-            assertThat(ByteBufUtil.hexDump(again).substring(8))
+            ByteBuf restored =
+                    statement.withTypes(UnpooledByteBufAllocator.DEFAULT, CommandCode.STMT_EXECUTE, hex(withoutTypes));
+            assertThat(ByteBufUtil.hexDump(restored).substring(8))
                     .isEqualTo(ByteBufUtil.hexDump(hex(first)).substring(8));
-            assertThat(again.getUnsignedMediumLE(0)).isEqualTo(again.readableBytes() - 4);
-            again.release();
+            assertThat(restored.getUnsignedMediumLE(0)).isEqualTo(restored.readableBytes() - 4);
+            restored.release();
         }
     }
 
     @Test
-    void noiseIsReadAsFarAsItMakesSense() {
+    void randomBytesAreParsedWithoutError() {
         Random random = new Random(20261128);
         for (int round = 0; round < 20_000; round++) {
             byte[] noise = new byte[random.nextInt(40)];
@@ -78,8 +79,8 @@ class ExecutionLayoutTest {
                     .writeByte(0x17)
                     .writeBytes(noise);
             PreparedStatement statement = statement(round % 2 == 0);
-            statement.noteTypes(CommandCode.STMT_EXECUTE, packet, 4);
-            statement.noteTypes(CommandCode.STMT_BULK_EXECUTE, packet, 4);
+            statement.recordTypes(CommandCode.STMT_EXECUTE, packet, 4);
+            statement.recordTypes(CommandCode.STMT_BULK_EXECUTE, packet, 4);
             ByteBuf typed = statement.withTypes(UnpooledByteBufAllocator.DEFAULT, CommandCode.STMT_EXECUTE, packet);
             typed.release();
             Optional<String> text = StatementText.of(packet, 4, WITH_ATTRIBUTES);
@@ -91,15 +92,15 @@ class ExecutionLayoutTest {
     }
 
     @Test
-    void everyBeginningOfAnExecutionIsReadAsFarAsItGoes() {
-        for (String whole : new String[] {PLAIN, ATTRIBUTES}) {
-            ByteBuf packet = hex(whole);
-            PreparedStatement statement = statement(whole.equals(ATTRIBUTES));
+    void truncatedExecutionUpdatesTypesOnlyIfTheyAreComplete() {
+        for (String dump : new String[] {PLAIN, ATTRIBUTES}) {
+            ByteBuf packet = hex(dump);
+            PreparedStatement statement = statement(dump.equals(ATTRIBUTES));
             for (int length = 5; length <= packet.readableBytes(); length++) {
-                ByteBuf part = packet.slice(0, length);
-                int end = whole.equals(ATTRIBUTES) ? 31 : 20;
+                ByteBuf prefix = packet.slice(0, length);
+                int end = dump.equals(ATTRIBUTES) ? 31 : 20;
                 long before = statement.typesVersion();
-                statement.noteTypes(CommandCode.STMT_EXECUTE, part, 4);
+                statement.recordTypes(CommandCode.STMT_EXECUTE, prefix, 4);
                 assertThat(statement.typesVersion() - before).isEqualTo(length >= end ? 1 : 0);
             }
         }

@@ -24,7 +24,7 @@ class ReadHintTest {
                 "SELECT /* another: min_seq=3 */ 1                               |          | 0",
                 "SELECT /* shareddb: min_seq=3                                   |          | 0"
             })
-    void isWhatTheCommentSays(String sql, String consistency, long minSeq) {
+    void parsesHintFromComment(String sql, String consistency, long minSeq) {
         ReadHint hint = ReadHint.of(sql);
         assertThat(hint.consistency())
                 .isEqualTo(Optional.ofNullable(consistency).map(Consistency::valueOf));

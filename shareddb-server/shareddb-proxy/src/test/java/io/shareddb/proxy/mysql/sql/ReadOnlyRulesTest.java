@@ -21,8 +21,8 @@ class ReadOnlyRulesTest {
                 "SET SESSION shareddb_consistency = 'strong'",
                 ""
             })
-    void readsAndSettingsOfTheSessionAreExecuted(String sql) {
-        assertThat(ReadOnlyRules.allow(sql, true)).isTrue();
+    void allowsReadsAndSessionSettings(String sql) {
+        assertThat(ReadOnlyRules.isAllowed(sql, true)).isTrue();
     }
 
     @ParameterizedTest
@@ -59,16 +59,16 @@ class ReadOnlyRulesTest {
                 "ANALYZE DELETE FROM t",
                 "SELECT 'it\\'s'; DELETE FROM t -- '"
             })
-    void whatMayChangeSomethingIsNot(String sql) {
-        assertThat(ReadOnlyRules.allow(sql, true)).isFalse();
+    void rejectsStatementsThatMayWrite(String sql) {
+        assertThat(ReadOnlyRules.isAllowed(sql, true)).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1.0", ".5", "1e0", "1.e-3", "\\N"})
-    void keywordDirectlyBehindALiteralIsSeen(String literal) {
-        assertThat(ReadOnlyRules.allow("SELECT " + literal + "INTO OUTFILE 'x'", true))
+    void detectsKeywordDirectlyAfterLiteral(String literal) {
+        assertThat(ReadOnlyRules.isAllowed("SELECT " + literal + "INTO OUTFILE 'x'", true))
                 .isFalse();
-        assertThat(ReadOnlyRules.allow("SELECT t.0into, " + literal + " FROM t", true))
+        assertThat(ReadOnlyRules.isAllowed("SELECT t.0into, " + literal + " FROM t", true))
                 .isTrue();
     }
 }

@@ -22,9 +22,9 @@ class SessionReferencesTest {
                     KILL QUERY CONNECTION_ID()                   | KILL QUERY 7
                     SET @a = CONNECTION_ID(), @b = 'it''s'       | SET @a = 7, @b = 'it''s'
                     """)
-    void theSessionsIdStandsForThatOfAConnection(String sql, String changed) {
-        assertThat(SessionReferences.mayBeIn(sql)).isTrue();
-        assertThat(SessionReferences.withConnectionId(sql, true, 7)).isEqualTo(changed);
+    void replacesConnectionIdWithSessionId(String sql, String expected) {
+        assertThat(SessionReferences.mayOccurIn(sql)).isTrue();
+        assertThat(SessionReferences.withConnectionId(sql, true, 7)).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -35,7 +35,7 @@ class SessionReferencesTest {
                 "SELECT * FROM performance_schema.threads WHERE processlist_id = CONNECTION_ID()",
                 "CREATE VIEW v AS SELECT CONNECTION_ID() AS id"
             })
-    void textDefinitionsAndIdsOfEnginesStay(String sql) {
+    void keepsStringsDdlAndEngineIdsUnchanged(String sql) {
         assertThat(SessionReferences.withConnectionId(sql, true, 7)).isEqualTo(sql);
     }
 
@@ -48,31 +48,31 @@ class SessionReferencesTest {
                     SELECT information_schema.processlist.id FROM information_schema.processlist | SELECT processlist.id FROM (x) AS processlist
                     SHOW CREATE TABLE information_schema.processlist                      | SHOW CREATE TABLE information_schema.processlist
                     """)
-    void theListOfAllNodesStandsForThatOfAnEngine(String sql, String changed) {
-        assertThat(SessionReferences.withProcessList(sql, true, "(x)")).isEqualTo(changed);
+    void replacesEngineProcessListWithClusterProcessList(String sql, String expected) {
+        assertThat(SessionReferences.withProcessList(sql, true, "(x)")).isEqualTo(expected);
     }
 
     @Test
     void killIsFoundAmongOtherStatements() {
         String sql = "SELECT 'KILL 1;'; KILL 5 ; kill query 6";
-        List<SessionReferences.Kill> kills = SessionReferences.kills(sql, true);
+        List<SessionReferences.Kill> kills = SessionReferences.findKills(sql, true);
         assertThat(kills)
                 .extracting(SessionReferences.Kill::statement)
                 .containsExactly(new KillStatement(5, false), new KillStatement(6, true));
         assertThat(sql.substring(kills.get(0).start(), kills.get(0).end())).isEqualTo("KILL 5 ");
-        assertThat(SessionReferences.kills("KILL 5", true)).isEmpty();
-        assertThat(SessionReferences.mayBeIn("SELECT a FROM t")).isFalse();
+        assertThat(SessionReferences.findKills("KILL 5", true)).isEmpty();
+        assertThat(SessionReferences.mayOccurIn("SELECT a FROM t")).isFalse();
     }
 
     @Test
-    void noDefinitionGetsTheProcessListOfTheMoment() {
+    void doesNotReplaceProcessListInDdl() {
         assertThat(SessionReferences.readsProcessList(
                         "SET NAMES utf8; CREATE VIEW v AS SELECT * FROM information_schema.PROCESSLIST", true))
                 .isFalse();
     }
 
     @Test
-    void theIdOfAKillIsOneExpression() {
+    void killIdMustBeASingleExpression() {
         assertThat(KillStatement.Computed.parse("KILL QUERY (@a + 1);"))
                 .contains(new KillStatement.Computed("(@a + 1)", true));
         assertThat(KillStatement.Computed.parse("KILL 1) AS SIGNED) FROM t UNION SELECT ((1"))

@@ -26,7 +26,7 @@ class StatementClassifierTest {
                 "SHOW FULL COLUMNS FROM t LIKE '%'",
                 "SHOW CREATE VIEW t"
             })
-    void readsThatAnyEngineAnswers(String sql) {
+    void plainReadsRunOnAnyEngine(String sql) {
         assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.ANY));
     }
 
@@ -44,7 +44,7 @@ class StatementClassifierTest {
                 "",
                 "-- nothing"
             })
-    void whatReadsNoTableNeedsNoData(String sql) {
+    void readsWithoutTablesNeedNoData(String sql) {
         assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.NO_TABLES));
     }
 
@@ -66,15 +66,15 @@ class StatementClassifierTest {
                 "SHOW GLOBAL STATUS LIKE 'Com_select'",
                 "SHOW STATUS LIKE 'Threads_connected'"
             })
-    void whatFollowersEnginesWouldAnswerOtherwise(String sql) {
+    void readsThatDifferOnFollowersRunOnLeader(String sql) {
         assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.LEADER));
     }
 
     @Test
-    void countersOfASessionAreKeptInOnePlaceOnceTheyWereSetToZero() {
-        assertThat(StatementClassifier.classify("FLUSH STATUS").leaves())
+    void flushStatusPinsTheSession() {
+        assertThat(StatementClassifier.classify("FLUSH STATUS").addsPins())
                 .containsExactly(SessionPin.of(SessionPin.Reason.SESSION_STATUS));
-        assertThat(StatementClassifier.classify("FLUSH TABLES").leaves()).isEmpty();
+        assertThat(StatementClassifier.classify("FLUSH TABLES").addsPins()).isEmpty();
     }
 
     @ParameterizedTest
@@ -110,7 +110,7 @@ class StatementClassifierTest {
                 "whatever",
                 "'"
             })
-    void readsAndUnknownTextForTheLeader(String sql) {
+    void statefulReadsAndUnknownTextRunOnLeader(String sql) {
         assertThat(StatementClassifier.classify(sql).target()).isEqualTo(Target.LEADER);
     }
 
@@ -121,7 +121,7 @@ class StatementClassifierTest {
                 "SELECT a FROM t FOR SHARE SKIP LOCKED",
                 "SELECT a FROM t LOCK IN SHARE MODE"
             })
-    void readsThatLockCommitNothing(String sql) {
+    void lockingReadsDoNotCommit(String sql) {
         Statement statement = StatementClassifier.classify(sql);
         assertThat(statement.target()).isEqualTo(Target.LEADER);
         assertThat(statement.mayCommit(false)).isFalse();
@@ -134,7 +134,7 @@ class StatementClassifierTest {
                 "SELECT f(a) FROM t FOR UPDATE",
                 "EXPLAIN ANALYZE UPDATE t SET a = 1"
             })
-    void whatMayWriteMayCommit(String sql) {
+    void statementsThatMayWriteMayCommit(String sql) {
         assertThat(StatementClassifier.classify(sql).mayCommit(false)).isTrue();
     }
 
@@ -154,7 +154,7 @@ class StatementClassifierTest {
                 "SHOW STATUS LIKE 'Last_query_cost'",
                 "SHOW STATUS LIKE 'handler_read%'"
             })
-    void questionsAboutTheStatementBefore(String sql) {
+    void diagnosticsRunWherePreviousStatementRan(String sql) {
         assertThat(StatementClassifier.classify(sql).target()).isEqualTo(Target.LAST);
     }
 
@@ -197,11 +197,11 @@ class StatementClassifierTest {
                     SELECT 1; SET @x = 1                         | OTHER     | true
                     KILL 5                                       | KILL      | false
                     """)
-    void whatForTheLeader(String sql, Kind kind, boolean pins) {
+    void classifiesLeaderStatements(String sql, Kind kind, boolean pins) {
         Statement statement = StatementClassifier.classify(sql);
         assertThat(statement.kind()).isEqualTo(kind);
         assertThat(statement.target()).isEqualTo(Target.LEADER);
-        assertThat(statement.pins()).as("%s", statement.leaves()).isEqualTo(pins);
+        assertThat(statement.mayPin()).as("%s", statement.addsPins()).isEqualTo(pins);
     }
 
     @ParameterizedTest
@@ -240,10 +240,11 @@ class StatementClassifierTest {
                     HANDLER t OPEN                               | UNKNOWN_STATEMENT
                     SELECT @a                                    |
                     """)
-    void whatStaysInTheSession(String sql, @Nullable String marks) {
-        assertThat(StatementClassifier.classify(sql).leaves())
-                .extracting(mark -> (mark.reason() + " " + mark.name().replace(SessionPin.IN_DATABASE, '/')).strip())
-                .containsExactlyInAnyOrder(marks == null ? new String[0] : marks.split(", "));
+    void detectsAddedPins(String sql, @Nullable String expectedPins) {
+        assertThat(StatementClassifier.classify(sql).addsPins())
+                .extracting(
+                        pin -> (pin.reason() + " " + pin.name().replace(SessionPin.DATABASE_SEPARATOR, '/')).strip())
+                .containsExactlyInAnyOrder(expectedPins == null ? new String[0] : expectedPins.split(", "));
     }
 
     @ParameterizedTest
@@ -261,26 +262,27 @@ class StatementClassifierTest {
                     SET timestamp = DEFAULT              | SETTING TIMESTAMP
                     XA COMMIT 'a'                        | UNKNOWN_STATEMENT XA
                     """)
-    void whatIsGoneFromTheSession(String sql, @Nullable String marks) {
-        assertThat(StatementClassifier.classify(sql).clears())
-                .extracting(mark -> (mark.reason() + " " + mark.name().replace(SessionPin.IN_DATABASE, '/')).strip())
-                .containsExactlyInAnyOrder(marks == null ? new String[0] : marks.split(", "));
+    void detectsRemovedPins(String sql, @Nullable String expectedPins) {
+        assertThat(StatementClassifier.classify(sql).removesPins())
+                .extracting(
+                        pin -> (pin.reason() + " " + pin.name().replace(SessionPin.DATABASE_SEPARATOR, '/')).strip())
+                .containsExactlyInAnyOrder(expectedPins == null ? new String[0] : expectedPins.split(", "));
     }
 
     @Test
-    void backslashesEndNothingWhereTheyEscapeNothing() {
+    void honorsNoBackslashEscapes() {
         String sql = "SELECT 'a\\', GET_LOCK('b', 1)";
-        assertThat(StatementClassifier.classify(sql, false).leaves()).hasSize(1);
+        assertThat(StatementClassifier.classify(sql, false).addsPins()).hasSize(1);
         assertThat(StatementClassifier.classify("SELECT '\\'", false))
                 .isEqualTo(Statement.of(Kind.READ, Target.NO_TABLES));
     }
 
     @Test
-    void settingsOfOneStatementLeaveNothing() {
+    void setStatementDoesNotPinTheSession() {
         Statement read = StatementClassifier.classify("SET STATEMENT max_statement_time = 60 FOR SELECT 1");
         assertThat(read.kind()).isEqualTo(Kind.READ);
         assertThat(read.target()).isEqualTo(Target.NO_TABLES);
-        assertThat(read.pins()).isFalse();
+        assertThat(read.mayPin()).isFalse();
         assertThat(read.hasOwnSettings()).isTrue();
     }
 
@@ -301,8 +303,8 @@ class StatementClassifierTest {
                     SET STATEMENT max_statement_time = 1 FOR INSERT INTO t VALUES (1) | true
                     SET sql_mode = @@sql_mode       | false
                     """)
-    void whatMayNeedRoom(String sql, boolean grows) {
-        assertThat(StatementClassifier.classify(sql).grows()).isEqualTo(grows);
+    void detectsStatementsThatNeedDiskSpace(String sql, boolean needsDiskSpace) {
+        assertThat(StatementClassifier.classify(sql).needsDiskSpace()).isEqualTo(needsDiskSpace);
     }
 
     @ParameterizedTest
@@ -321,9 +323,9 @@ class StatementClassifierTest {
                     SET @@session.tx_isolation = 'SERIALIZABLE'                 | ANY    | TX_ISOLATION
                     SET transaction_isolation = 'SERIALIZABLE'                  | ANY    | TRANSACTION_ISOLATION
                     """)
-    void settingsThatCanBeRepeated(String sql, Target target, String names) {
+    void constantSettingsCanBeReplayed(String sql, Target target, String names) {
         assertThat(StatementClassifier.classify(sql))
-                .isEqualTo(Statement.of(Kind.SET, target).about(names));
+                .isEqualTo(Statement.of(Kind.SET, target).withDetail(names));
     }
 
     @ParameterizedTest
@@ -342,9 +344,9 @@ class StatementClassifierTest {
                     /*!40101 SET time_zone = '+00:00' */                        | LEADER | TIME_ZONE
                     SET NAMES utf8; SET time_zone = '+00:00'; SELECT 1          | LEADER | NAMES,TIME_ZONE
                     """)
-    void settingsOfWhichTheEngineKnowsTheValues(String sql, Target target, String names) {
+    void computedSettingsAreNotReplayed(String sql, Target target, String names) {
         assertThat(StatementClassifier.classify(sql))
-                .isEqualTo(Statement.of(Kind.OTHER, target).about(names));
+                .isEqualTo(Statement.of(Kind.OTHER, target).withDetail(names));
     }
 
     @Test
@@ -353,7 +355,7 @@ class StatementClassifierTest {
     }
 
     @Test
-    void onlyWhatCannotCommitMeansRolledBackWhenTheConnectionIsLost() {
+    void detectsStatementsThatMayCommit() {
         assertThat(StatementClassifier.classify("SELECT 1").mayCommit(false)).isFalse();
         assertThat(StatementClassifier.classify("INSERT INTO t VALUES (1)").mayCommit(false))
                 .isTrue();
@@ -371,7 +373,7 @@ class StatementClassifierTest {
     }
 
     @Test
-    void killIsReadInItsPlainForms() {
+    void parsesOnlyPlainKillStatements() {
         assertThat(KillStatement.parse("KILL 7")).isEqualTo(Optional.of(new KillStatement(7, false)));
         assertThat(KillStatement.parse("kill hard query 7;")).isEqualTo(Optional.of(new KillStatement(7, true)));
         assertThat(KillStatement.parse("KILL CONNECTION 7")).isEqualTo(Optional.of(new KillStatement(7, false)));
@@ -381,7 +383,7 @@ class StatementClassifierTest {
     }
 
     @Test
-    void ansiQuotesHideNoCommit() {
+    void ansiQuotesCannotHideACommit() {
         assertThat(StatementClassifier.classify("select 1 \"\\\";commit;#\"").mayCommit(true))
                 .isTrue();
         assertThat(StatementClassifier.classify("select '\\\";commit;#'").mayCommit(true))

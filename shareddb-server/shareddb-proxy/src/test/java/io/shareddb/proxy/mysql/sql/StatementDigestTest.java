@@ -24,7 +24,7 @@ class StatementDigestTest {
                     SELECT 'it''s', "a\\"b", _utf8mb4'x' | SELECT ?, ?, ?
                     COMMIT | COMMIT
                     """)
-    void valuesAreLeftOut(String sql, String digest) {
+    void omitsValues(String sql, String digest) {
         assertThat(StatementDigest.of(sql, true)).isEqualTo(digest);
     }
 

@@ -20,7 +20,7 @@ class TrackerChangeTest {
                 "EXECUTE IMMEDIATE 'SET session_track_gtids = OFF'",
                 "/*! SET session_track_gtids = OFF */"
             })
-    void named(String sql) {
+    void detectsTrackingVariables(String sql) {
         assertThat(TrackerChange.isNamedIn(sql, true)).isTrue();
     }
 
@@ -32,12 +32,12 @@ class TrackerChangeTest {
                 "INSERT INTO docs VALUES ('a'); DELETE FROM docs WHERE name = 'session_track_gtids'",
                 "SELECT 1 -- session_track_gtids"
             })
-    void data(String sql) {
+    void ignoresNamesInStringsAndComments(String sql) {
         assertThat(TrackerChange.isNamedIn(sql, true)).isFalse();
     }
 
     @Test
-    void backslashesEndNothingWhereTheyEscapeNothing() {
+    void honorsNoBackslashEscapes() {
         String sql = "SELECT 'a\\'; SET session_track_gtids = OFF -- '";
         assertThat(TrackerChange.isNamedIn(sql, true)).isFalse();
         assertThat(TrackerChange.isNamedIn(sql, false)).isTrue();

@@ -31,7 +31,7 @@ final class Catalog {
             "time_zone_transition",
             "time_zone_transition_type",
             "time_zone_leap_second",
-            GlobalVariables.NAME);
+            GlobalVariables.TABLE_NAME);
 
     private Catalog() {}
 
@@ -39,10 +39,10 @@ final class Catalog {
      * Returns the condition that selects the user data in a system table. It excludes the accounts of the operator and
      * the health check.
      */
-    static String condition(String systemTable) {
+    static String userRowsCondition(String systemTable) {
         return switch (systemTable) {
             case "global_priv", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping" ->
-                "`User`<>'" + EngineAccess.OPERATOR + "' AND NOT " + Content.HEALTH_CHECK;
+                "`User`<>'" + EngineAccess.OPERATOR + "' AND NOT " + Content.HEALTH_CHECK_ACCOUNTS;
             default -> "TRUE";
         };
     }
@@ -52,22 +52,22 @@ final class Catalog {
      * routine changed between them.
      */
     static String fingerprint(AdminSession session) {
-        StringBuilder all = new StringBuilder();
+        StringBuilder fingerprint = new StringBuilder();
         for (String sql : List.of(
                 "SELECT schema_name, default_collation_name, schema_comment FROM information_schema.schemata"
-                        + " WHERE schema_name NOT IN " + Content.SYSTEM + " ORDER BY 1",
+                        + " WHERE schema_name NOT IN " + Content.SYSTEM_DATABASES + " ORDER BY 1",
                 "SELECT table_schema, table_name, table_type, create_time, create_options, table_collation, table_comment"
-                        + " FROM information_schema.tables WHERE table_schema NOT IN " + Content.SYSTEM
+                        + " FROM information_schema.tables WHERE table_schema NOT IN " + Content.SYSTEM_DATABASES
                         + " ORDER BY 1, 2",
                 "SELECT table_schema, table_name, MD5(view_definition), definer, security_type"
-                        + " FROM information_schema.views WHERE table_schema NOT IN " + Content.SYSTEM
+                        + " FROM information_schema.views WHERE table_schema NOT IN " + Content.SYSTEM_DATABASES
                         + " ORDER BY 1, 2",
                 "SELECT trigger_schema, trigger_name, event_object_table, created, action_order, MD5(action_statement)"
-                        + " FROM information_schema.triggers WHERE trigger_schema NOT IN " + Content.SYSTEM
+                        + " FROM information_schema.triggers WHERE trigger_schema NOT IN " + Content.SYSTEM_DATABASES
                         + " ORDER BY 1, 2",
                 "CHECKSUM TABLE mysql." + String.join(", mysql.", SYSTEM_TABLES))) {
-            session.rows(sql).forEach(row -> all.append(row.values()).append('\n'));
+            session.rows(sql).forEach(row -> fingerprint.append(row.values()).append('\n'));
         }
-        return all.toString();
+        return fingerprint.toString();
     }
 }

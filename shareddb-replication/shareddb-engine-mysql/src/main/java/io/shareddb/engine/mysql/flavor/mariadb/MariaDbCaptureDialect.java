@@ -13,7 +13,7 @@ import java.util.List;
  * the file and offset in the dump command.
  */
 final class MariaDbCaptureDialect implements CaptureDialect {
-    private static final int FIRST_EVENT = 4;
+    private static final int FIRST_EVENT_OFFSET = 4;
 
     @Override
     public List<String> setup(Request request) {
@@ -31,7 +31,7 @@ final class MariaDbCaptureDialect implements CaptureDialect {
     public List<Payload> commands(Request request) {
         return List.of(
                 ComRegisterReplica.of(request.replicaId()),
-                new ComBinlogDump(FIRST_EVENT, ComBinlogDump.SEND_ANNOTATE_ROWS, request.replicaId(), ""));
+                new ComBinlogDump(FIRST_EVENT_OFFSET, ComBinlogDump.SEND_ANNOTATE_ROWS, request.replicaId(), ""));
     }
 
     @Override

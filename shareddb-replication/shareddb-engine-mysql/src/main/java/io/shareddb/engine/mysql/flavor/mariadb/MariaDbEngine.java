@@ -48,8 +48,8 @@ final class MariaDbEngine extends SqlEngine {
     /** The error for a position that is older than the engine's own binlog. */
     private static final int ERROR_OLDER_THAN_BINLOG = 1947;
 
-    private static final int ERROR_STATEMENT_TIME = 1969;
-    private static final int ERROR_LOCK_WAIT = 1205;
+    private static final int ERROR_STATEMENT_TIMEOUT = 1969;
+    private static final int ERROR_LOCK_WAIT_TIMEOUT = 1205;
 
     MariaDbEngine(EngineAccess access) {
         super(access, TERMS, new MariaDbSessionDialect(), RefusedStatements.TABLE);
@@ -57,54 +57,56 @@ final class MariaDbEngine extends SqlEngine {
 
     @Override
     public EngineState state() {
-        try (AdminSession session = session()) {
-            Map<String, @Nullable String> own = session.row(
+        try (AdminSession session = openSession()) {
+            Map<String, @Nullable String> local = session.row(
                             "SELECT @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.gtid_binlog_pos AS originated,"
                                     + " @@GLOBAL.read_only AS readonly")
                     .orElseThrow();
             // Checked first, because the lock is released when the applier runs again.
-            boolean held = ApplierLock.isTaken(session);
-            Optional<Map<String, @Nullable String>> slave = replication(session);
+            boolean applierLocked = ApplierLock.isHeld(session);
+            Optional<Map<String, @Nullable String>> replicaStatus = replicaStatus(session);
             return new EngineState(
-                    MariaDbPosition.parse(AdminSession.text(own, "applied")),
-                    MariaDbPosition.parse(AdminSession.text(own, "originated"))
+                    MariaDbPosition.parse(AdminSession.text(local, "applied")),
+                    MariaDbPosition.parse(AdminSession.text(local, "originated"))
                             .last()
                             .map(MariaDbTransactionId::new),
-                    slave.filter(status -> held || follows(status)).isPresent(),
-                    slave.flatMap(SqlEngine::followError),
-                    !AdminSession.text(own, "readonly").equals("0"));
+                    replicaStatus
+                            .filter(status -> applierLocked || isApplierRunning(status))
+                            .isPresent(),
+                    replicaStatus.flatMap(SqlEngine::followError),
+                    !AdminSession.text(local, "readonly").equals("0"));
         }
     }
 
     @Override
     public void prepare() {
-        try (AdminSession session = session()) {
+        try (AdminSession session = openSession()) {
             EngineRequirements.check(session);
-            stop(session);
+            stopApplier(session);
             EngineRequirements.apply(session);
             session.execute("SET GLOBAL read_only=1");
             session.execute("SET GLOBAL event_scheduler=OFF");
             if (!GlobalVariables.hasTable(session)) {
                 GlobalVariables.createTable(session);
             }
-            variables().leadsNoMore();
-            LoadMarker.check(session);
+            variables().stopLeading();
+            LoadMarker.requireAbsent(session);
         }
     }
 
     @Override
     public void follow(RelayAddress relay, EnginePosition from) {
-        try (AdminSession session = session()) {
-            LoadMarker.check(session);
-            stop(session);
+        try (AdminSession session = openSession()) {
+            LoadMarker.requireAbsent(session);
+            stopApplier(session);
             session.execute("SET GLOBAL read_only=1");
             session.execute("SET GLOBAL event_scheduler=OFF");
             session.execute("SET GLOBAL server_id=" + ServerIds.FOLLOWER);
             setPosition(session, from);
-            appliers(session, false);
-            durable(session, false);
-            group(session, 0);
-            beLenient(session);
+            configureAppliers(session, false);
+            configureDurability(session, false);
+            configureGroupCommit(session, 0);
+            disableStrictMode(session);
             session.execute("CHANGE MASTER TO master_host=" + Quoting.string(relay.host()) + ", master_port="
                     + relay.port() + ", master_user="
                     + Quoting.string(relay.account().user()) + ", master_password="
@@ -120,11 +122,11 @@ final class MariaDbEngine extends SqlEngine {
      * this method repeats the comparison.
      */
     private static void setPosition(AdminSession session, EnginePosition from) {
-        Optional<MariaDbGtid> own = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"))
+        Optional<MariaDbGtid> local = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"))
                 .last();
         Optional<MariaDbGtid> last = ((MariaDbPosition) from).last();
-        if (own.isPresent() && !own.equals(last) && (last.isEmpty() || !isBefore(own.get(), last.get()))) {
-            throw new DivergedException("the engine's binlog ends with " + own.get() + ", which is not at or before '"
+        if (local.isPresent() && !local.equals(last) && (last.isEmpty() || !isBefore(local.get(), last.get()))) {
+            throw new DivergedException("the engine's binlog ends with " + local.get() + ", which is not at or before '"
                     + from.text() + "', the position to follow from");
         }
         if (session.value("SELECT @@GLOBAL.gtid_slave_pos").equals(from.text())) {
@@ -133,11 +135,11 @@ final class MariaDbEngine extends SqlEngine {
         try {
             session.executeRaw("SET GLOBAL gtid_slave_pos=" + Quoting.string(from.text()));
         } catch (SQLException e) {
-            String tried = "cannot set the engine's position to '" + from.text() + "': error " + e.getErrorCode() + " "
-                    + e.getMessage();
+            String message = "cannot set the engine's position to '" + from.text() + "': error " + e.getErrorCode()
+                    + " " + e.getMessage();
             throw e.getErrorCode() == ERROR_OLDER_THAN_BINLOG
-                    ? new DivergedException(tried, e)
-                    : new EngineException(tried, e);
+                    ? new DivergedException(message, e)
+                    : new EngineException(message, e);
         }
     }
 
@@ -147,16 +149,16 @@ final class MariaDbEngine extends SqlEngine {
 
     @Override
     public void prepareToLead(long epoch) {
-        try (AdminSession session = leadersSession()) {
-            LoadMarker.check(session);
-            stop(session);
-            session.execute("SET GLOBAL server_id=" + ServerIds.of(epoch));
+        try (AdminSession session = openLeaderSession()) {
+            LoadMarker.requireAbsent(session);
+            stopApplier(session);
+            session.execute("SET GLOBAL server_id=" + ServerIds.forEpoch(epoch));
             if (!access().managed()) {
-                leaveNothingOfTheFollower(session);
+                clearFollowerState(session);
             }
             EngineRequirements.apply(session);
-            variables().lead(session);
-            durable(session, true);
+            variables().startLeading(session);
+            configureDurability(session, true);
         }
     }
 
@@ -166,9 +168,9 @@ final class MariaDbEngine extends SqlEngine {
      * {@code replicate-same-server-id}, followers would skip transactions that carry their own {@code server_id}, and
      * sessions keep the id with which they started.
      */
-    private static void leaveNothingOfTheFollower(AdminSession session) {
+    private static void clearFollowerState(AdminSession session) {
         session.execute("RESET SLAVE ALL");
-        Sessions.end(session, Sessions.CLIENTS);
+        Sessions.kill(session, Sessions.CLIENTS);
     }
 
     @Override
@@ -178,7 +180,7 @@ final class MariaDbEngine extends SqlEngine {
 
     @Override
     public boolean closeForWrites(Duration timeout) {
-        try (AdminSession session = closingSession(timeout)) {
+        try (AdminSession session = openClosingSession(timeout)) {
             session.execute("SET GLOBAL event_scheduler=OFF");
             session.execute("SET SESSION max_statement_time="
                     + String.format(Locale.ROOT, "%.3f", Math.max(1, timeout.toMillis()) / 1000.0));
@@ -186,7 +188,7 @@ final class MariaDbEngine extends SqlEngine {
                 session.executeRaw("SET GLOBAL read_only=1");
                 return true;
             } catch (SQLException e) {
-                if (e.getErrorCode() == ERROR_STATEMENT_TIME || e.getErrorCode() == ERROR_LOCK_WAIT) {
+                if (e.getErrorCode() == ERROR_STATEMENT_TIMEOUT || e.getErrorCode() == ERROR_LOCK_WAIT_TIMEOUT) {
                     return false;
                 }
                 throw new EngineException("cannot make the engine read-only: " + e.getMessage(), e);
@@ -208,7 +210,7 @@ final class MariaDbEngine extends SqlEngine {
 
     @Override
     public BulkConnection connectReader() throws IOException {
-        return RowReaders.connect(access(), MariaDbSnapshotSource.SETUP);
+        return RowReaders.connect(access(), MariaDbSnapshotSource.SESSION_SETUP);
     }
 
     @Override

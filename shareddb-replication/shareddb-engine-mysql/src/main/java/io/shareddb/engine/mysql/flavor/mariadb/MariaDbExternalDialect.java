@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks and configures an external MariaDB server for use in a cluster. */
 public final class MariaDbExternalDialect implements ExternalDialect {
     /** Command-line settings of a managed engine that can also be set at run time while the applier is stopped. */
-    private static final List<String> SETTINGS = List.of(
+    private static final List<String> DYNAMIC_SETTINGS = List.of(
             "slave_exec_mode=STRICT",
             "slave_run_triggers_for_rbr=NO",
             "slave_parallel_mode=optimistic",
@@ -31,7 +31,7 @@ public final class MariaDbExternalDialect implements ExternalDialect {
             "binlog_checksum=CRC32",
             "log_bin_trust_function_creators=1");
 
-    private static final List<String> FILTERS = List.of(
+    private static final List<String> REPLICATION_FILTERS = List.of(
             "binlog_do_db",
             "binlog_ignore_db",
             "replicate_do_db",
@@ -43,13 +43,13 @@ public final class MariaDbExternalDialect implements ExternalDialect {
             "replicate_rewrite_db");
 
     @Override
-    public boolean speaks(String version) {
+    public boolean supports(String version) {
         return version.contains("MariaDB");
     }
 
     @Override
-    public MySqlFlavor family() {
-        return new MariaDbFamily();
+    public MySqlFlavor flavor() {
+        return new MariaDbFlavor();
     }
 
     /**
@@ -81,7 +81,7 @@ public final class MariaDbExternalDialect implements ExternalDialect {
     @Override
     public List<EngineProblem> problems(AdminSession session) {
         List<EngineProblem> problems = new ArrayList<>();
-        Variables variables = Variables.of(session);
+        Variables variables = Variables.read(session);
         if (session.rows("SHOW GRANTS").stream()
                 .flatMap(row -> row.values().stream())
                 .noneMatch(grant -> grant != null
@@ -94,14 +94,14 @@ public final class MariaDbExternalDialect implements ExternalDialect {
             problems.add(new EngineProblem(
                     "its version is " + session.value("SELECT VERSION()") + " (expected: 10.6 or newer)"));
         }
-        if (!variables.on("log_bin")) {
+        if (!variables.isOn("log_bin")) {
             // The default name of the binlog contains the host name, which changes when a container is recreated.
             problems.add(new EngineProblem("log_bin is OFF", "--log-bin=binlog"));
         }
-        if (variables.on("log_slave_updates")) {
+        if (variables.isOn("log_slave_updates")) {
             problems.add(new EngineProblem("log_slave_updates is ON", "--log-slave-updates=0"));
         }
-        if (variables.on("wsrep_on")) {
+        if (variables.isOn("wsrep_on")) {
             problems.add(new EngineProblem("it is part of a Galera cluster", "--wsrep-on=0"));
         }
         if (!variables.text("gtid_domain_id").equals("0")) {
@@ -113,31 +113,32 @@ public final class MariaDbExternalDialect implements ExternalDialect {
             problems.add(new EngineProblem(
                     "slave_skip_errors is " + variables.text("slave_skip_errors"), "--slave-skip-errors=1269"));
         }
-        for (String filter : FILTERS) {
+        for (String filter : REPLICATION_FILTERS) {
             if (!variables.text(filter).isEmpty()) {
                 problems.add(new EngineProblem(
                         filter + " is " + variables.text(filter) + " (remove this replication filter)"));
             }
         }
-        for (Map<String, @Nullable String> slave : session.rows("SHOW ALL SLAVES STATUS")) {
-            if (!AdminSession.text(slave, "connection_name").isEmpty()
-                    || !AdminSession.text(slave, "master_user").startsWith("relay-")) {
-                problems.add(new EngineProblem("it replicates from " + AdminSession.text(slave, "master_host") + ":"
-                        + AdminSession.text(slave, "master_port")
-                        + " (run STOP ALL SLAVES, then RESET SLAVE ALL for each connection)"));
+        for (Map<String, @Nullable String> replicaStatus : session.rows("SHOW ALL SLAVES STATUS")) {
+            if (!AdminSession.text(replicaStatus, "connection_name").isEmpty()
+                    || !AdminSession.text(replicaStatus, "master_user").startsWith("relay-")) {
+                problems.add(
+                        new EngineProblem("it replicates from " + AdminSession.text(replicaStatus, "master_host") + ":"
+                                + AdminSession.text(replicaStatus, "master_port")
+                                + " (run STOP ALL SLAVES, then RESET SLAVE ALL for each connection)"));
             }
         }
-        domains(session, problems);
-        String engine = session.value("SELECT engine FROM information_schema.tables"
+        checkGtidDomains(session, problems);
+        String storageEngine = session.value("SELECT engine FROM information_schema.tables"
                 + " WHERE table_schema='mysql' AND table_name='gtid_slave_pos'");
-        if (!engine.equalsIgnoreCase("InnoDB")) {
-            problems.add(new EngineProblem("mysql.gtid_slave_pos uses " + engine
+        if (!storageEngine.equalsIgnoreCase("InnoDB")) {
+            problems.add(new EngineProblem("mysql.gtid_slave_pos uses " + storageEngine
                     + " (run SET sql_log_bin=0; ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB)"));
         }
         return problems;
     }
 
-    private static void domains(AdminSession session, List<EngineProblem> problems) {
+    private static void checkGtidDomains(AdminSession session, List<EngineProblem> problems) {
         for (String name : List.of("gtid_slave_pos", "gtid_binlog_pos")) {
             String position = session.value("SELECT @@GLOBAL." + name);
             if (position.contains(",") || !(position.isEmpty() || position.startsWith("0-"))) {
@@ -148,9 +149,9 @@ public final class MariaDbExternalDialect implements ExternalDialect {
     }
 
     @Override
-    public void release(AdminSession session) {
+    public void fence(AdminSession session) {
         session.execute("SET GLOBAL event_scheduler=OFF");
-        Sessions.end(session, "(" + Sessions.CLIENTS + ") OR " + Sessions.OPERATORS);
+        Sessions.kill(session, "(" + Sessions.CLIENTS + ") OR " + Sessions.OPERATORS);
         session.execute("SET GLOBAL rpl_semi_sync_master_enabled=0");
         session.execute("SET SESSION max_statement_time=20");
         session.execute("SET GLOBAL read_only=1");
@@ -162,13 +163,13 @@ public final class MariaDbExternalDialect implements ExternalDialect {
     }
 
     @Override
-    public void set(AdminSession session) {
+    public void applySettings(AdminSession session) {
         session.execute("STOP SLAVE");
-        SETTINGS.forEach(setting -> session.execute("SET GLOBAL " + setting));
+        DYNAMIC_SETTINGS.forEach(setting -> session.execute("SET GLOBAL " + setting));
     }
 
     @Override
-    public void forgetHistory(AdminSession session) {
+    public void resetHistory(AdminSession session) {
         session.execute("RESET SLAVE ALL");
         session.execute("RESET MASTER");
         session.execute("SET GLOBAL gtid_slave_pos=''");
@@ -180,24 +181,24 @@ public final class MariaDbExternalDialect implements ExternalDialect {
     }
 
     @Override
-    public void makeOperator(AdminSession session, Credentials operator, List<String> hosts) {
+    public void createOperatorAccount(AdminSession session, Credentials operator, List<String> hosts) {
         OperatorAccount.dropAll(session);
         for (String host : hosts) {
-            OperatorAccount.execute(
+            OperatorAccount.executeWithPassword(
                     session,
                     "CREATE OR REPLACE USER ",
                     host,
                     " IDENTIFIED VIA mysql_native_password USING PASSWORD(",
                     operator,
                     ")");
-            OperatorAccount.grant(session, host);
+            OperatorAccount.grantAll(session, host);
         }
     }
 
     @Override
-    public void restoreOperator(AdminSession session, Credentials operator, List<String> hosts) {
+    public void restoreOperatorAccount(AdminSession session, Credentials operator, List<String> hosts) {
         session.execute("SET SESSION sql_log_bin=0");
-        makeOperator(session, operator, hosts);
+        createOperatorAccount(session, operator, hosts);
     }
 
     @Override

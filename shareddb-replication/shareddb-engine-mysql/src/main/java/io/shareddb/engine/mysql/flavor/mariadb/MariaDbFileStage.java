@@ -2,8 +2,8 @@ package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
-import io.shareddb.engine.mysql.flavor.FileStage;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.io.FolderCopy;
 import io.shareddb.log.io.Folders;
@@ -34,25 +34,24 @@ import org.slf4j.LoggerFactory;
  *
  * @see <a href="https://mariadb.com/kb/en/backup-stage/">BACKUP STAGE</a>
  */
-final class MariaDbFileStage implements FileStage {
+final class MariaDbFileStage implements DataDirectoryCopier {
     private static final Logger log = LoggerFactory.getLogger(MariaDbFileStage.class);
-    private static final int LOCK_SECONDS =
-            5; // If DDL runs longer, a logical snapshot can be used.
+    private static final int LOCK_TIMEOUT_SECONDS = 5; // If DDL runs longer, a logical snapshot can be used.
     private static final int MAX_ATTEMPTS = 3;
-    private static final Duration PREPARATION = Duration.ofSeconds(20); // The applier keeps running.
-    private static final Duration REST_LIMIT = Duration.ofSeconds(60); // The applier is blocked.
+    private static final Duration PRE_FLUSH_TIMEOUT = Duration.ofSeconds(20); // The applier keeps running.
+    private static final Duration QUIESCENCE_TIMEOUT = Duration.ofSeconds(60); // The applier is blocked.
     private static final int POLL_MILLIS = 100;
-    private static final int POLLS_AT_REST = 5;
-    private static final int FEW_PAGES = 256;
+    private static final int REQUIRED_STABLE_POLLS = 5;
+    private static final int DIRTY_PAGE_THRESHOLD = 256;
 
     /** A query that returns 1 unless the applier is idle or is already blocked on the next DDL statement. */
-    private static final String APPLIER_IS_BUSY = """
+    private static final String APPLIER_BUSY_QUERY = """
             SELECT IFNULL(MAX(state NOT RLIKE '^(Waiting for work|Slave has read all)')
               AND NOT MAX(state = 'Waiting for backup lock' AND info IS NOT NULL), 0)
             FROM information_schema.processlist WHERE command IN ('Slave_SQL', 'Slave_worker')""";
 
     /** Files that belong to this node only and are not copied. The binlog and the relay log are excluded as well. */
-    private static final Set<String> OWN =
+    private static final Set<String> LOCAL_FILES =
             Set.of("master.info", "multi-master.info", "relay-log.info", "tc.log", "engine.pid", "ibtmp1");
 
     @Override
@@ -68,33 +67,34 @@ final class MariaDbFileStage implements FileStage {
     }
 
     @Override
-    public EnginePosition copy(EngineAccess access, Path data, Path target, Consumer<SnapshotProgress> progress)
+    public EnginePosition copy(
+            EngineAccess access, Path dataDirectory, Path target, Consumer<SnapshotProgress> progress)
             throws IOException {
         check(access);
         try (AdminSession session = AdminSession.open(access.administration());
-                WrittenPages pages = new WrittenPages(session)) {
+                EagerFlush flush = new EagerFlush(session)) {
             session.discardOnClose(); // Closing the connection releases the lock.
-            pages.writeAll();
-            awaitFewPages(session, progress);
-            session.execute("SET SESSION lock_wait_timeout=" + LOCK_SECONDS);
+            flush.enable();
+            awaitPreFlush(session, progress);
+            session.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
             session.execute("BACKUP STAGE START");
             session.execute("BACKUP STAGE BLOCK_DDL");
-            awaitRecordedDefinition(session, progress);
+            awaitDdlPosition(session, progress);
             session.execute("BACKUP STAGE BLOCK_COMMIT");
-            FolderCopy copy = new FolderCopy(data, filter(session));
+            FolderCopy copy = new FolderCopy(dataDirectory, fileFilter(session));
             for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-                String rest = awaitRest(session, progress);
+                String lsnBefore = awaitQuiescence(session, progress);
                 MariaDbPosition position = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_slave_pos"));
-                copy.to(
+                copy.copyTo(
                         target,
-                        (done, all) -> progress.accept(
-                                new SnapshotProgress("copying files", 100.0 * done / Math.max(1, all), 0, done)));
-                String afterwards = Status.of(session).lsn();
-                if (afterwards.equals(rest)) {
-                    log.info("files copied: position={} lsn={} attempt={}", position.text(), rest, attempt);
+                        (copiedBytes, all) -> progress.accept(new SnapshotProgress(
+                                "copying files", 100.0 * copiedBytes / Math.max(1, all), 0, copiedBytes)));
+                String lsnAfter = FlushStatus.of(session).lsn();
+                if (lsnAfter.equals(lsnBefore)) {
+                    log.info("files copied: position={} lsn={} attempt={}", position.text(), lsnBefore, attempt);
                     return position;
                 }
-                log.info("files changed during the copy: lsn={} before={}", afterwards, rest);
+                log.info("files changed during the copy: lsn={} before={}", lsnAfter, lsnBefore);
                 Folders.delete(target);
             }
         }
@@ -106,18 +106,19 @@ final class MariaDbFileStage implements FileStage {
      * copy from between the two would execute the statement again. DDL is blocked, so at most the next transaction is
      * affected.
      */
-    private static void awaitRecordedDefinition(AdminSession session, Consumer<SnapshotProgress> progress) {
+    private static void awaitDdlPosition(AdminSession session, Consumer<SnapshotProgress> progress) {
         String position = session.value("SELECT @@GLOBAL.gtid_slave_pos");
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_SECONDS); // A longer transaction is DML.
+        long deadline =
+                System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_TIMEOUT_SECONDS); // A longer transaction is DML.
         while (System.nanoTime() - deadline < 0
-                && session.value(APPLIER_IS_BUSY).equals("1")
+                && session.value(APPLIER_BUSY_QUERY).equals("1")
                 && session.value("SELECT @@GLOBAL.gtid_slave_pos").equals(position)) {
             pause(progress);
         }
     }
 
-    private static FolderCopy.Filter filter(AdminSession session) {
-        List<String> logs = List.of(
+    private static FolderCopy.Filter fileFilter(AdminSession session) {
+        List<String> logPrefixes = List.of(
                 fileName(session.value("SELECT @@GLOBAL.log_bin_basename")) + ".",
                 fileName(session.value("SELECT @@GLOBAL.relay_log_basename")) + ".");
         return file -> {
@@ -125,7 +126,7 @@ final class MariaDbFileStage implements FileStage {
             if (name.endsWith(".isl")) {
                 throw new IOException("the table of " + name + " is stored outside the data directory");
             }
-            return !OWN.contains(name) && logs.stream().noneMatch(name::startsWith);
+            return !LOCAL_FILES.contains(name) && logPrefixes.stream().noneMatch(name::startsWith);
         };
     }
 
@@ -137,28 +138,28 @@ final class MariaDbFileStage implements FileStage {
      * Waits until few dirty pages remain. The applier keeps running meanwhile, which shortens the time for which it is
      * blocked later.
      */
-    private static void awaitFewPages(AdminSession session, Consumer<SnapshotProgress> progress) {
-        long deadline = System.nanoTime() + PREPARATION.toNanos();
-        while (Status.of(session).changedPages() > FEW_PAGES && System.nanoTime() < deadline) {
+    private static void awaitPreFlush(AdminSession session, Consumer<SnapshotProgress> progress) {
+        long deadline = System.nanoTime() + PRE_FLUSH_TIMEOUT.toNanos();
+        while (FlushStatus.of(session).dirtyPages() > DIRTY_PAGE_THRESHOLD && System.nanoTime() < deadline) {
             pause(progress);
         }
     }
 
     /** Waits until no page is dirty and the log sequence number is stable, and returns that number. */
-    private static String awaitRest(AdminSession session, Consumer<SnapshotProgress> progress) {
-        long deadline = System.nanoTime() + REST_LIMIT.toNanos();
-        Status last = Status.of(session);
-        for (int same = 0; same < POLLS_AT_REST; ) {
+    private static String awaitQuiescence(AdminSession session, Consumer<SnapshotProgress> progress) {
+        long deadline = System.nanoTime() + QUIESCENCE_TIMEOUT.toNanos();
+        FlushStatus previous = FlushStatus.of(session);
+        for (int stablePolls = 0; stablePolls < REQUIRED_STABLE_POLLS; ) {
             pause(progress);
-            Status now = Status.of(session);
-            same = now.changedPages() == 0 && now.equals(last) ? same + 1 : 0;
-            last = now;
+            FlushStatus current = FlushStatus.of(session);
+            stablePolls = current.dirtyPages() == 0 && current.equals(previous) ? stablePolls + 1 : 0;
+            previous = current;
             if (System.nanoTime() > deadline) {
-                throw new EngineException("the engine did not finish flushing: " + now.changedPages()
-                        + " dirty pages remain after " + REST_LIMIT.toSeconds() + "s");
+                throw new EngineException("the engine did not finish flushing: " + current.dirtyPages()
+                        + " dirty pages remain after " + QUIESCENCE_TIMEOUT.toSeconds() + "s");
             }
         }
-        return last.lsn();
+        return previous.lsn();
     }
 
     private static void pause(Consumer<SnapshotProgress> progress) {
@@ -175,10 +176,10 @@ final class MariaDbFileStage implements FileStage {
      * The flush state that InnoDB reports.
      *
      * @param lsn the current log sequence number
-     * @param changedPages the number of dirty pages
+     * @param dirtyPages the number of dirty pages
      */
-    private record Status(String lsn, long changedPages) {
-        static Status of(AdminSession session) {
+    private record FlushStatus(String lsn, long dirtyPages) {
+        static FlushStatus of(AdminSession session) {
             Map<String, String> all = new HashMap<>();
             for (Map<String, @Nullable String> row : session.rows("SHOW GLOBAL STATUS WHERE Variable_name IN"
                     + " ('Innodb_lsn_current','Innodb_buffer_pool_pages_dirty')")) {
@@ -186,25 +187,25 @@ final class MariaDbFileStage implements FileStage {
                         AdminSession.text(row, "variable_name").toLowerCase(Locale.ROOT),
                         AdminSession.text(row, "value"));
             }
-            return new Status(
+            return new FlushStatus(
                     all.getOrDefault("innodb_lsn_current", ""),
                     Long.parseLong(all.getOrDefault("innodb_buffer_pool_pages_dirty", "1")));
         }
     }
 
     /** Makes InnoDB flush all dirty pages as soon as possible. Closing restores the previous thresholds. */
-    private static final class WrittenPages implements AutoCloseable {
+    private static final class EagerFlush implements AutoCloseable {
         private final AdminSession session;
-        private final String limit;
-        private final String lowLimit;
+        private final String previousMaxDirtyPercent;
+        private final String previousLowWaterMark;
 
-        WrittenPages(AdminSession session) {
+        EagerFlush(AdminSession session) {
             this.session = session;
-            limit = session.value("SELECT @@GLOBAL.innodb_max_dirty_pages_pct");
-            lowLimit = session.value("SELECT @@GLOBAL.innodb_max_dirty_pages_pct_lwm");
+            previousMaxDirtyPercent = session.value("SELECT @@GLOBAL.innodb_max_dirty_pages_pct");
+            previousLowWaterMark = session.value("SELECT @@GLOBAL.innodb_max_dirty_pages_pct_lwm");
         }
 
-        void writeAll() {
+        void enable() {
             session.execute("SET GLOBAL innodb_max_dirty_pages_pct_lwm=0");
             session.execute("SET GLOBAL innodb_max_dirty_pages_pct=0");
         }
@@ -212,8 +213,8 @@ final class MariaDbFileStage implements FileStage {
         @Override
         public void close() {
             try {
-                session.execute("SET GLOBAL innodb_max_dirty_pages_pct=" + limit);
-                session.execute("SET GLOBAL innodb_max_dirty_pages_pct_lwm=" + lowLimit);
+                session.execute("SET GLOBAL innodb_max_dirty_pages_pct=" + previousMaxDirtyPercent);
+                session.execute("SET GLOBAL innodb_max_dirty_pages_pct_lwm=" + previousLowWaterMark);
             } catch (EngineException e) { // The engine has stopped. A restart restores its configured values.
                 log.debug("the engine's limit of changed pages stays as it is: {}", e.toString());
             }

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.EventRole;
 import io.shareddb.engine.mysql.flavor.TransactionFramer;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.nio.charset.StandardCharsets;
@@ -24,69 +24,70 @@ import org.jspecify.annotations.Nullable;
 final class MariaDbFramer implements TransactionFramer {
     private static final int STANDALONE = 0x01;
     private static final int GTID_BYTES = 13;
-    private static final int QUERY_HEAD_BYTES = 13;
+    private static final int QUERY_HEADER_BYTES = 13;
 
-    private @Nullable MariaDbGtid last;
-    private boolean open;
+    private @Nullable MariaDbGtid lastGtid;
+    private boolean inTransaction;
     private boolean standalone;
 
     MariaDbFramer(MariaDbPosition from) {
-        last = from.last().orElse(null);
+        lastGtid = from.last().orElse(null);
     }
 
     @Override
     public EventRole next(EventHeader header, ByteBuf event) {
         return switch (header.type()) {
-            case MariaDbEvents.ROTATE -> EventRole.ROTATE;
-            case MariaDbEvents.FORMAT_DESCRIPTION -> EventRole.FORMAT;
-            case MariaDbEvents.GTID_LIST -> header.isArtificial() ? EventRole.START : EventRole.SKIP;
-            case MariaDbEvents.HEARTBEAT,
-                    MariaDbEvents.BINLOG_CHECKPOINT,
-                    MariaDbEvents.START_ENCRYPTION,
-                    MariaDbEvents.STOP -> EventRole.SKIP;
-            case MariaDbEvents.GTID -> begin(header, event);
-            case MariaDbEvents.INCIDENT ->
-                throw new EngineException("the engine reports an incident in its binlog after " + last
+            case MariaDbEventTypes.ROTATE -> EventRole.ROTATE;
+            case MariaDbEventTypes.FORMAT_DESCRIPTION -> EventRole.FORMAT;
+            case MariaDbEventTypes.GTID_LIST -> header.isArtificial() ? EventRole.START : EventRole.SKIP;
+            case MariaDbEventTypes.HEARTBEAT,
+                    MariaDbEventTypes.BINLOG_CHECKPOINT,
+                    MariaDbEventTypes.START_ENCRYPTION,
+                    MariaDbEventTypes.STOP -> EventRole.SKIP;
+            case MariaDbEventTypes.GTID -> beginTransaction(header, event);
+            case MariaDbEventTypes.INCIDENT ->
+                throw new EngineException("the engine reports an incident in its binlog after " + lastGtid
                         + ": it holds changes that cannot be captured");
-            default -> inside(header, event);
+            default -> continueTransaction(header, event);
         };
     }
 
-    private EventRole begin(EventHeader header, ByteBuf event) {
-        if (open) {
-            throw new EngineException("transaction " + last + " has no end in the binlog");
+    private EventRole beginTransaction(EventHeader header, ByteBuf event) {
+        if (inTransaction) {
+            throw new EngineException("transaction " + lastGtid + " has no end in the binlog");
         }
-        require(header, event, GTID_BYTES);
-        int body = event.readerIndex() + EventHeader.BYTES;
-        MariaDbGtid gtid = new MariaDbGtid(event.getUnsignedIntLE(body + 8), header.serverId(), event.getLongLE(body));
-        MariaDbGtid before = last;
-        if (gtid.domain() != 0 || (before != null && gtid.sequence() != before.sequence() + 1)) {
-            throw new EngineException("transaction " + gtid + " follows " + before
+        checkBodyLength(header, event, GTID_BYTES);
+        int bodyOffset = event.readerIndex() + EventHeader.BYTES;
+        MariaDbGtid gtid =
+                new MariaDbGtid(event.getUnsignedIntLE(bodyOffset + 8), header.serverId(), event.getLongLE(bodyOffset));
+        MariaDbGtid previous = lastGtid;
+        if (gtid.domain() != 0 || (previous != null && gtid.sequence() != previous.sequence() + 1)) {
+            throw new EngineException("transaction " + gtid + " follows " + previous
                     + " in the binlog (expected: domain 0 and the next sequence number)");
         }
-        last = gtid;
-        open = true;
-        standalone = (event.getByte(body + 12) & STANDALONE) != 0;
+        lastGtid = gtid;
+        inTransaction = true;
+        standalone = (event.getByte(bodyOffset + 12) & STANDALONE) != 0;
         return EventRole.BEGIN;
     }
 
-    private EventRole inside(EventHeader header, ByteBuf event) {
-        if (!open) {
+    private EventRole continueTransaction(EventHeader header, ByteBuf event) {
+        if (!inTransaction) {
             throw new EngineException(
-                    "binlog event of type " + header.type() + " after " + last + " is outside of any transaction");
+                    "binlog event of type " + header.type() + " after " + lastGtid + " is outside of any transaction");
         }
-        if (ends(header, event)) {
-            open = false;
+        if (endsTransaction(header, event)) {
+            inTransaction = false;
             return EventRole.END;
         }
         return EventRole.PART;
     }
 
-    private boolean ends(EventHeader header, ByteBuf event) {
+    private boolean endsTransaction(EventHeader header, ByteBuf event) {
         return switch (header.type()) {
-            case MariaDbEvents.XID, MariaDbEvents.XA_PREPARE -> true;
-            case MariaDbEvents.QUERY -> standalone || isCommit(header, event);
-            case MariaDbEvents.QUERY_COMPRESSED -> standalone;
+            case MariaDbEventTypes.XID, MariaDbEventTypes.XA_PREPARE -> true;
+            case MariaDbEventTypes.QUERY -> standalone || isCommitOrRollback(header, event);
+            case MariaDbEventTypes.QUERY_COMPRESSED -> standalone;
             default -> false;
         };
     }
@@ -99,21 +100,21 @@ final class MariaDbFramer implements TransactionFramer {
      *                    int&lt;2&gt; length of status | status | schema | 00 | text
      * </pre>
      */
-    private static boolean isCommit(EventHeader header, ByteBuf event) {
-        require(header, event, QUERY_HEAD_BYTES);
-        int body = event.readerIndex() + EventHeader.BYTES;
-        int schema = event.getUnsignedByte(body + 8);
-        int status = event.getUnsignedShortLE(body + 11);
-        int text = body + QUERY_HEAD_BYTES + status + schema + 1;
-        int length = event.writerIndex() - text;
+    private static boolean isCommitOrRollback(EventHeader header, ByteBuf event) {
+        checkBodyLength(header, event, QUERY_HEADER_BYTES);
+        int bodyOffset = event.readerIndex() + EventHeader.BYTES;
+        int schemaLength = event.getUnsignedByte(bodyOffset + 8);
+        int statusLength = event.getUnsignedShortLE(bodyOffset + 11);
+        int textOffset = bodyOffset + QUERY_HEADER_BYTES + statusLength + schemaLength + 1;
+        int length = event.writerIndex() - textOffset;
         if (length != "COMMIT".length() && length != "ROLLBACK".length()) {
             return false;
         }
-        String sql = event.toString(text, length, StandardCharsets.ISO_8859_1);
+        String sql = event.toString(textOffset, length, StandardCharsets.ISO_8859_1);
         return sql.equals("COMMIT") || sql.equals("ROLLBACK");
     }
 
-    private static void require(EventHeader header, ByteBuf event, int bodyBytes) {
+    private static void checkBodyLength(EventHeader header, ByteBuf event, int bodyBytes) {
         if (event.readableBytes() < EventHeader.BYTES + bodyBytes) {
             throw new EngineException("binlog event of type " + header.type() + " has " + event.readableBytes()
                     + " bytes (expected: " + (EventHeader.BYTES + bodyBytes) + " or more)");
@@ -121,10 +122,10 @@ final class MariaDbFramer implements TransactionFramer {
     }
 
     @Override
-    public Gtid gtid() {
-        if (last == null) {
+    public TransactionId gtid() {
+        if (lastGtid == null) {
             throw new IllegalStateException("no transaction yet");
         }
-        return new MariaDbTransactionId(last);
+        return new MariaDbTransactionId(lastGtid);
     }
 }

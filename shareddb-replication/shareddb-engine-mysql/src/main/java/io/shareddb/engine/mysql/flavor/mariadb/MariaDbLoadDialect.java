@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The MariaDB-specific steps of loading a snapshot. */
 final class MariaDbLoadDialect implements LoadDialect {
-    private static final long STATEMENT_BYTES = 1L << 30;
+    private static final long MAX_STATEMENT_BYTES = 1L << 30;
 
     @Override
     public String family() {
@@ -41,7 +41,7 @@ final class MariaDbLoadDialect implements LoadDialect {
     @Override
     public void clear(AdminSession session) {
         for (String name : Catalog.SYSTEM_TABLES) {
-            session.execute("DELETE FROM mysql." + name + " WHERE " + Catalog.condition(name));
+            session.execute("DELETE FROM mysql." + name + " WHERE " + Catalog.userRowsCondition(name));
         }
     }
 
@@ -59,7 +59,7 @@ final class MariaDbLoadDialect implements LoadDialect {
      * index, while a reader of the table holds the index and waits for the root page.
      */
     @Override
-    public List<String> rowSession() {
+    public List<String> rowSessionSetup() {
         return List.of(
                 "SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone='+00:00',"
                         + " foreign_key_checks=0, check_constraint_checks=0, max_statement_time=0,"
@@ -75,7 +75,7 @@ final class MariaDbLoadDialect implements LoadDialect {
 
     @Override
     public long statementBytes() {
-        return STATEMENT_BYTES;
+        return MAX_STATEMENT_BYTES;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.util.Optional;
 
@@ -32,7 +32,7 @@ public record MariaDbPosition(Optional<MariaDbGtid> last) implements EnginePosit
     }
 
     @Override
-    public boolean contains(Gtid gtid) {
+    public boolean contains(TransactionId gtid) {
         return contains(((MariaDbTransactionId) gtid).gtid());
     }
 
@@ -42,7 +42,7 @@ public record MariaDbPosition(Optional<MariaDbGtid> last) implements EnginePosit
     }
 
     @Override
-    public EnginePosition plus(Gtid gtid) {
+    public EnginePosition plus(TransactionId gtid) {
         return new MariaDbPosition(Optional.of(((MariaDbTransactionId) gtid).gtid()));
     }
 

@@ -36,12 +36,12 @@ final class MariaDbRelayDialect implements RelayDialect {
     }
 
     @Override
-    public ReplicaSession session() {
+    public ReplicaSession newSession() {
         return new MariaDbReplicaSession();
     }
 
     @Override
-    public void writeOpening(EnginePosition from, ByteBuf out) {
+    public void writeStartEvent(EnginePosition from, ByteBuf out) {
         MariaDbPosition position = MariaDbPosition.parse(from.text());
         List<MariaDbGtid> gtids = position.last().stream().toList();
         new MariaDbGtidListEvent(0, gtids).writeArtificial(out, SERVER_ID, 0, Checksum.CRC32);
@@ -57,11 +57,12 @@ final class MariaDbRelayDialect implements RelayDialect {
      * those transactions.
      */
     @Override
-    public boolean isDefinition(ByteBuf head) {
-        int body = head.readerIndex() + EventHeader.BYTES;
+    public boolean isDdl(ByteBuf head) {
+        int bodyOffset = head.readerIndex() + EventHeader.BYTES;
         return head.readableBytes() > EventHeader.BYTES + FLAGS_OFFSET
-                && EventHeader.peek(head).type() == MariaDbEvents.GTID
-                && (head.getByte(body + FLAGS_OFFSET) & (MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL)) != 0;
+                && EventHeader.peek(head).type() == MariaDbEventTypes.GTID
+                && (head.getByte(bodyOffset + FLAGS_OFFSET) & (MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL))
+                        != 0;
     }
 
     @Override
@@ -75,7 +76,7 @@ final class MariaDbRelayDialect implements RelayDialect {
     }
 
     @Override
-    public EnginePosition readerPosition(String text) {
+    public EnginePosition parseReaderPosition(String text) {
         return new MariaDbPosition(Arrays.stream(text.split(",", -1))
                 .map(String::strip)
                 .filter(part -> !part.isEmpty())
@@ -92,12 +93,12 @@ final class MariaDbRelayDialect implements RelayDialect {
 
     /** Returns the text with which MariaDB's own placeholder events begin, so that tools recognize it. */
     @Override
-    public List<String> emptyStatement() {
+    public List<String> placeholderStatements() {
         return List.of("# Dummy event");
     }
 
     @Override
-    public List<String> impliedBy(ByteBuf gtidEvent) {
+    public List<String> impliedStatements(ByteBuf gtidEvent) {
         boolean standalone = MariaDbGtidEvent.read(gtidEvent, Checksum.CRC32).has(MariaDbGtidEvent.STANDALONE);
         return standalone ? List.of() : List.of("BEGIN");
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class MariaDbReplicaSession implements ReplicaSession {
     private static final int COM_BINLOG_DUMP = 0x12;
     private static final Pattern CONNECT_STATE = Pattern.compile("@slave_connect_state\\s*=\\s*'([^']*)'");
-    private static final Pattern HEARTBEAT = Pattern.compile("@master_heartbeat_period\\s*=\\s*(\\d+)");
+    private static final Pattern HEARTBEAT_PERIOD = Pattern.compile("@master_heartbeat_period\\s*=\\s*(\\d+)");
 
     private @Nullable String connectState;
     private long heartbeatNanos;
@@ -22,35 +22,35 @@ final class MariaDbReplicaSession implements ReplicaSession {
     @Override
     public Reply query(String sql) {
         String text = sql.strip();
-        String lower = text.toLowerCase(Locale.ROOT);
-        if (lower.startsWith("set ")) {
-            remember(text);
-            return new Done();
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        if (lowerCase.startsWith("set ")) {
+            parseSetStatement(text);
+            return new Ok();
         }
-        if (lower.equals("select unix_timestamp()")) {
+        if (lowerCase.equals("select unix_timestamp()")) {
             return row("UNIX_TIMESTAMP()", Long.toString(System.currentTimeMillis() / 1000));
         }
-        if (lower.equals("select @master_binlog_checksum")) {
+        if (lowerCase.equals("select @master_binlog_checksum")) {
             return row("@master_binlog_checksum", "CRC32");
         }
-        if (lower.equals("select @@global.gtid_domain_id")) {
+        if (lowerCase.equals("select @@global.gtid_domain_id")) {
             return row("@@GLOBAL.gtid_domain_id", "0");
         }
-        if (lower.startsWith("show variables like 'server_id'")) {
-            return variable("server_id", Long.toString(MariaDbRelayDialect.SERVER_ID));
+        if (lowerCase.startsWith("show variables like 'server_id'")) {
+            return variableRow("server_id", Long.toString(MariaDbRelayDialect.SERVER_ID));
         }
-        if (lower.startsWith("show variables like 'rpl_semi_sync_master_enabled'")) {
-            return variable("rpl_semi_sync_master_enabled", "OFF");
+        if (lowerCase.startsWith("show variables like 'rpl_semi_sync_master_enabled'")) {
+            return variableRow("rpl_semi_sync_master_enabled", "OFF");
         }
         return new Refused(1193, "This binlog server does not support: " + text);
     }
 
-    private void remember(String text) {
+    private void parseSetStatement(String text) {
         Matcher state = CONNECT_STATE.matcher(text);
         if (state.find()) {
             connectState = state.group(1);
         }
-        Matcher period = HEARTBEAT.matcher(text);
+        Matcher period = HEARTBEAT_PERIOD.matcher(text);
         if (period.find()) {
             heartbeatNanos = Long.parseLong(period.group(1));
         }
@@ -60,12 +60,12 @@ final class MariaDbReplicaSession implements ReplicaSession {
         return new Row(List.of(column), List.of(value));
     }
 
-    private static Row variable(String name, String value) {
+    private static Row variableRow(String name, String value) {
         return new Row(List.of("Variable_name", "Value"), List.of(name, value));
     }
 
     @Override
-    public boolean isDump(ByteBuf command) {
+    public boolean isDumpCommand(ByteBuf command) {
         return command.isReadable() && command.getByte(command.readerIndex()) == COM_BINLOG_DUMP;
     }
 

@@ -25,7 +25,7 @@ final class MariaDbSessionDialect implements SessionDialect {
 
     @Override
     public String setup(Set<String> variables) {
-        return "SET SESSION session_track_system_variables='" + TRACKED.with(variables)
+        return "SET SESSION session_track_system_variables='" + TRACKED.mergeWith(variables)
                 + "', session_track_schema=1, session_track_state_change=1,"
                 + " session_track_transaction_info='CHARACTERISTICS'";
     }
@@ -45,7 +45,7 @@ final class MariaDbSessionDialect implements SessionDialect {
     }
 
     @Override
-    public String awaitPosition(String position, Duration timeout) {
+    public String awaitPositionQuery(String position, Duration timeout) {
         return String.format(
                 Locale.ROOT,
                 "SELECT MASTER_GTID_WAIT(%s, %.3f)",
@@ -58,17 +58,17 @@ final class MariaDbSessionDialect implements SessionDialect {
      * {@code KILL QUERY} would even report success to the client.
      */
     @Override
-    public String kill(long connectionId, boolean queryOnly) {
+    public String killStatement(long connectionId, boolean queryOnly) {
         return "KILL SOFT " + (queryOnly ? "QUERY " : "CONNECTION ") + Long.toUnsignedString(connectionId);
     }
 
     @Override
-    public boolean resetForgetsCharset() {
+    public boolean resetRestoresDefaultCharset() {
         return false;
     }
 
     @Override
-    public Optional<String> idleTooLong() {
+    public Optional<String> idleTimeoutMessage() {
         return Optional.empty();
     }
 
@@ -78,12 +78,12 @@ final class MariaDbSessionDialect implements SessionDialect {
     }
 
     @Override
-    public Map<String, String> fencedVariables() {
+    public Map<String, String> protectedVariables() {
         return Map.of("sql_log_bin", "ON", "binlog_format", "ROW");
     }
 
     @Override
-    public boolean knowsProcessInfo(String version) {
+    public boolean supportsProcessInfo(String version) {
         return true;
     }
 }

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.MariaDbGtid;
 
 /**
@@ -9,7 +9,7 @@ import io.shareddb.protocol.binlog.MariaDbGtid;
  *
  * @see <a href="https://mariadb.com/kb/en/gtid/">manual</a>
  */
-record MariaDbTransactionId(MariaDbGtid gtid) implements Gtid {
+record MariaDbTransactionId(MariaDbGtid gtid) implements TransactionId {
     static MariaDbTransactionId parse(String text) {
         return new MariaDbTransactionId(MariaDbGtid.parse(text));
     }

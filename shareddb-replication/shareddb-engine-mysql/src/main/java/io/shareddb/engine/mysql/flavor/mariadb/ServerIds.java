@@ -8,15 +8,16 @@ final class ServerIds {
     /** The ID of every engine that is not the leader. It identifies errant transactions. */
     static final long FOLLOWER = 1;
 
-    private static final long FIRST_EPOCH = 100; // Lower IDs are for followers, the relay and the capture.
-    private static final long LAST = 0xffff_ffffL;
+    private static final long FIRST_LEADER_ID = 100; // Lower IDs are for followers, the relay and the capture.
+    private static final long MAX_ID = 0xffff_ffffL;
 
     private ServerIds() {}
 
-    static long of(long epoch) {
-        if (epoch < 0 || epoch > LAST - FIRST_EPOCH) {
-            throw new IllegalArgumentException("epoch: " + epoch + " (expected: 0 to " + (LAST - FIRST_EPOCH) + ")");
+    static long forEpoch(long epoch) {
+        if (epoch < 0 || epoch > MAX_ID - FIRST_LEADER_ID) {
+            throw new IllegalArgumentException(
+                    "epoch: " + epoch + " (expected: 0 to " + (MAX_ID - FIRST_LEADER_ID) + ")");
         }
-        return FIRST_EPOCH + epoch;
+        return FIRST_LEADER_ID + epoch;
     }
 }

@@ -40,8 +40,8 @@ public final class BinlogTail {
     private static final Logger log = LoggerFactory.getLogger(BinlogTail.class);
     private static final int MAGIC = 0xfe62696e;
     private static final int MAGIC_BYTES = 4;
-    private static final int IN_USE = 0x0001;
-    private static final int MAX_READ = 64 << 10; // GTID and format description events are far smaller.
+    private static final int IN_USE_FLAG = 0x0001;
+    private static final int MAX_EVENT_BYTES = 64 << 10; // GTID and format description events are far smaller.
 
     private final Optional<Path> file;
 
@@ -52,20 +52,20 @@ public final class BinlogTail {
     /**
      * Finds the last binlog file.
      *
-     * @param data the engine's data directory
-     * @param name the base name of the binlog, as in {@code --log-bin}
+     * @param dataDirectory the engine's data directory
+     * @param baseName the base name of the binlog, as in {@code --log-bin}
      */
-    public static BinlogTail of(Path data, String name) throws IOException {
+    public static BinlogTail of(Path dataDirectory, String baseName) throws IOException {
         try {
-            List<String> files = Files.readAllLines(data.resolve(name + ".index"), StandardCharsets.UTF_8);
+            List<String> files = Files.readAllLines(dataDirectory.resolve(baseName + ".index"), StandardCharsets.UTF_8);
             for (int i = files.size() - 1; i >= 0; i--) {
-                Path file = data.resolve(files.get(i)).normalize();
+                Path file = dataDirectory.resolve(files.get(i)).normalize();
                 if (Files.isRegularFile(file)) {
                     return new BinlogTail(Optional.of(file));
                 }
             }
         } catch (NoSuchFileException e) {
-            log.debug("no binlog yet in {}", data);
+            log.debug("no binlog yet in {}", dataDirectory);
         }
         return new BinlogTail(Optional.empty());
     }
@@ -76,12 +76,12 @@ public final class BinlogTail {
      *
      * @return whether the file was truncated
      */
-    public boolean cut(EnginePosition committed) throws IOException {
+    public boolean truncate(EnginePosition committed) throws IOException {
         if (file.isEmpty()) {
             return false;
         }
         try (FileChannel channel = FileChannel.open(file.get(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            long end = keep(channel, (MySqlPosition) committed);
+            long end = retainedLength(channel, (MySqlPosition) committed);
             if (end >= channel.size()) {
                 return false;
             }
@@ -97,57 +97,57 @@ public final class BinlogTail {
     }
 
     /** Returns the length in bytes to which the file is truncated. */
-    private static long keep(FileChannel channel, MySqlPosition committed) throws IOException {
+    private static long retainedLength(FileChannel channel, MySqlPosition committed) throws IOException {
         long size = channel.size();
         if (size < MAGIC_BYTES + EventHeader.BYTES
                 || read(channel, 0, MAGIC_BYTES).getInt(0) != MAGIC) {
             return size; // The file is empty or encrypted.
         }
-        EventHeader first = header(channel, MAGIC_BYTES);
-        if (first.type() != EventType.FORMAT_DESCRIPTION || (first.flags() & IN_USE) == 0) {
+        EventHeader first = readHeader(channel, MAGIC_BYTES);
+        if (first.type() != EventType.FORMAT_DESCRIPTION || (first.flags() & IN_USE_FLAG) == 0) {
             return size;
         }
-        ByteBuf format = event(channel, MAGIC_BYTES, first);
+        ByteBuf format = readEvent(channel, MAGIC_BYTES, first);
         Checksum checksum = format.getByte(format.readableBytes() - 5) == 0 ? Checksum.NONE : Checksum.CRC32;
-        long at = MAGIC_BYTES + first.length();
+        long offset = MAGIC_BYTES + first.length();
         try {
-            while (at < size) {
-                EventHeader next = header(channel, at);
+            while (offset < size) {
+                EventHeader next = readHeader(channel, offset);
                 if (next.length() < EventHeader.BYTES) {
-                    return at;
+                    return offset;
                 }
                 if (next.type() != EventType.GTID && next.type() != EventType.GTID_TAGGED) {
-                    at += next.length();
+                    offset += next.length();
                     continue;
                 }
-                MySqlGtidEvent begin = MySqlGtidEvent.read(event(channel, at, next), checksum);
-                if (!committed.set().contains(begin.gtid()) || begin.transactionLength() < next.length()) {
-                    return at;
+                MySqlGtidEvent gtidEvent = MySqlGtidEvent.read(readEvent(channel, offset, next), checksum);
+                if (!committed.set().contains(gtidEvent.gtid()) || gtidEvent.transactionLength() < next.length()) {
+                    return offset;
                 }
-                at += begin.transactionLength();
+                offset += gtidEvent.transactionLength();
             }
         } catch (EOFException | MalformedPacketException e) {
-            return Math.min(at, size); // A torn write was never acknowledged.
+            return Math.min(offset, size); // A torn write was never acknowledged.
         }
         return size;
     }
 
-    private static EventHeader header(FileChannel channel, long at) throws IOException {
-        return EventHeader.peek(read(channel, at, EventHeader.BYTES));
+    private static EventHeader readHeader(FileChannel channel, long offset) throws IOException {
+        return EventHeader.peek(read(channel, offset, EventHeader.BYTES));
     }
 
-    private static ByteBuf event(FileChannel channel, long at, EventHeader header) throws IOException {
-        if (header.length() > MAX_READ) {
+    private static ByteBuf readEvent(FileChannel channel, long offset, EventHeader header) throws IOException {
+        if (header.length() > MAX_EVENT_BYTES) {
             throw new MalformedPacketException("event of " + header.length() + " bytes");
         }
-        return read(channel, at, (int) header.length());
+        return read(channel, offset, (int) header.length());
     }
 
-    private static ByteBuf read(FileChannel channel, long at, int length) throws IOException {
+    private static ByteBuf read(FileChannel channel, long offset, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
-            if (channel.read(bytes, at + bytes.position()) < 0) {
-                throw new EOFException("file ends at " + (at + bytes.position()));
+            if (channel.read(bytes, offset + bytes.position()) < 0) {
+                throw new EOFException("file ends at " + (offset + bytes.position()));
             }
         }
         return Unpooled.wrappedBuffer(bytes.flip());

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class EngineRequirements {
     private static final Logger log = LoggerFactory.getLogger(EngineRequirements.class);
     private static final Pattern VERSION = Pattern.compile("^(\\d+)\\.(\\d+)\\.(\\d+)");
-    private static final int ANONYMOUS_POLLS = 100;
+    private static final int MAX_ANONYMOUS_POLLS = 100;
     private static final int ANONYMOUS_POLL_MILLIS = 100;
 
     /** A system variable and its value, in the form in which {@code SELECT} returns it. */
@@ -38,7 +38,7 @@ final class EngineRequirements {
             new Setting("binlog_transaction_compression", "0"),
             new Setting("replica_preserve_commit_order", "1"));
 
-    private static final List<Setting> SEMI_SYNC = List.of(
+    private static final List<Setting> SEMI_SYNC_SETTINGS = List.of(
             new Setting("rpl_semi_sync_source_timeout", "18446744073709551615"),
             new Setting("rpl_semi_sync_source_wait_point", "AFTER_SYNC"),
             new Setting("rpl_semi_sync_source_wait_no_replica", "1"),
@@ -48,15 +48,15 @@ final class EngineRequirements {
      * Settings for the next start. Replication stays stopped until the operator has compared the engine with the log,
      * and partially received transactions are discarded.
      */
-    private static final List<Setting> NEXT_START =
+    private static final List<Setting> STARTUP_SETTINGS =
             List.of(new Setting("skip_replica_start", "1"), new Setting("relay_log_recovery", "1"));
 
     private EngineRequirements() {}
 
     static void check(AdminSession session) {
         String version = session.value("SELECT VERSION()");
-        Matcher numbers = VERSION.matcher(version);
-        if (version.contains("MariaDB") || !numbers.find() || !atLeast8026(numbers)) {
+        Matcher versionMatcher = VERSION.matcher(version);
+        if (version.contains("MariaDB") || !versionMatcher.find() || !isSupportedVersion(versionMatcher)) {
             throw new EngineException("the engine is '" + version + "' (expected: MySQL 8.0.26 or newer)");
         }
         List<String> problems = new ArrayList<>();
@@ -82,10 +82,10 @@ final class EngineRequirements {
      */
     static Optional<EngineProblem> foreignKeyProblem(AdminSession session) {
         return session.row("SHOW GLOBAL VARIABLES WHERE variable_name='innodb_native_foreign_keys' AND value='OFF'")
-                .map(off -> new EngineProblem("innodb_native_foreign_keys is OFF", "--innodb-native-foreign-keys=ON"));
+                .map(row -> new EngineProblem("innodb_native_foreign_keys is OFF", "--innodb-native-foreign-keys=ON"));
     }
 
-    private static boolean atLeast8026(Matcher version) {
+    private static boolean isSupportedVersion(Matcher version) {
         int major = Integer.parseInt(version.group(1));
         int minor = Integer.parseInt(version.group(2));
         return major > 8 || (major == 8 && (minor > 0 || Integer.parseInt(version.group(3)) >= 26));
@@ -97,10 +97,10 @@ final class EngineRequirements {
      */
     static void apply(AdminSession session) {
         installSemiSync(session);
-        gtids(session);
+        enableGtids(session);
         SETTINGS.forEach(setting -> persist(session, setting));
-        SEMI_SYNC.forEach(setting -> persist(session, setting));
-        for (Setting setting : NEXT_START) {
+        SEMI_SYNC_SETTINGS.forEach(setting -> persist(session, setting));
+        for (Setting setting : STARTUP_SETTINGS) {
             if (!session.value("SELECT @@GLOBAL." + setting.name()).equals(setting.value())) {
                 session.execute("SET PERSIST_ONLY " + setting.sql());
             }
@@ -137,32 +137,32 @@ final class EngineRequirements {
     }
 
     /** Enables GTIDs one mode at a time, as the server requires. Completed steps are skipped. */
-    static void gtids(AdminSession session) {
+    static void enableGtids(AdminSession session) {
         if (!session.value("SELECT @@GLOBAL.enforce_gtid_consistency").equals("ON")) {
             session.execute("SET PERSIST enforce_gtid_consistency=WARN");
             session.execute("SET PERSIST enforce_gtid_consistency=ON");
         }
         List<String> steps = List.of("OFF", "OFF_PERMISSIVE", "ON_PERMISSIVE", "ON");
-        int at = steps.indexOf(session.value("SELECT @@GLOBAL.gtid_mode"));
-        for (int step = at + 1; step < steps.size(); step++) {
+        int currentStep = steps.indexOf(session.value("SELECT @@GLOBAL.gtid_mode"));
+        for (int step = currentStep + 1; step < steps.size(); step++) {
             if (steps.get(step).equals("ON")) {
-                awaitNoAnonymous(session);
+                awaitAnonymousTransactions(session);
             }
             session.execute("SET PERSIST gtid_mode=" + steps.get(step));
         }
     }
 
-    private static void awaitNoAnonymous(AdminSession session) {
-        for (int poll = 0; poll < ANONYMOUS_POLLS; poll++) {
-            String open = session.row("SHOW STATUS LIKE 'Ongoing_anonymous_transaction_count'")
+    private static void awaitAnonymousTransactions(AdminSession session) {
+        for (int poll = 0; poll < MAX_ANONYMOUS_POLLS; poll++) {
+            String ongoingCount = session.row("SHOW STATUS LIKE 'Ongoing_anonymous_transaction_count'")
                     .map(row -> AdminSession.text(row, "value"))
                     .orElse("0");
-            if (open.equals("0")) {
+            if (ongoingCount.equals("0")) {
                 return;
             }
             session.execute("DO SLEEP(" + ANONYMOUS_POLL_MILLIS / 1000.0 + ")");
         }
         throw new EngineException("cannot enable gtid_mode: transactions without a GTID have been open for more than "
-                + ANONYMOUS_POLLS * ANONYMOUS_POLL_MILLIS / 1000 + "s (commit them or roll them back)");
+                + MAX_ANONYMOUS_POLLS * ANONYMOUS_POLL_MILLIS / 1000 + "s (commit them or roll them back)");
     }
 }

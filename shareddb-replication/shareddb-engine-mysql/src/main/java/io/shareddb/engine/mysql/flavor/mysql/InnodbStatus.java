@@ -22,29 +22,29 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class InnodbStatus {
-    private static final Pattern LOCKS = Pattern.compile(
+    private static final Pattern LOCKS_LINE = Pattern.compile(
             "^RECORD LOCKS (space id \\d+ page no \\d+) .* trx id (\\d+) lock[_ ]mode (.*)$", Pattern.MULTILINE);
-    private static final Pattern RECORD = Pattern.compile("^Record lock, heap no (\\d+)");
+    private static final Pattern RECORD_LINE = Pattern.compile("^Record lock, heap no (\\d+)");
 
     private InnodbStatus() {}
 
-    static List<Wait> waits(String status) {
+    static List<Wait> parseWaits(String status) {
         Map<String, Set<String>> holders = new HashMap<>();
         Map<String, Set<String>> waiters = new HashMap<>();
-        Map<String, Set<String>> into = holders;
-        String place = "";
+        Map<String, Set<String>> target = holders;
+        String page = "";
         String transaction = "";
         for (String line : status.split("\n", -1)) {
-            Matcher locks = LOCKS.matcher(line);
+            Matcher locks = LOCKS_LINE.matcher(line);
             if (locks.find()) {
-                place = locks.group(1);
+                page = locks.group(1);
                 transaction = locks.group(2);
-                into = locks.group(3).endsWith("waiting") ? waiters : holders;
+                target = locks.group(3).endsWith("waiting") ? waiters : holders;
                 continue;
             }
-            Matcher record = RECORD.matcher(line);
+            Matcher record = RECORD_LINE.matcher(line);
             if (record.find()) {
-                into.computeIfAbsent(place + " " + record.group(1), key -> new HashSet<>())
+                target.computeIfAbsent(page + " " + record.group(1), key -> new HashSet<>())
                         .add(transaction);
             }
         }

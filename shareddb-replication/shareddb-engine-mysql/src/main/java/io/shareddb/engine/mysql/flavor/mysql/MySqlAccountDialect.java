@@ -6,12 +6,12 @@ import java.util.Optional;
 /** The MySQL-specific handling of accounts. In MySQL, roles are accounts too. */
 final class MySqlAccountDialect implements AccountDialect {
     @Override
-    public Optional<String> showHashes() {
+    public Optional<String> showHashesStatement() {
         return Optional.of("SET SESSION print_identified_with_as_hex=1");
     }
 
     @Override
-    public Optional<String> trust() {
+    public Optional<String> trustProxyStatement() {
         return Optional.empty();
     }
 }

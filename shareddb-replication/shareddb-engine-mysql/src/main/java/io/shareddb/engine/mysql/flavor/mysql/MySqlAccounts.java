@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.copy.CopyWriter;
+import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.snapshot.SnapshotFrame;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MySqlAccounts {
     /** A condition on the {@code User} column of a grant table that selects the client accounts. */
-    static final String CLIENTS =
+    static final String CLIENT_ACCOUNT_CONDITION =
             "`User` NOT IN ('mysql.sys','mysql.session','mysql.infoschema','" + EngineAccess.OPERATOR + "')";
 
     private static final String DEFAULT_ROLE = " DEFAULT ROLE ";
@@ -31,18 +31,19 @@ final class MySqlAccounts {
      * Returns the statements that create the accounts and preserve the age of their passwords. Privileges are omitted,
      * and so are default roles, which depend on them.
      */
-    static List<SnapshotFrame> accounts(AdminSession session) {
+    static List<SnapshotFrame> dumpAccounts(AdminSession session) {
         session.execute("SET SESSION print_identified_with_as_hex=1"); // Hashes can be binary.
-        List<SnapshotFrame> all = new ArrayList<>();
+        List<SnapshotFrame> frames = new ArrayList<>();
         for (Map<String, @Nullable String> row : session.rows("SELECT `User` AS u, `Host` AS h, password_expired AS e,"
                 + " password_lifetime AS l, UNIX_TIMESTAMP(password_last_changed) AS c,"
                 + " HEX(JSON_UNQUOTE(JSON_EXTRACT(user_attributes, '$.additional_password'))) AS second"
-                + " FROM mysql.user WHERE " + CLIENTS + " ORDER BY 1, 2")) {
-            String name = name(row, "u", "h");
-            String changed = AdminSession.text(row, "c");
-            all.add(other(name, "SET SESSION timestamp=" + (changed.isEmpty() ? "DEFAULT" : changed)));
+                + " FROM mysql.user WHERE " + CLIENT_ACCOUNT_CONDITION + " ORDER BY 1, 2")) {
+            String name = accountName(row, "u", "h");
+            String passwordChangedAt = AdminSession.text(row, "c");
+            frames.add(statementFrame(
+                    name, "SET SESSION timestamp=" + (passwordChangedAt.isEmpty() ? "DEFAULT" : passwordChangedAt)));
             // The account that loads the snapshot already exists.
-            all.add(other(
+            frames.add(statementFrame(
                     name,
                     "CREATE USER IF NOT EXISTS "
                             + withoutDefaultRoles(session.value("SHOW CREATE USER " + name))
@@ -51,22 +52,22 @@ final class MySqlAccounts {
             // SHOW CREATE USER shows only one of the two.
             if (AdminSession.text(row, "e").equals("Y") && !lifetime.isEmpty()) {
                 String expires = lifetime.equals("0") ? " NEVER" : " INTERVAL " + lifetime + " DAY";
-                all.add(other(name, "ALTER USER " + name + " PASSWORD EXPIRE" + expires));
+                frames.add(statementFrame(name, "ALTER USER " + name + " PASSWORD EXPIRE" + expires));
             }
-            secondPassword(row).ifPresent(sql -> {
-                all.add(other(name, sql));
-                all.add(other(name, "FLUSH PRIVILEGES"));
+            secondaryPasswordSql(row).ifPresent(sql -> {
+                frames.add(statementFrame(name, sql));
+                frames.add(statementFrame(name, "FLUSH PRIVILEGES"));
             });
         }
-        all.add(other("time of passwords", "SET SESSION timestamp=DEFAULT"));
-        return all;
+        frames.add(statementFrame("time of passwords", "SET SESSION timestamp=DEFAULT"));
+        return frames;
     }
 
     /**
      * Returns a statement that restores the secondary password set by {@code RETAIN CURRENT PASSWORD}. No account
      * statement accepts its hash.
      */
-    private static Optional<String> secondPassword(Map<String, @Nullable String> row) {
+    private static Optional<String> secondaryPasswordSql(Map<String, @Nullable String> row) {
         String hash = AdminSession.text(row, "second");
         return hash.isEmpty()
                 ? Optional.empty()
@@ -80,37 +81,38 @@ final class MySqlAccounts {
      * Returns the statements that restore privileges, granted roles and default roles. Some of them refer to tables and
      * routines.
      */
-    static List<SnapshotFrame> grants(AdminSession session) {
-        List<SnapshotFrame> all = new ArrayList<>();
-        all.add(other(
+    static List<SnapshotFrame> dumpGrants(AdminSession session) {
+        List<SnapshotFrame> frames = new ArrayList<>();
+        frames.add(statementFrame(
                 "partial_revokes", "SET GLOBAL partial_revokes=" + session.value("SELECT @@GLOBAL.partial_revokes")));
-        List<SnapshotFrame> defaults = new ArrayList<>();
-        for (Map<String, @Nullable String> row :
-                session.rows("SELECT `User` AS u, `Host` AS h FROM mysql.user WHERE " + CLIENTS + " ORDER BY 1, 2")) {
-            String name = name(row, "u", "h");
+        List<SnapshotFrame> defaultRoles = new ArrayList<>();
+        for (Map<String, @Nullable String> row : session.rows("SELECT `User` AS u, `Host` AS h FROM mysql.user WHERE "
+                + CLIENT_ACCOUNT_CONDITION + " ORDER BY 1, 2")) {
+            String name = accountName(row, "u", "h");
             for (Map<String, @Nullable String> grant : session.rows("SHOW GRANTS FOR " + name)) {
-                all.add(grant(name, String.valueOf(grant.values().iterator().next())));
+                frames.add(grantFrame(
+                        name, String.valueOf(grant.values().iterator().next())));
             }
             String roles = session
                     .rows("SELECT default_role_user AS u, default_role_host AS h FROM mysql.default_roles WHERE `User`="
                             + Quoting.string(AdminSession.text(row, "u")) + " AND `Host`="
                             + Quoting.string(AdminSession.text(row, "h")))
                     .stream()
-                    .map(role -> name(role, "u", "h"))
+                    .map(role -> accountName(role, "u", "h"))
                     .collect(Collectors.joining(", "));
             if (!roles.isEmpty()) {
-                defaults.add(grant(name, "SET DEFAULT ROLE " + roles + " TO " + name));
+                defaultRoles.add(grantFrame(name, "SET DEFAULT ROLE " + roles + " TO " + name));
             }
         }
-        all.addAll(defaults);
-        return all;
+        frames.addAll(defaultRoles);
+        return frames;
     }
 
     /** Drops all client accounts except that of the current session. */
-    static void drop(AdminSession session) {
+    static void dropAll(AdminSession session) {
         for (Map<String, @Nullable String> row : session.rows("SELECT `User` AS u, `Host` AS h FROM mysql.user WHERE "
-                + CLIENTS + " AND CONCAT(`User`, '@', `Host`)<>CURRENT_USER()")) {
-            session.execute("DROP USER " + name(row, "u", "h"));
+                + CLIENT_ACCOUNT_CONDITION + " AND CONCAT(`User`, '@', `Host`)<>CURRENT_USER()")) {
+            session.execute("DROP USER " + accountName(row, "u", "h"));
         }
     }
 
@@ -119,33 +121,34 @@ final class MySqlAccounts {
      * quoted names and strings are ignored.
      */
     static String withoutDefaultRoles(String createUser) {
-        int from = outsideOfQuotes(createUser, DEFAULT_ROLE, 0);
+        int from = indexOfUnquoted(createUser, DEFAULT_ROLE, 0);
         return from < 0
                 ? createUser
-                : createUser.substring(0, from) + createUser.substring(outsideOfQuotes(createUser, " REQUIRE ", from));
+                : createUser.substring(0, from) + createUser.substring(indexOfUnquoted(createUser, " REQUIRE ", from));
     }
 
-    /** Returns the offset of {@code words}, which start with one space, at or after {@code from}; -1 if absent. */
-    private static int outsideOfQuotes(String sql, String words, int from) {
+    /** Returns the offset of {@code keywords}, which start with one space, at or after {@code from}; -1 if absent. */
+    private static int indexOfUnquoted(String sql, String keywords, int from) {
         SqlTokens tokens = new SqlTokens(sql, true, true);
         while (tokens.advance() != SqlTokens.Kind.END) {
             int space = tokens.begin() - 1;
-            if (space >= from && sql.startsWith(words, space)) {
+            if (space >= from && sql.startsWith(keywords, space)) {
                 return space;
             }
         }
         return -1;
     }
 
-    private static String name(Map<String, @Nullable String> row, String user, String host) {
-        return Quoting.name(AdminSession.text(row, user)) + "@" + Quoting.name(AdminSession.text(row, host));
+    private static String accountName(Map<String, @Nullable String> row, String user, String host) {
+        return Quoting.identifier(AdminSession.text(row, user)) + "@"
+                + Quoting.identifier(AdminSession.text(row, host));
     }
 
-    private static SnapshotFrame other(String name, String sql) {
-        return CopyWriter.plain(Kind.OTHER, name, "", sql);
+    private static SnapshotFrame statementFrame(String name, String sql) {
+        return SqlSnapshotWriter.plainFrame(Kind.OTHER, name, "", sql);
     }
 
-    private static SnapshotFrame grant(String name, String sql) {
-        return CopyWriter.plain(Kind.GRANT, "rights of " + name, "", sql);
+    private static SnapshotFrame grantFrame(String name, String sql) {
+        return SqlSnapshotWriter.plainFrame(Kind.GRANT, "rights of " + name, "", sql);
     }
 }

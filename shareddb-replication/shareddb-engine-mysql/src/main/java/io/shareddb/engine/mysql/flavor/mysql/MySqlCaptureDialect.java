@@ -21,9 +21,9 @@ final class MySqlCaptureDialect implements CaptureDialect {
 
     @Override
     public List<String> setup(Request request) {
-        long heartbeat = request.heartbeat().toNanos();
+        long heartbeatNanos = request.heartbeat().toNanos();
         return List.of(
-                "SET @master_heartbeat_period=" + heartbeat + ", @source_heartbeat_period=" + heartbeat,
+                "SET @master_heartbeat_period=" + heartbeatNanos + ", @source_heartbeat_period=" + heartbeatNanos,
                 "SET @master_binlog_checksum=@@global.binlog_checksum, @source_binlog_checksum=@@global.binlog_checksum",
                 "SET @slave_uuid='" + REPLICA_UUID + "', @replica_uuid='" + REPLICA_UUID + "'",
                 "SET @rpl_semi_sync_slave=1, @rpl_semi_sync_replica=1");

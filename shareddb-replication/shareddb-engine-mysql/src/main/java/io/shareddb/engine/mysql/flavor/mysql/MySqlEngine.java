@@ -42,8 +42,8 @@ final class MySqlEngine extends SqlEngine {
             "binlog_group_commit_sync_delay",
             true);
 
-    private static final int ERROR_LOCK_WAIT = 1205;
-    private static final int CLOSE_SECONDS = 20;
+    private static final int ER_LOCK_WAIT_TIMEOUT = 1205;
+    private static final int READ_ONLY_TIMEOUT_SECONDS = 20;
 
     MySqlEngine(EngineAccess access) {
         super(access, TERMS, new MySqlSessionDialect(), RefusedStatements.TABLE);
@@ -55,32 +55,34 @@ final class MySqlEngine extends SqlEngine {
      */
     @Override
     public EngineState state() {
-        try (AdminSession session = session()) {
+        try (AdminSession session = openSession()) {
             // Read first: the lock is released once the applier runs again.
-            boolean held = ApplierLock.isTaken(session);
-            Optional<Map<String, @Nullable String>> replica = replication(session);
+            boolean applierLocked = ApplierLock.isHeld(session);
+            Optional<Map<String, @Nullable String>> replicaStatus = replicaStatus(session);
             return new EngineState(
                     MySqlPosition.executed(session),
                     Optional.empty(),
-                    replica.filter(status -> held || follows(status)).isPresent(),
-                    replica.flatMap(SqlEngine::followError),
+                    replicaStatus
+                            .filter(status -> applierLocked || isApplierRunning(status))
+                            .isPresent(),
+                    replicaStatus.flatMap(SqlEngine::followError),
                     session.value("SELECT @@GLOBAL.super_read_only").equals("1"));
         }
     }
 
     @Override
     public void prepare() {
-        try (AdminSession session = session()) {
+        try (AdminSession session = openSession()) {
             EngineRequirements.check(session);
-            stop(session);
+            stopApplier(session);
             EngineRequirements.apply(session);
-            variables().leadsNoMore();
+            variables().stopLeading();
             if (!GlobalVariables.hasTable(session)) {
                 session.execute("SET GLOBAL super_read_only=0");
                 GlobalVariables.createTable(session);
             }
-            close(session);
-            LoadMarker.check(session);
+            persistReadOnly(session);
+            LoadMarker.requireAbsent(session);
         }
     }
 
@@ -88,9 +90,9 @@ final class MySqlEngine extends SqlEngine {
      * Makes the engine read-only persistently, so that it is still read-only after a crash. That step fails while a
      * commit is waiting for an acknowledgement, so semi-sync can safely be disabled afterwards.
      */
-    private static void close(AdminSession session) {
+    private static void persistReadOnly(AdminSession session) {
         session.execute("SET GLOBAL event_scheduler=OFF");
-        session.execute("SET SESSION lock_wait_timeout=" + CLOSE_SECONDS);
+        session.execute("SET SESSION lock_wait_timeout=" + READ_ONLY_TIMEOUT_SECONDS);
         try {
             session.execute("SET PERSIST super_read_only=1");
         } finally {
@@ -101,15 +103,15 @@ final class MySqlEngine extends SqlEngine {
 
     @Override
     public void follow(RelayAddress relay, EnginePosition from) {
-        try (AdminSession session = session()) {
-            LoadMarker.check(session);
-            stop(session);
-            close(session);
-            checkHoldsNoMore(session, (MySqlPosition) from);
-            appliers(session, false);
-            durable(session, false);
-            group(session, 0);
-            beLenient(session);
+        try (AdminSession session = openSession()) {
+            LoadMarker.requireAbsent(session);
+            stopApplier(session);
+            persistReadOnly(session);
+            checkNoErrantTransactions(session, (MySqlPosition) from);
+            configureAppliers(session, false);
+            configureDurability(session, false);
+            configureGroupCommit(session, 0);
+            disableStrictMode(session);
             session.execute("CHANGE REPLICATION SOURCE TO SOURCE_HOST=" + Quoting.string(relay.host())
                     + ", SOURCE_PORT=" + relay.port()
                     + ", SOURCE_USER=" + Quoting.string(relay.account().user())
@@ -122,7 +124,7 @@ final class MySqlEngine extends SqlEngine {
 
     @Override
     public void assumePosition(EnginePosition position) {
-        try (AdminSession session = session()) {
+        try (AdminSession session = openSession()) {
             session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
         }
     }
@@ -131,7 +133,7 @@ final class MySqlEngine extends SqlEngine {
      * Checks that the engine has no transactions beyond {@code from}. The caller has already compared the engine with
      * the log, so this is a second safeguard. MySQL has no such check of its own.
      */
-    private static void checkHoldsNoMore(AdminSession session, MySqlPosition from) {
+    private static void checkNoErrantTransactions(AdminSession session, MySqlPosition from) {
         MySqlPosition errant = MySqlPosition.executed(session).minus(from);
         if (!errant.set().isEmpty()) {
             throw new DivergedException("the engine holds '" + errant.text() + "', which is not in '" + from.text()
@@ -145,33 +147,33 @@ final class MySqlEngine extends SqlEngine {
      */
     @Override
     public void prepareToLead(long epoch) {
-        try (AdminSession session = leadersSession()) {
-            LoadMarker.check(session);
-            stop(session);
+        try (AdminSession session = openLeaderSession()) {
+            LoadMarker.requireAbsent(session);
+            stopApplier(session);
             session.execute("FLUSH NO_WRITE_TO_BINLOG BINARY LOGS");
-            variables().lead(session);
-            durable(session, true);
+            variables().startLeading(session);
+            configureDurability(session, true);
             session.execute("SET GLOBAL rpl_semi_sync_source_enabled=1");
         }
     }
 
     @Override
     protected void allowWrites(AdminSession session) {
-        lockReadOnly(session);
+        acquireReadOnlyLock(session);
         try {
             session.execute("SET GLOBAL super_read_only=0");
             session.execute("SET GLOBAL read_only=0");
         } finally {
-            unlockReadOnly(session);
+            releaseReadOnlyLock(session);
         }
     }
 
     /** Takes the lock that serializes all code that disables {@code super_read_only}. Waits at most ten seconds. */
-    static void lockReadOnly(AdminSession session) {
+    static void acquireReadOnlyLock(AdminSession session) {
         session.execute("DO GET_LOCK('shareddb_read_only', 10)");
     }
 
-    static void unlockReadOnly(AdminSession session) {
+    static void releaseReadOnlyLock(AdminSession session) {
         session.execute("DO RELEASE_LOCK('shareddb_read_only')");
     }
 
@@ -181,7 +183,7 @@ final class MySqlEngine extends SqlEngine {
      */
     @Override
     public boolean closeForWrites(Duration timeout) {
-        try (AdminSession session = closingSession(timeout)) {
+        try (AdminSession session = openClosingSession(timeout)) {
             session.execute("SET GLOBAL event_scheduler=OFF");
             session.execute("SET SESSION lock_wait_timeout="
                     + Math.max(1, timeout.plusMillis(999).toSeconds()));
@@ -189,7 +191,7 @@ final class MySqlEngine extends SqlEngine {
                 session.executeRaw("SET GLOBAL super_read_only=1");
                 return true;
             } catch (SQLException e) {
-                if (e.getErrorCode() == ERROR_LOCK_WAIT) {
+                if (e.getErrorCode() == ER_LOCK_WAIT_TIMEOUT) {
                     return false;
                 }
                 throw new EngineException("cannot make the engine read-only: " + e.getMessage(), e);

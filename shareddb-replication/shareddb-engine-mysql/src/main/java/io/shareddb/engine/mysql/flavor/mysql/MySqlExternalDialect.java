@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  * time.
  */
 public final class MySqlExternalDialect implements ExternalDialect {
-    private static final List<String> SETTINGS =
+    private static final List<String> DYNAMIC_SETTINGS =
             List.of("replica_exec_mode=STRICT", "replica_net_timeout=10", "log_bin_trust_function_creators=1");
 
     @Override
-    public boolean speaks(String version) {
+    public boolean supports(String version) {
         return !version.contains("MariaDB");
     }
 
     @Override
-    public MySqlFlavor family() {
-        return new MySqlFamily();
+    public MySqlFlavor flavor() {
+        return new OracleMySqlFlavor();
     }
 
     /** Counts the executed transactions of each source UUID. */
@@ -57,28 +57,29 @@ public final class MySqlExternalDialect implements ExternalDialect {
     /** Lifts {@code super_read_only} on a follower. The lock keeps this method from undoing a promotion. */
     @Override
     public void writeLocally(AdminSession session, Runnable write) {
-        MySqlEngine.lockReadOnly(session);
+        MySqlEngine.acquireReadOnlyLock(session);
         try {
-            boolean follows = session.value("SELECT @@GLOBAL.super_read_only").equals("1");
-            if (follows) {
+            boolean superReadOnly =
+                    session.value("SELECT @@GLOBAL.super_read_only").equals("1");
+            if (superReadOnly) {
                 session.execute("SET GLOBAL super_read_only=0"); // The engine keeps read_only on.
             }
             try {
                 write.run();
             } finally {
-                if (follows) {
+                if (superReadOnly) {
                     session.execute("SET GLOBAL super_read_only=1");
                 }
             }
         } finally {
-            MySqlEngine.unlockReadOnly(session);
+            MySqlEngine.releaseReadOnlyLock(session);
         }
     }
 
     @Override
     public List<EngineProblem> problems(AdminSession session) {
         List<EngineProblem> problems = new ArrayList<>();
-        Variables variables = Variables.of(session);
+        Variables variables = Variables.read(session);
         if (session.rows("SHOW GRANTS").stream()
                 .flatMap(row -> row.values().stream())
                 .noneMatch(grant -> grant != null
@@ -89,7 +90,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
             return List.of(new EngineProblem("DB_USER lacks privileges (run GRANT ALL PRIVILEGES ON *.* TO "
                     + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)"));
         }
-        if (!variables.on("log_bin")) {
+        if (!variables.isOn("log_bin")) {
             problems.add(new EngineProblem(
                     "log_bin is OFF (remove --skip-log-bin and --disable-log-bin)", "--log-bin=binlog"));
         }
@@ -105,20 +106,21 @@ public final class MySqlExternalDialect implements ExternalDialect {
             problems.add(
                     new EngineProblem("replica_parallel_type is DATABASE", "--replica-parallel-type=LOGICAL_CLOCK"));
         }
-        for (Map<String, @Nullable String> replica : session.rows("SHOW REPLICA STATUS")) {
-            if (!AdminSession.text(replica, "channel_name").isEmpty()
-                    || !AdminSession.text(replica, "source_user").matches("relay-.*|")) {
-                problems.add(new EngineProblem("it replicates from " + AdminSession.text(replica, "source_host") + ":"
-                        + AdminSession.text(replica, "source_port") + " (run STOP REPLICA; RESET REPLICA ALL)"));
+        for (Map<String, @Nullable String> replicaStatus : session.rows("SHOW REPLICA STATUS")) {
+            if (!AdminSession.text(replicaStatus, "channel_name").isEmpty()
+                    || !AdminSession.text(replicaStatus, "source_user").matches("relay-.*|")) {
+                problems.add(new EngineProblem("it replicates from " + AdminSession.text(replicaStatus, "source_host")
+                        + ":" + AdminSession.text(replicaStatus, "source_port")
+                        + " (run STOP REPLICA; RESET REPLICA ALL)"));
             }
         }
         return problems;
     }
 
     @Override
-    public void release(AdminSession session) {
+    public void fence(AdminSession session) {
         session.execute("SET GLOBAL event_scheduler=OFF");
-        Sessions.end(session, "(" + Sessions.CLIENTS + ") OR " + Sessions.OPERATORS);
+        Sessions.kill(session, "(" + Sessions.CLIENTS + ") OR " + Sessions.OPERATORS);
         if (session.row("SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_source_enabled'")
                 .isPresent()) {
             session.execute("SET GLOBAL rpl_semi_sync_source_enabled=0");
@@ -134,13 +136,13 @@ public final class MySqlExternalDialect implements ExternalDialect {
     }
 
     @Override
-    public void set(AdminSession session) {
+    public void applySettings(AdminSession session) {
         session.execute("STOP REPLICA");
-        SETTINGS.forEach(setting -> session.execute("SET GLOBAL " + setting));
+        DYNAMIC_SETTINGS.forEach(setting -> session.execute("SET GLOBAL " + setting));
     }
 
     @Override
-    public void forgetHistory(AdminSession session) {
+    public void resetHistory(AdminSession session) {
         session.execute("RESET REPLICA ALL");
         session.execute(
                 session.value("SELECT VERSION()").matches("8\\.[01]\\..*")
@@ -150,19 +152,19 @@ public final class MySqlExternalDialect implements ExternalDialect {
 
     @Override
     public void beginHistory(AdminSession session, String cluster) {
-        EngineRequirements.gtids(session);
+        EngineRequirements.enableGtids(session);
         UUID source = UUID.nameUUIDFromBytes(cluster.getBytes(StandardCharsets.UTF_8));
         session.execute("SET GLOBAL gtid_purged=" + Quoting.string(source + ":1"));
     }
 
     @Override
-    public void makeOperator(AdminSession session, Credentials operator, List<String> hosts) {
+    public void createOperatorAccount(AdminSession session, Credentials operator, List<String> hosts) {
         OperatorAccount.dropAll(session);
         for (String host : hosts) {
-            OperatorAccount.forget(session, host);
-            OperatorAccount.execute(
+            OperatorAccount.dropIfExists(session, host);
+            OperatorAccount.executeWithPassword(
                     session, "CREATE USER ", host, " IDENTIFIED WITH caching_sha2_password BY ", operator, "");
-            OperatorAccount.grant(session, host);
+            OperatorAccount.grantAll(session, host);
             // The operator needs the PROXY privilege to grant it to the accounts of a snapshot. ALL does not include
             // PROXY, so the current account may lack it and cannot use GRANT.
             session.execute(
@@ -174,14 +176,14 @@ public final class MySqlExternalDialect implements ExternalDialect {
     }
 
     @Override
-    public void restoreOperator(AdminSession session, Credentials operator, List<String> hosts) {
+    public void restoreOperatorAccount(AdminSession session, Credentials operator, List<String> hosts) {
         session.execute("SET SESSION sql_log_bin=0");
         writeLocally(session, () -> {
             // DROP USER does not work here: after dropping the first account, the session would lose the privilege to
             // drop the second one.
             session.execute("DELETE FROM mysql.user WHERE User = " + Quoting.string(operator.user()));
             session.execute("FLUSH PRIVILEGES");
-            makeOperator(session, operator, hosts);
+            createOperatorAccount(session, operator, hosts);
         });
     }
 

@@ -5,8 +5,8 @@ import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
-import io.shareddb.engine.mysql.flavor.FileStage;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.io.FolderCopy;
 import io.shareddb.log.position.EnginePosition;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/clone-plugin-local.html">Cloning data locally</a>
  */
-final class MySqlFileStage implements FileStage {
+final class MySqlFileStage implements DataDirectoryCopier {
     private static final Logger log = LoggerFactory.getLogger(MySqlFileStage.class);
     private static final int POLL_MILLIS = 200;
 
@@ -49,24 +49,25 @@ final class MySqlFileStage implements FileStage {
             throw new EngineException("the engine's plugin 'clone' is not loaded");
         }
         for (TableName table : Content.tables(session)) {
-            if (table.type().equals("BASE TABLE") && !table.transactional()) {
+            if (table.type().equals("BASE TABLE") && !table.isTransactional()) {
                 throw new EngineException(table.quoted() + " is not an InnoDB table, so the copy would omit it");
             }
         }
     }
 
     @Override
-    public EnginePosition copy(EngineAccess access, Path data, Path target, Consumer<SnapshotProgress> progress)
+    public EnginePosition copy(
+            EngineAccess access, Path dataDirectory, Path target, Consumer<SnapshotProgress> progress)
             throws IOException {
-        long all = FolderCopy.bytes(data);
+        long totalBytes = FolderCopy.totalBytes(dataDirectory);
         try (AdminSession session = AdminSession.open(access.administration())) {
             check(session);
             MySqlPosition position = MySqlPosition.executed(session);
             clone(
                     access,
                     target,
-                    done -> progress.accept(
-                            new SnapshotProgress("cloning", Math.min(99, 100.0 * done / Math.max(1, all)), 0, done)));
+                    copiedBytes -> progress.accept(new SnapshotProgress(
+                            "cloning", Math.min(99, 100.0 * copiedBytes / Math.max(1, totalBytes)), 0, copiedBytes)));
             check(session); // Covers tables that were created during the clone.
             log.info("engine cloned: position={} or later", position.text());
             return position;
@@ -75,35 +76,35 @@ final class MySqlFileStage implements FileStage {
 
     /** Receives the number of bytes cloned so far. */
     @FunctionalInterface
-    private interface Watch {
-        void at(long bytes);
+    private interface ProgressListener {
+        void onProgress(long bytes);
     }
 
-    private static void clone(EngineAccess access, Path target, Watch watch) throws IOException {
-        AdminSession cloner = AdminSession.open(access.administration());
-        cloner.discardOnClose();
-        FutureTask<Boolean> cloning = new FutureTask<>(() -> {
-            cloner.execute("CLONE LOCAL DATA DIRECTORY = " + Quoting.string(target.toString()));
+    private static void clone(EngineAccess access, Path target, ProgressListener listener) throws IOException {
+        AdminSession cloneSession = AdminSession.open(access.administration());
+        cloneSession.discardOnClose();
+        FutureTask<Boolean> cloneTask = new FutureTask<>(() -> {
+            cloneSession.execute("CLONE LOCAL DATA DIRECTORY = " + Quoting.string(target.toString()));
             return true;
         });
-        Thread thread = new Thread(cloning, "engine-clone");
+        Thread thread = new Thread(cloneTask, "engine-clone");
         thread.setDaemon(true);
         thread.start();
         try {
-            while (!ended(cloning)) {
-                watch.at(FolderCopy.bytes(target));
+            while (!pollCompletion(cloneTask)) {
+                listener.onProgress(FolderCopy.totalBytes(target));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted while cloning the engine", e);
         } finally {
-            cloner.close(); // This also aborts the statement.
+            cloneSession.close(); // This also aborts the statement.
         }
     }
 
-    private static boolean ended(FutureTask<Boolean> cloning) throws InterruptedException {
+    private static boolean pollCompletion(FutureTask<Boolean> cloneTask) throws InterruptedException {
         try {
-            return cloning.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            return cloneTask.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {

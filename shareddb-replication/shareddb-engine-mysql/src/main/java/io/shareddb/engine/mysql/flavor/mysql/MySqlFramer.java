@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.EventRole;
 import io.shareddb.engine.mysql.flavor.TransactionFramer;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
@@ -23,61 +23,61 @@ final class MySqlFramer implements TransactionFramer {
     private static final int STOP = 3;
     private static final int INCIDENT = 26;
 
-    private MySqlPosition have;
-    private @Nullable MySqlTransactionId last;
-    private long remaining; // Bytes left in the current transaction; 0 between transactions.
+    private MySqlPosition position;
+    private @Nullable MySqlTransactionId lastGtid;
+    private long remainingBytes; // Bytes left in the current transaction; 0 between transactions.
 
     MySqlFramer(MySqlPosition from) {
-        have = from;
+        position = from;
     }
 
     @Override
     public EventRole next(EventHeader header, ByteBuf event) {
         return switch (header.type()) {
-            case EventType.ROTATE -> outside(EventRole.ROTATE);
-            case EventType.FORMAT_DESCRIPTION -> outside(EventRole.FORMAT);
-            case EventType.HEARTBEAT -> remaining == 0 ? EventRole.START : EventRole.SKIP;
-            case EventType.PREVIOUS_GTIDS, STOP -> outside(EventRole.SKIP);
-            case EventType.GTID, EventType.GTID_TAGGED -> begin(header, event);
+            case EventType.ROTATE -> requireNoTransaction(EventRole.ROTATE);
+            case EventType.FORMAT_DESCRIPTION -> requireNoTransaction(EventRole.FORMAT);
+            case EventType.HEARTBEAT -> remainingBytes == 0 ? EventRole.START : EventRole.SKIP;
+            case EventType.PREVIOUS_GTIDS, STOP -> requireNoTransaction(EventRole.SKIP);
+            case EventType.GTID, EventType.GTID_TAGGED -> beginTransaction(header, event);
             case EventType.ANONYMOUS_GTID ->
                 throw new EngineException(
-                        "a transaction without GTID follows " + last + " in the binlog (expected: gtid_mode=ON)");
+                        "a transaction without GTID follows " + lastGtid + " in the binlog (expected: gtid_mode=ON)");
             case INCIDENT ->
-                throw new EngineException("the engine reports an incident in its binlog after " + last
+                throw new EngineException("the engine reports an incident in its binlog after " + lastGtid
                         + ": it holds changes that cannot be captured");
-            default -> inside(header);
+            default -> continueTransaction(header);
         };
     }
 
-    private EventRole outside(EventRole role) {
-        if (remaining != 0) {
-            throw new EngineException("transaction " + last + " has no end in the binlog");
+    private EventRole requireNoTransaction(EventRole role) {
+        if (remainingBytes != 0) {
+            throw new EngineException("transaction " + lastGtid + " has no end in the binlog");
         }
         return role;
     }
 
-    private EventRole begin(EventHeader header, ByteBuf event) {
-        outside(EventRole.BEGIN);
-        MySqlGtidEvent begin = read(header, event);
-        MySqlTransactionId gtid = new MySqlTransactionId(begin.gtid());
-        if (have.contains(gtid)) {
+    private EventRole beginTransaction(EventHeader header, ByteBuf event) {
+        requireNoTransaction(EventRole.BEGIN);
+        MySqlGtidEvent gtidEvent = readGtidEvent(header, event);
+        MySqlTransactionId gtid = new MySqlTransactionId(gtidEvent.gtid());
+        if (position.contains(gtid)) {
             throw new EngineException("transaction " + gtid + " occurs twice in the binlog");
         }
-        if (begin.transactionLength() <= header.length()) {
-            throw new EngineException("transaction " + gtid + " declares " + begin.transactionLength()
+        if (gtidEvent.transactionLength() <= header.length()) {
+            throw new EngineException("transaction " + gtid + " declares " + gtidEvent.transactionLength()
                     + " bytes (expected: more than the " + header.length()
                     + " of its first event, from a server of version 8.0.2 or newer)");
         }
-        have = have.plus(gtid);
-        last = gtid;
-        remaining = begin.transactionLength() - header.length();
+        position = position.plus(gtid);
+        lastGtid = gtid;
+        remainingBytes = gtidEvent.transactionLength() - header.length();
         return EventRole.BEGIN;
     }
 
     /**
      * Parses a GTID event. The event arrives without its checksum, so the length in its header must be corrected first.
      */
-    private static MySqlGtidEvent read(EventHeader header, ByteBuf event) {
+    private static MySqlGtidEvent readGtidEvent(EventHeader header, ByteBuf event) {
         ByteBuf copy = event.copy();
         try {
             copy.setIntLE(9, copy.readableBytes());
@@ -90,22 +90,23 @@ final class MySqlFramer implements TransactionFramer {
         }
     }
 
-    private EventRole inside(EventHeader header) {
-        if (remaining == 0) {
+    private EventRole continueTransaction(EventHeader header) {
+        if (remainingBytes == 0) {
             throw new EngineException(
-                    "binlog event of type " + header.type() + " after " + last + " is outside of any transaction");
+                    "binlog event of type " + header.type() + " after " + lastGtid + " is outside of any transaction");
         }
-        if (header.length() > remaining) {
-            throw new EngineException("binlog event of type " + header.type() + " and " + header.length()
-                    + " bytes goes " + (header.length() - remaining) + " bytes beyond the end of transaction " + last);
+        if (header.length() > remainingBytes) {
+            throw new EngineException(
+                    "binlog event of type " + header.type() + " and " + header.length() + " bytes goes "
+                            + (header.length() - remainingBytes) + " bytes beyond the end of transaction " + lastGtid);
         }
-        remaining -= header.length();
-        return remaining == 0 ? EventRole.END : EventRole.PART;
+        remainingBytes -= header.length();
+        return remainingBytes == 0 ? EventRole.END : EventRole.PART;
     }
 
     @Override
-    public Gtid gtid() {
-        MySqlTransactionId gtid = last;
+    public TransactionId gtid() {
+        MySqlTransactionId gtid = lastGtid;
         if (gtid == null) {
             throw new IllegalStateException("no transaction yet");
         }

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** The MySQL-specific steps of loading a snapshot. */
 final class MySqlLoadDialect implements LoadDialect {
     /** The size limit of a statement. Each statement is a transaction, and its undo log should stay small. */
-    private static final long STATEMENT_BYTES = 64L << 20;
+    private static final long MAX_STATEMENT_BYTES = 64L << 20;
 
     /**
      * The table of previous passwords. It is the only account data that the server reads from its table on every use.
      */
-    static final String PASSWORD_HISTORY = "password_history";
+    static final String PASSWORD_HISTORY_TABLE = "password_history";
 
     /** The system tables that define named time zones. Users may populate them. */
-    static final List<String> TIME_ZONES = List.of(
+    static final List<String> TIME_ZONE_TABLES = List.of(
             "time_zone",
             "time_zone_name",
             "time_zone_transition",
@@ -59,10 +59,10 @@ final class MySqlLoadDialect implements LoadDialect {
 
     @Override
     public void clear(AdminSession session) {
-        MySqlAccounts.drop(session);
-        session.execute("DELETE FROM mysql." + GlobalVariables.NAME);
+        MySqlAccounts.dropAll(session);
+        session.execute("DELETE FROM mysql." + GlobalVariables.TABLE_NAME);
         for (Map<String, @Nullable String> row : session.rows("SELECT Server_name AS n FROM mysql.servers")) {
-            session.execute("DROP SERVER " + Quoting.name(AdminSession.text(row, "n")));
+            session.execute("DROP SERVER " + Quoting.identifier(AdminSession.text(row, "n")));
         }
     }
 
@@ -71,7 +71,7 @@ final class MySqlLoadDialect implements LoadDialect {
     public void afterAccounts(AdminSession session) {}
 
     @Override
-    public List<String> rowSession() {
+    public List<String> rowSessionSetup() {
         return List.of("SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',"
                 + " time_zone='+00:00', foreign_key_checks=0, unique_checks=0, max_execution_time=0,"
                 + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60,"
@@ -84,34 +84,36 @@ final class MySqlLoadDialect implements LoadDialect {
      */
     @Override
     public List<String> beforeRows(SnapshotFrame.Table table) {
-        if (table.database().equals("mysql") && TIME_ZONES.contains(table.name())) {
+        if (table.database().equals("mysql") && TIME_ZONE_TABLES.contains(table.name())) {
             return List.of("DELETE FROM mysql." + table.name());
         }
-        return table.database().equals("mysql") && table.name().equals(PASSWORD_HISTORY)
-                ? List.of("DELETE FROM mysql." + PASSWORD_HISTORY + " WHERE " + MySqlAccounts.CLIENTS)
+        return table.database().equals("mysql") && table.name().equals(PASSWORD_HISTORY_TABLE)
+                ? List.of("DELETE FROM mysql." + PASSWORD_HISTORY_TABLE + " WHERE "
+                        + MySqlAccounts.CLIENT_ACCOUNT_CONDITION)
                 : List.of();
     }
 
     @Override
     public long statementBytes() {
-        return STATEMENT_BYTES;
+        return MAX_STATEMENT_BYTES;
     }
 
     @Override
     public void afterRows(AdminSession session) {
-        String disable = hasOldSyntax(session) ? " DISABLE ON SLAVE" : " DISABLE ON REPLICA";
+        String disable = usesLegacySyntax(session) ? " DISABLE ON SLAVE" : " DISABLE ON REPLICA";
         for (Map<String, @Nullable String> event :
                 session.rows("SELECT event_schema AS es, event_name AS en, definer AS d FROM information_schema.events"
                         + " WHERE status='ENABLED'")) {
             session.execute("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT "
-                    + Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"))
+                    + Quoting.identifier(AdminSession.text(event, "es")) + "."
+                    + Quoting.identifier(AdminSession.text(event, "en"))
                     + disable);
         }
     }
 
     @Override
     public void finish(AdminSession session, EnginePosition position) {
-        session.execute(hasOldSyntax(session) ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
+        session.execute(usesLegacySyntax(session) ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
         session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
         MySqlPosition executed = MySqlPosition.executed(session);
         if (!executed.equals(position)) {
@@ -122,7 +124,7 @@ final class MySqlLoadDialect implements LoadDialect {
         session.execute("SET PERSIST super_read_only=1");
     }
 
-    private static boolean hasOldSyntax(AdminSession session) {
+    private static boolean usesLegacySyntax(AdminSession session) {
         return session.value("SELECT VERSION()").matches("8\\.[01]\\..*");
     }
 }

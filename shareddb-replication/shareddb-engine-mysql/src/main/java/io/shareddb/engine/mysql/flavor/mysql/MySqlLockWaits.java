@@ -11,17 +11,18 @@ import java.util.List;
  * Stateless.
  */
 final class MySqlLockWaits implements ActivityReader.LockWaits {
-    private static final String WAITS = "SELECT REQUESTING_ENGINE_TRANSACTION_ID, BLOCKING_ENGINE_TRANSACTION_ID"
-            + " FROM performance_schema.data_lock_waits";
+    private static final String LOCK_WAITS_QUERY =
+            "SELECT REQUESTING_ENGINE_TRANSACTION_ID, BLOCKING_ENGINE_TRANSACTION_ID"
+                    + " FROM performance_schema.data_lock_waits";
 
     @Override
     public List<ActivityReader.Wait> read(Statement statement) throws SQLException {
-        List<ActivityReader.Wait> waits = ActivityReader.waits(statement, WAITS);
+        List<ActivityReader.Wait> waits = ActivityReader.readWaits(statement, LOCK_WAITS_QUERY);
         if (!waits.isEmpty()) {
             return waits;
         }
         try (ResultSet status = statement.executeQuery("SHOW ENGINE INNODB STATUS")) {
-            return status.next() ? InnodbStatus.waits(status.getString(3)) : List.of();
+            return status.next() ? InnodbStatus.parseWaits(status.getString(3)) : List.of();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
 
 /**
@@ -31,12 +31,12 @@ record MySqlPosition(MySqlGtidSet set) implements EnginePosition {
     }
 
     @Override
-    public boolean contains(Gtid gtid) {
+    public boolean contains(TransactionId gtid) {
         return set.contains(((MySqlTransactionId) gtid).gtid());
     }
 
     @Override
-    public MySqlPosition plus(Gtid gtid) {
+    public MySqlPosition plus(TransactionId gtid) {
         return new MySqlPosition(set.plus(((MySqlTransactionId) gtid).gtid()));
     }
 

@@ -35,32 +35,33 @@ final class MySqlRelayDialect implements RelayDialect {
     }
 
     @Override
-    public ReplicaSession session() {
+    public ReplicaSession newSession() {
         return new MySqlReplicaSession();
     }
 
     @Override
-    public void writeOpening(EnginePosition from, ByteBuf out) {}
+    public void writeStartEvent(EnginePosition from, ByteBuf out) {}
 
     /**
      * Returns whether the events are a statement rather than row changes. The GTID event is followed by a query event,
      * whose text is {@code BEGIN} for row changes.
      */
     @Override
-    public boolean isDefinition(ByteBuf head) {
-        long second = head.readerIndex() + EventHeader.length(head);
-        if (second + EventHeader.BYTES + QUERY_HEADER_BYTES > head.writerIndex()) {
+    public boolean isDdl(ByteBuf head) {
+        long queryOffset = head.readerIndex() + EventHeader.length(head);
+        if (queryOffset + EventHeader.BYTES + QUERY_HEADER_BYTES > head.writerIndex()) {
             return false;
         }
-        ByteBuf query = head.duplicate().readerIndex((int) second);
-        int body = query.readerIndex() + EventHeader.BYTES;
-        long besidesText = EventHeader.BYTES
+        ByteBuf query = head.duplicate().readerIndex((int) queryOffset);
+        int bodyOffset = query.readerIndex() + EventHeader.BYTES;
+        long overheadBytes = EventHeader.BYTES
                 + QUERY_HEADER_BYTES
-                + query.getUnsignedShortLE(body + STATUS_LENGTH_OFFSET)
-                + query.getUnsignedByte(body + DATABASE_LENGTH_OFFSET)
+                + query.getUnsignedShortLE(bodyOffset + STATUS_LENGTH_OFFSET)
+                + query.getUnsignedByte(bodyOffset + DATABASE_LENGTH_OFFSET)
                 + 1L
                 + CHECKSUM_BYTES;
-        return EventHeader.type(query) == EventType.QUERY && EventHeader.length(query) - besidesText > "BEGIN".length();
+        return EventHeader.type(query) == EventType.QUERY
+                && EventHeader.length(query) - overheadBytes > "BEGIN".length();
     }
 
     @Override
@@ -75,7 +76,7 @@ final class MySqlRelayDialect implements RelayDialect {
     }
 
     @Override
-    public EnginePosition readerPosition(String text) {
+    public EnginePosition parseReaderPosition(String text) {
         return MySqlPosition.parse(text);
     }
 
@@ -87,13 +88,13 @@ final class MySqlRelayDialect implements RelayDialect {
     }
 
     @Override
-    public List<String> emptyStatement() {
+    public List<String> placeholderStatements() {
         return List.of("BEGIN", "COMMIT");
     }
 
     /** Returns no statements, because MySQL logs {@code BEGIN} as a separate event. */
     @Override
-    public List<String> impliedBy(ByteBuf gtidEvent) {
+    public List<String> impliedStatements(ByteBuf gtidEvent) {
         return List.of();
     }
 }

@@ -23,26 +23,27 @@ final class MySqlReplicaSession implements ReplicaSession {
     /** The relay's server UUID. It is the same on every node, and no engine uses it. */
     private static final String SERVER_UUID = "5ba4eddb-0000-4000-8000-000000000002";
 
-    private static final Pattern HEARTBEAT = Pattern.compile("@(?:source|master)_heartbeat_period\\s*=\\s*(\\d+)");
-    private static final Pattern ONE_VARIABLE = Pattern.compile("select\\s+(@[@.\\w]+)");
+    private static final Pattern HEARTBEAT_PERIOD =
+            Pattern.compile("@(?:source|master)_heartbeat_period\\s*=\\s*(\\d+)");
+    private static final Pattern SELECT_VARIABLE = Pattern.compile("select\\s+(@[@.\\w]+)");
 
     private long heartbeatNanos;
 
     @Override
     public Reply query(String sql) {
         String text = sql.strip();
-        String lower = text.toLowerCase(Locale.ROOT);
-        if (lower.startsWith("set ")) {
-            Matcher period = HEARTBEAT.matcher(lower);
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        if (lowerCase.startsWith("set ")) {
+            Matcher period = HEARTBEAT_PERIOD.matcher(lowerCase);
             if (period.find()) {
                 heartbeatNanos = Long.parseLong(period.group(1));
             }
-            return new Done();
+            return new Ok();
         }
-        if (lower.equals("select unix_timestamp()")) {
+        if (lowerCase.equals("select unix_timestamp()")) {
             return row("UNIX_TIMESTAMP()", Long.toString(System.currentTimeMillis() / 1000));
         }
-        Matcher variable = ONE_VARIABLE.matcher(lower);
+        Matcher variable = SELECT_VARIABLE.matcher(lowerCase);
         String name = variable.matches() ? variable.group(1) : "";
         return switch (name) {
             case "@@global.server_id" -> row(name, Long.toString(MySqlRelayDialect.SERVER_ID));
@@ -63,7 +64,7 @@ final class MySqlReplicaSession implements ReplicaSession {
      * {@link #position} can reject it with a clear message.
      */
     @Override
-    public boolean isDump(ByteBuf command) {
+    public boolean isDumpCommand(ByteBuf command) {
         int code = command.isReadable() ? command.getUnsignedByte(command.readerIndex()) : -1;
         return code == CommandCode.BINLOG_DUMP_GTID || code == CommandCode.BINLOG_DUMP;
     }
@@ -73,7 +74,7 @@ final class MySqlReplicaSession implements ReplicaSession {
         try {
             if (Command.read(command.slice(), Capabilities.NONE, StandardCharsets.UTF_8)
                     instanceof ComBinlogDumpGtid dump) {
-                return new MySqlPosition(dump.have());
+                return new MySqlPosition(dump.executedGtids());
             }
         } catch (MalformedPacketException e) {
             throw new IllegalArgumentException("the dump command cannot be read: " + e.getMessage(), e);

@@ -32,7 +32,7 @@ final class MySqlSessionDialect implements SessionDialect {
     public String setup(Set<String> variables) {
         return "SET SESSION session_track_gtids=OWN_GTID, session_track_schema=ON, session_track_state_change=ON,"
                 + " session_track_transaction_info=CHARACTERISTICS, session_track_system_variables='"
-                + TRACKED.with(variables) + "'";
+                + TRACKED.mergeWith(variables) + "'";
     }
 
     @Override
@@ -46,27 +46,27 @@ final class MySqlSessionDialect implements SessionDialect {
     }
 
     @Override
-    public String awaitPosition(String set, Duration timeout) {
+    public String awaitPositionQuery(String gtidSet, Duration timeout) {
         return String.format(
                 Locale.ROOT,
                 "SELECT WAIT_FOR_EXECUTED_GTID_SET(%s, %.3f)",
-                Quoting.string(set),
+                Quoting.string(gtidSet),
                 Math.max(1, timeout.toMillis()) / 1000.0); // A timeout of 0 would wait forever.
     }
 
     /** Returns a {@code KILL} statement. Neither form interrupts a commit that is waiting for its quorum. */
     @Override
-    public String kill(long connectionId, boolean queryOnly) {
+    public String killStatement(long connectionId, boolean queryOnly) {
         return "KILL " + (queryOnly ? "QUERY " : "CONNECTION ") + Long.toUnsignedString(connectionId);
     }
 
     @Override
-    public boolean resetForgetsCharset() {
+    public boolean resetRestoresDefaultCharset() {
         return true;
     }
 
     @Override
-    public Optional<String> idleTooLong() {
+    public Optional<String> idleTimeoutMessage() {
         return Optional.of("The client was disconnected by the server because of inactivity."
                 + " See wait_timeout and interactive_timeout for configuring this behavior.");
     }
@@ -77,7 +77,7 @@ final class MySqlSessionDialect implements SessionDialect {
     }
 
     @Override
-    public Map<String, String> fencedVariables() {
+    public Map<String, String> protectedVariables() {
         return Map.of(
                 "sql_log_bin", "ON",
                 "binlog_format", "ROW",
@@ -86,7 +86,7 @@ final class MySqlSessionDialect implements SessionDialect {
     }
 
     @Override
-    public boolean knowsProcessInfo(String version) {
+    public boolean supportsProcessInfo(String version) {
         return version.startsWith("8.");
     }
 }

@@ -9,10 +9,10 @@ import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
-import io.shareddb.engine.mysql.copy.CopyTarget;
-import io.shareddb.engine.mysql.copy.CopyWriter;
 import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SnapshotSink;
 import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
+import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.snapshot.SnapshotFrame;
@@ -35,13 +35,14 @@ import org.jspecify.annotations.Nullable;
  * non-transactional tables are copied.
  */
 final class MySqlSnapshotSource implements SqlSnapshotSource {
-    private static final String SETUP = "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00',"
+    private static final String SESSION_SETUP = "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00',"
             + " max_execution_time=0, net_write_timeout=3600, sql_quote_show_create=1,"
             + " information_schema_stats_expiry=0, innodb_lock_wait_timeout=3600";
-    static final List<String> READER_SETUP = List.of(SETUP, "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-    private static final int LOCK_SECONDS = 30;
-    private static final Duration APPLIER_LOCK = Duration.ofSeconds(LOCK_SECONDS);
-    private static final int READERS = 4;
+    static final List<String> READER_SETUP =
+            List.of(SESSION_SETUP, "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    private static final int LOCK_TIMEOUT_SECONDS = 30;
+    private static final Duration APPLIER_LOCK_TIMEOUT = Duration.ofSeconds(LOCK_TIMEOUT_SECONDS);
+    private static final int READER_COUNT = 4;
 
     private final EngineAccess access;
 
@@ -50,34 +51,34 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
     }
 
     @Override
-    public EnginePosition copyTo(CopyTarget target) throws IOException {
-        try (RowReaders readers = RowReaders.open(access, READERS, READER_SETUP);
-                BulkConnection plain = RowReaders.connect(access, READER_SETUP);
-                AdminSession side = AdminSession.open(access.administration())) {
-            side.discardOnClose(); // Closing the connection releases the locks.
-            return new Copy(readers, plain, side, target).run();
+    public EnginePosition copyTo(SnapshotSink target) throws IOException {
+        try (RowReaders readers = RowReaders.open(access, READER_COUNT, READER_SETUP);
+                BulkConnection directReader = RowReaders.connect(access, READER_SETUP);
+                AdminSession admin = AdminSession.open(access.administration())) {
+            admin.discardOnClose(); // Closing the connection releases the locks.
+            return new SnapshotRun(readers, directReader, admin, target).run();
         }
     }
 
     /** The state of one snapshot while it is taken. */
-    private static final class Copy {
+    private static final class SnapshotRun {
         private final RowReaders readers; // The connections of the consistent read.
-        private final BulkConnection plain; // Reads tables outside the consistent read.
-        private final AdminSession side; // Holds the locks and reads the schema.
-        private final CopyTarget copy;
+        private final BulkConnection directReader; // Reads tables outside the consistent read.
+        private final AdminSession admin; // Holds the locks and reads the schema.
+        private final SnapshotSink target;
         private Map<String, TableSize> sizes = Map.of();
 
-        Copy(RowReaders readers, BulkConnection plain, AdminSession side, CopyTarget copy) {
+        SnapshotRun(RowReaders readers, BulkConnection directReader, AdminSession admin, SnapshotSink target) {
             this.readers = readers;
-            this.plain = plain;
-            this.side = side;
-            this.copy = copy;
+            this.directReader = directReader;
+            this.admin = admin;
+            this.target = target;
         }
 
         MySqlPosition run() throws IOException {
-            side.execute(SETUP + ", lock_wait_timeout=" + LOCK_SECONDS);
-            ApplierLock.take(side, APPLIER_LOCK);
-            boolean following = side.row("SHOW REPLICA STATUS")
+            admin.execute(SESSION_SETUP + ", lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
+            ApplierLock.acquire(admin, APPLIER_LOCK_TIMEOUT);
+            boolean following = admin.row("SHOW REPLICA STATUS")
                     .filter(row -> AdminSession.text(row, "replica_sql_running").equals("Yes"))
                     .isPresent();
             MySqlPosition position;
@@ -86,58 +87,66 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 stopApplier(); // Stop it first: it could otherwise block on the backup lock.
             }
             try {
-                side.execute("LOCK INSTANCE FOR BACKUP");
+                admin.execute("LOCK INSTANCE FOR BACKUP");
                 if (!following) {
-                    side.execute("FLUSH TABLES WITH READ LOCK");
+                    admin.execute("FLUSH TABLES WITH READ LOCK");
                 }
                 readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-                position = MySqlPosition.executed(side);
-                tables = Content.tables(side);
-                sizes = Content.sizes(side);
-                copy.header(new SnapshotFrame.Header(
-                        MySqlPosition.FAMILY, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
-                writeDefinitions(tables);
+                position = MySqlPosition.executed(admin);
+                tables = Content.tables(admin);
+                sizes = Content.sizes(admin);
+                target.begin(new SnapshotFrame.Header(
+                        MySqlPosition.FAMILY,
+                        admin.value("SELECT VERSION()"),
+                        position.text(),
+                        Content.totalBytes(sizes)));
+                writeSchema(tables);
                 for (TableName table : tables) {
-                    if (hasRows(table) && !table.transactional()) {
-                        copy.rows(plain, copyOf(table, ""));
+                    if (hasRows(table) && !table.isTransactional()) {
+                        target.copyRows(directReader, tableCopy(table, ""));
                     }
                 }
             } finally {
                 if (following) {
-                    resume();
+                    resumeApplier();
                 } else {
-                    side.execute("UNLOCK TABLES");
+                    admin.execute("UNLOCK TABLES");
                 }
-                ApplierLock.release(side);
+                ApplierLock.release(admin);
             }
-            copy.write(MySqlAccounts.accounts(side));
-            TableName history = new TableName("mysql", MySqlLoadDialect.PASSWORD_HISTORY, "BASE TABLE", "InnoDB");
-            copy.rows(plain, copyOf(history, " WHERE " + MySqlAccounts.CLIENTS));
-            copy.rows(plain, copyOf(new TableName("mysql", GlobalVariables.NAME, "BASE TABLE", "InnoDB"), ""));
-            for (String zones : MySqlLoadDialect.TIME_ZONES) {
-                copy.rows(plain, copyOf(new TableName("mysql", zones, "BASE TABLE", "InnoDB"), ""));
+            target.write(MySqlAccounts.dumpAccounts(admin));
+            TableName passwordHistory =
+                    new TableName("mysql", MySqlLoadDialect.PASSWORD_HISTORY_TABLE, "BASE TABLE", "InnoDB");
+            target.copyRows(
+                    directReader, tableCopy(passwordHistory, " WHERE " + MySqlAccounts.CLIENT_ACCOUNT_CONDITION));
+            target.copyRows(
+                    directReader,
+                    tableCopy(new TableName("mysql", GlobalVariables.TABLE_NAME, "BASE TABLE", "InnoDB"), ""));
+            for (String timeZoneTable : MySqlLoadDialect.TIME_ZONE_TABLES) {
+                target.copyRows(
+                        directReader, tableCopy(new TableName("mysql", timeZoneTable, "BASE TABLE", "InnoDB"), ""));
             }
             writeServers();
             readers.read(
                     tables.stream()
-                            .filter(table -> hasRows(table) && table.transactional())
-                            .map(table -> copyOf(table, ""))
+                            .filter(table -> hasRows(table) && table.isTransactional())
+                            .map(table -> tableCopy(table, ""))
                             .toList(),
-                    copy::rows);
+                    target::copyRows);
             writeRoutines();
-            GrantedTables dropped = GrantedTables.of(side);
-            copy.write(dropped.make());
-            copy.write(MySqlAccounts.grants(side));
+            GrantPlaceholders placeholders = GrantPlaceholders.of(admin);
+            target.write(placeholders.create());
+            target.write(MySqlAccounts.dumpGrants(admin));
             for (TableName table : tables) {
                 if (table.type().equals("VIEW")) {
-                    copy.write(List.of(CopyWriter.view(side, table)));
+                    target.write(List.of(SqlSnapshotWriter.viewFrame(admin, table)));
                 }
             }
-            copy.write(dropped.drop());
-            copy.write(CopyWriter.triggers(side));
+            target.write(placeholders.drop());
+            target.write(SqlSnapshotWriter.triggerFrames(admin));
             writeEvents();
-            side.execute("UNLOCK INSTANCE");
-            copy.end();
+            admin.execute("UNLOCK INSTANCE");
+            target.end();
             return position;
         }
 
@@ -147,59 +156,60 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
          * change that the position does not include.
          */
         private void stopApplier() {
-            boolean drain = Content.tables(side).stream().anyMatch(table -> hasRows(table) && !table.transactional());
+            boolean drain =
+                    Content.tables(admin).stream().anyMatch(table -> hasRows(table) && !table.isTransactional());
             if (!drain) {
-                side.execute("STOP REPLICA SQL_THREAD");
+                admin.execute("STOP REPLICA SQL_THREAD");
                 return;
             }
-            side.execute("STOP REPLICA IO_THREAD");
+            admin.execute("STOP REPLICA IO_THREAD");
             try {
-                String received = side.row("SHOW REPLICA STATUS")
+                String received = admin.row("SHOW REPLICA STATUS")
                         .map(row -> AdminSession.text(row, "retrieved_gtid_set"))
                         .orElse("");
-                if (!side.value("SELECT WAIT_FOR_EXECUTED_GTID_SET(" + Quoting.string(received) + ", " + LOCK_SECONDS
-                                + ")")
+                if (!admin.value("SELECT WAIT_FOR_EXECUTED_GTID_SET(" + Quoting.string(received) + ", "
+                                + LOCK_TIMEOUT_SECONDS + ")")
                         .equals("0")) {
                     throw new EngineException(
-                            "cannot copy the engine: it did not apply its received transactions within " + LOCK_SECONDS
-                                    + "s (expected: a follower that keeps up)");
+                            "cannot copy the engine: it did not apply its received transactions within "
+                                    + LOCK_TIMEOUT_SECONDS + "s (expected: a follower that keeps up)");
                 }
-                side.execute("STOP REPLICA SQL_THREAD");
+                admin.execute("STOP REPLICA SQL_THREAD");
             } finally {
-                side.execute("START REPLICA IO_THREAD");
+                admin.execute("START REPLICA IO_THREAD");
             }
         }
 
         /** Restarts the applier, unless replication as a whole was deliberately stopped in the meantime. */
-        private void resume() {
-            boolean receives = side.row("SHOW REPLICA STATUS")
+        private void resumeApplier() {
+            boolean ioThreadRunning = admin.row("SHOW REPLICA STATUS")
                     .filter(row -> !AdminSession.text(row, "replica_io_running").equals("No"))
                     .isPresent();
-            if (receives) {
-                side.execute("START REPLICA SQL_THREAD");
+            if (ioThreadRunning) {
+                admin.execute("START REPLICA SQL_THREAD");
             }
         }
 
-        private TableCopy copyOf(TableName table, String condition) {
+        private TableCopy tableCopy(TableName table, String condition) {
             return new TableCopy(
-                    table, sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN), Columns.of(side, table), condition);
+                    table, sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN), Columns.of(admin, table), condition);
         }
 
         private static boolean hasRows(TableName table) {
             return table.type().equals("BASE TABLE");
         }
 
-        private void writeDefinitions(List<TableName> tables) throws IOException {
-            List<SnapshotFrame> all = new ArrayList<>();
-            for (String database : Content.databases(side)) {
-                all.add(CopyWriter.database(side, database));
+        private void writeSchema(List<TableName> tables) throws IOException {
+            List<SnapshotFrame> frames = new ArrayList<>();
+            for (String database : Content.databases(admin)) {
+                frames.add(SqlSnapshotWriter.databaseFrame(admin, database));
             }
             for (TableName table : tables) {
                 if (hasRows(table)) {
-                    all.add(CopyWriter.table(side, table));
+                    frames.add(SqlSnapshotWriter.tableFrame(admin, table));
                 }
             }
-            copy.write(all);
+            target.write(frames);
         }
 
         /**
@@ -207,7 +217,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
          * statement.
          */
         private void writeServers() throws IOException {
-            for (Map<String, @Nullable String> row : side.rows("SELECT Server_name AS name, Wrapper AS wrapper,"
+            for (Map<String, @Nullable String> row : admin.rows("SELECT Server_name AS name, Wrapper AS wrapper,"
                     + " Host AS host, Db AS `database`, Username AS user, Password AS password, Socket AS socket,"
                     + " Owner AS owner, Port AS port FROM mysql.servers")) {
                 List<String> options = new ArrayList<>();
@@ -215,13 +225,13 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                     options.add(option + " " + Quoting.string(AdminSession.text(row, option)));
                 }
                 options.add("port " + AdminSession.text(row, "port"));
-                String name = Quoting.name(AdminSession.text(row, "name"));
-                copy.write(List.of(CopyWriter.plain(
+                String name = Quoting.identifier(AdminSession.text(row, "name"));
+                target.write(List.of(SqlSnapshotWriter.plainFrame(
                         Kind.OTHER,
                         "server " + name,
                         "",
                         "CREATE SERVER " + name + " FOREIGN DATA WRAPPER "
-                                + Quoting.name(AdminSession.text(row, "wrapper")) + " OPTIONS ("
+                                + Quoting.identifier(AdminSession.text(row, "wrapper")) + " OPTIONS ("
                                 + String.join(", ", options) + ")")));
             }
         }
@@ -229,37 +239,38 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         /** Writes the stored routines. They must precede the views, which may call them. */
         private void writeRoutines() throws IOException {
             for (Map<String, @Nullable String> row :
-                    side.rows("SELECT routine_schema AS rs, routine_name AS rn, routine_type AS rt FROM"
-                            + " information_schema.routines WHERE routine_schema NOT IN " + Content.SYSTEM
+                    admin.rows("SELECT routine_schema AS rs, routine_name AS rn, routine_type AS rt FROM"
+                            + " information_schema.routines WHERE routine_schema NOT IN " + Content.SYSTEM_DATABASES
                             + " ORDER BY 1, 3, 2")) {
                 String type = AdminSession.text(row, "rt");
                 String database = AdminSession.text(row, "rs");
-                String name = Quoting.name(database) + "." + Quoting.name(AdminSession.text(row, "rn"));
-                Map<String, @Nullable String> shown =
-                        side.row("SHOW CREATE " + type + " " + name).orElse(Map.of());
-                copy.write(List.of(CopyWriter.inContext(
-                        Kind.OTHER, name, database, shown, "create " + type.toLowerCase(java.util.Locale.ROOT))));
+                String name = Quoting.identifier(database) + "." + Quoting.identifier(AdminSession.text(row, "rn"));
+                Map<String, @Nullable String> showCreate =
+                        admin.row("SHOW CREATE " + type + " " + name).orElse(Map.of());
+                target.write(List.of(SqlSnapshotWriter.frameWithSettings(
+                        Kind.OTHER, name, database, showCreate, "create " + type.toLowerCase(java.util.Locale.ROOT))));
             }
         }
 
         /** Writes the scheduled events. The times of an event are in the time zone of the session that created it. */
         private void writeEvents() throws IOException {
             for (Map<String, @Nullable String> row :
-                    side.rows("SELECT event_schema AS es, event_name AS en FROM information_schema.events"
-                            + " WHERE event_schema NOT IN " + Content.SYSTEM + " ORDER BY 1, 2")) {
+                    admin.rows("SELECT event_schema AS es, event_name AS en FROM information_schema.events"
+                            + " WHERE event_schema NOT IN " + Content.SYSTEM_DATABASES + " ORDER BY 1, 2")) {
                 String database = AdminSession.text(row, "es");
-                String name = Quoting.name(database) + "." + Quoting.name(AdminSession.text(row, "en"));
-                Map<String, @Nullable String> shown =
-                        side.row("SHOW CREATE EVENT " + name).orElse(Map.of());
-                copy.write(List.of(
-                        zone(Quoting.string(AdminSession.text(shown, "time_zone"))),
-                        CopyWriter.inContext(Kind.OTHER, name, database, shown, "create event")));
+                String name = Quoting.identifier(database) + "." + Quoting.identifier(AdminSession.text(row, "en"));
+                Map<String, @Nullable String> showCreate =
+                        admin.row("SHOW CREATE EVENT " + name).orElse(Map.of());
+                target.write(List.of(
+                        timeZoneFrame(Quoting.string(AdminSession.text(showCreate, "time_zone"))),
+                        SqlSnapshotWriter.frameWithSettings(Kind.OTHER, name, database, showCreate, "create event")));
             }
-            copy.write(List.of(zone("'+00:00'")));
+            target.write(List.of(timeZoneFrame("'+00:00'")));
         }
 
-        private static SnapshotFrame zone(String quoted) {
-            return CopyWriter.plain(Kind.OTHER, "time zone of events", "", "SET SESSION time_zone=" + quoted);
+        private static SnapshotFrame timeZoneFrame(String quotedZone) {
+            return SqlSnapshotWriter.plainFrame(
+                    Kind.OTHER, "time zone of events", "", "SET SESSION time_zone=" + quotedZone);
         }
     }
 }

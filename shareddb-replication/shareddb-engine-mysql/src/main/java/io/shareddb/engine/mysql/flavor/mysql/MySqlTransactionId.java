@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.GtidIntervals;
 import io.shareddb.protocol.binlog.GtidSource;
 import io.shareddb.protocol.binlog.MySqlGtid;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A MySQL GTID as the identity of a transaction: {@code uuid:number} or {@code uuid:tag:number}. Immutable. */
-record MySqlTransactionId(MySqlGtid gtid) implements Gtid {
+record MySqlTransactionId(MySqlGtid gtid) implements TransactionId {
     /**
      * Parses a single GTID, or the GTID set that session tracking reports for a statement that committed several times.
      * The last GTID represents the whole set, because a session commits sequentially.

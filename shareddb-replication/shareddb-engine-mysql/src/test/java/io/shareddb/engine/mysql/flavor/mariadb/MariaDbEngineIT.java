@@ -26,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests role changes with engines that replicate directly from each other as native semi-sync replicas. */
 @Tag(Tags.MARIADB)
 class MariaDbEngineIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     Path directory;
 
     @Test
-    void leadsFollowsAndChangesPlaces() throws Exception {
+    void leaderAndFollowerSwapRoles() throws Exception {
         try (TestEngine first = TestEngine.started(directory.resolve("a"));
                 TestEngine second = TestEngine.started(directory.resolve("b"))) {
             Engine a = first.administration();
@@ -48,9 +48,9 @@ class MariaDbEngineIT {
             a.prepareToLead(5);
             a.openForWrites();
             follow(b, second, first, MariaDbPosition.EMPTY);
-            assertThat(second.value("SELECT @@slave_parallel_threads")).isEqualTo("0");
+            assertThat(second.queryValue("SELECT @@slave_parallel_threads")).isEqualTo("0");
             b.applyInParallel(true);
-            assertThat(second.value("SELECT @@slave_parallel_threads")).isEqualTo("8");
+            assertThat(second.queryValue("SELECT @@slave_parallel_threads")).isEqualTo("8");
             write(
                     first,
                     "CREATE DATABASE d",
@@ -59,7 +59,8 @@ class MariaDbEngineIT {
                     "CREATE DEFINER='nobody'@'%' EVENT d.e ON SCHEDULE EVERY 1 HOUR DO INSERT INTO d.t VALUES (2, 'two')",
                     "CREATE EVENT d.off ON SCHEDULE EVERY 1 HOUR DISABLE DO SELECT 1");
             assertThat(a.state().originated()).contains(MariaDbTransactionId.parse("0-105-5"));
-            assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-5"), LIMIT)).isTrue();
+            assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-5"), TIMEOUT))
+                    .isTrue();
             assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-6"), Duration.ofMillis(50)))
                     .isFalse();
             assertThat(b.state().applied().text()).isEqualTo("0-105-5");
@@ -70,17 +71,17 @@ class MariaDbEngineIT {
                     .containsExactly(List.of("0", "2", "1"));
             assertThat(first.query("SELECT @@sync_binlog, @@innodb_flush_log_at_trx_commit, @@server_id"))
                     .containsExactly(List.of("1", "1", "105"));
-            assertThat(second.value("SELECT status FROM information_schema.events WHERE event_name='e'"))
+            assertThat(second.queryValue("SELECT status FROM information_schema.events WHERE event_name='e'"))
                     .isEqualTo("SLAVESIDE_DISABLED");
 
             b.applyInParallel(false);
-            assertThat(second.value("SELECT @@slave_parallel_threads")).isEqualTo("0");
+            assertThat(second.queryValue("SELECT @@slave_parallel_threads")).isEqualTo("0");
             assertThat(b.state().following()).isTrue();
 
             a.expectWriters(16);
-            assertThat(first.value("SELECT @@binlog_commit_wait_count")).isEqualTo("16");
+            assertThat(first.queryValue("SELECT @@binlog_commit_wait_count")).isEqualTo("16");
 
-            assertThat(a.closeForWrites(LIMIT)).isTrue();
+            assertThat(a.closeForWrites(TIMEOUT)).isTrue();
             b.stopFollowing();
             b.prepareToLead(6);
             b.openForWrites();
@@ -90,10 +91,11 @@ class MariaDbEngineIT {
             follow(a, first, second, MariaDbPosition.parse("0-105-5"));
             write(second, "INSERT INTO d.t VALUES (3, 'three')");
             assertThat(b.state().originated()).contains(MariaDbTransactionId.parse("0-106-6"));
-            assertThat(a.awaitApplied(MariaDbPosition.parse("0-106-6"), LIMIT)).isTrue();
+            assertThat(a.awaitApplied(MariaDbPosition.parse("0-106-6"), TIMEOUT))
+                    .isTrue();
             assertThat(first.query("SELECT * FROM d.t")).containsExactly(List.of("1", "one"), List.of("3", "three"));
-            assertThat(first.value("SELECT @@event_scheduler")).isEqualTo("OFF");
-            assertThat(first.value("SELECT @@binlog_commit_wait_count")).isEqualTo("0");
+            assertThat(first.queryValue("SELECT @@event_scheduler")).isEqualTo("OFF");
+            assertThat(first.queryValue("SELECT @@binlog_commit_wait_count")).isEqualTo("0");
 
             // Every step is idempotent.
             b.prepareToLead(6);
@@ -106,12 +108,12 @@ class MariaDbEngineIT {
     }
 
     @Test
-    void restartCutsWhatNobodyAcknowledged() throws Exception {
+    void restartDiscardsUnacknowledgedTransactions() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
-            Engine administration = engine.administration();
-            administration.prepareToLead(7);
-            administration.openForWrites();
+            Engine admin = engine.administration();
+            admin.prepareToLead(7);
+            admin.openForWrites();
             CompletableFuture<Void> insert = CompletableFuture.runAsync(() -> {
                 try {
                     write(engine, "INSERT INTO d.t VALUES (2)");
@@ -119,26 +121,26 @@ class MariaDbEngineIT {
                     throw new IllegalStateException(e);
                 }
             });
-            await(() -> administration.state().originated().isPresent());
-            assertThat(administration.state().originated()).contains(MariaDbTransactionId.parse("0-107-1"));
-            assertThat(administration.closeForWrites(Duration.ofMillis(200))).isFalse();
-            assertThat(administration.state().readOnly()).isFalse();
+            await(() -> admin.state().originated().isPresent());
+            assertThat(admin.state().originated()).contains(MariaDbTransactionId.parse("0-107-1"));
+            assertThat(admin.closeForWrites(Duration.ofMillis(200))).isFalse();
+            assertThat(admin.state().readOnly()).isFalse();
 
-            String waiting = engine.value(
+            String connectionId = engine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%' AND user='root'");
-            engine.execute(engine.process().family().sessions().kill(Long.parseLong(waiting), true));
+            engine.execute(engine.process().family().sessions().killStatement(Long.parseLong(connectionId), true));
             assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS))
                     .isInstanceOf(java.util.concurrent.TimeoutException.class);
 
             engine.process().kill();
-            assertThatThrownBy(() -> insert.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThatThrownBy(() -> insert.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasRootCauseInstanceOf(java.io.IOException.class);
             assertThat(engine.process().start()).isFalse();
-            Engine again = engine.administration();
-            again.prepare();
+            Engine restarted = engine.administration();
+            restarted.prepare();
             assertThat(engine.query("SELECT id FROM d.t")).containsExactly(List.of("1"));
-            assertThat(again.state().originated()).isEmpty();
-            assertThat(again.state().readOnly()).isTrue();
+            assertThat(restarted.state().originated()).isEmpty();
+            assertThat(restarted.state().readOnly()).isTrue();
         }
     }
 
@@ -146,21 +148,21 @@ class MariaDbEngineIT {
     void positionOlderThanItsOwnBinlogMeansDivergence() throws Exception {
         try (TestEngine engine = TestEngine.started(directory);
                 TestEngine other = TestEngine.started(directory.resolve("other"))) {
-            Engine administration = engine.administration();
-            administration.prepareToLead(1);
-            administration.openForWrites();
+            Engine admin = engine.administration();
+            admin.prepareToLead(1);
+            admin.openForWrites();
             other.execute("SET GLOBAL rpl_semi_sync_slave_enabled=1");
             other.administration().follow(addressOf(engine), MariaDbPosition.EMPTY);
             write(engine, "CREATE DATABASE one", "CREATE DATABASE two");
-            assertThatThrownBy(() -> administration.follow(addressOf(other), MariaDbPosition.parse("0-101-1")))
+            assertThatThrownBy(() -> admin.follow(addressOf(other), MariaDbPosition.parse("0-101-1")))
                     .isInstanceOf(DivergedException.class)
                     .hasMessageContaining("0-101-2, which is not at or before '0-101-1'");
         }
     }
 
-    private static void follow(Engine follower, TestEngine of, TestEngine leader, MariaDbPosition from)
+    private static void follow(Engine follower, TestEngine followerEngine, TestEngine leader, MariaDbPosition from)
             throws SQLException {
-        of.execute("SET GLOBAL rpl_semi_sync_slave_enabled=1");
+        followerEngine.execute("SET GLOBAL rpl_semi_sync_slave_enabled=1");
         follower.follow(addressOf(leader), from);
     }
 
@@ -170,7 +172,7 @@ class MariaDbEngineIT {
     }
 
     private static void write(TestEngine engine, String... statements) throws SQLException {
-        try (Connection client = engine.asClient();
+        try (Connection client = engine.connectAsClient();
                 Statement statement = client.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -179,7 +181,7 @@ class MariaDbEngineIT {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(deadline);
             Thread.onSpinWait();
@@ -191,7 +193,7 @@ class MariaDbEngineIT {
      * the same value for external engines.
      */
     private static void assertDocumentedSkipListIsAccepted(TestEngine engine) throws SQLException {
-        assertThat(engine.value("SELECT @@slave_skip_errors")).isEqualTo("1269");
+        assertThat(engine.queryValue("SELECT @@slave_skip_errors")).isEqualTo("1269");
         try (AdminSession session = AdminSession.open(engine.process().access().administration())) {
             assertThat(new MariaDbExternalDialect().problems(session))
                     .noneMatch(problem -> problem.text().contains("slave_skip_errors"));

@@ -72,7 +72,7 @@ class MariaDbFramerTest {
      * Feeds a GTID event with the given flags, followed by {@code events}, and asserts that only the last event ends
      * the transaction.
      */
-    private void transaction(int flags2, ByteBuf... events) {
+    private void assertTransaction(int flags2, ByteBuf... events) {
         sequence++;
         assertThat(next(gtid(sequence, 0, flags2))).isEqualTo(BEGIN);
         assertThat(framer.gtid()).isEqualTo(new MariaDbTransactionId(new MariaDbGtid(0, 1, sequence)));
@@ -85,25 +85,27 @@ class MariaDbFramerTest {
     }
 
     @Test
-    void everyKindOfTransactionEndsWhereItShould() {
-        transaction(0x0c, event(ANNOTATE), event(TABLE_MAP), event(WRITE_ROWS), query("SAVEPOINT a"), event(0x10));
-        transaction(0x0e, event(TABLE_MAP), event(WRITE_ROWS), event(0x10));
-        transaction(0x29, query("CREATE TABLE t (id INT)"));
-        transaction(
+    void findsEndOfEveryKindOfTransaction() {
+        assertTransaction(
+                0x0c, event(ANNOTATE), event(TABLE_MAP), event(WRITE_ROWS), query("SAVEPOINT a"), event(0x10));
+        assertTransaction(0x0e, event(TABLE_MAP), event(WRITE_ROWS), event(0x10));
+        assertTransaction(0x29, query("CREATE TABLE t (id INT)"));
+        assertTransaction(
                 0x28,
                 query("CREATE TABLE c (id INT)"),
                 event(ANNOTATE),
                 event(TABLE_MAP),
                 event(WRITE_ROWS),
                 event(0x10));
-        transaction(0x08, event(TABLE_MAP), event(WRITE_ROWS), query("COMMIT"));
-        transaction(0x08, event(TABLE_MAP), event(WRITE_ROWS), query("ROLLBACK"));
-        transaction(0x4c, event(TABLE_MAP), event(WRITE_ROWS), query("XA END X'78'"), event(38));
-        transaction(0x8d, query("XA COMMIT X'78',X'',1"));
-        transaction(0x0c, event(INTVAR), event(RAND), event(USER_VAR), query("INSERT INTO t VALUES (1)"), event(0x10));
-        transaction(0x0c, event(BEGIN_LOAD_QUERY), event(EXECUTE_LOAD_QUERY), event(0x10));
-        transaction(0x29, event(0xa5)); // QUERY_COMPRESSED
-        transaction(0x0c, query("COMMIT "), query("commit"), query("ROLLBACK TO a"), event(0x10));
+        assertTransaction(0x08, event(TABLE_MAP), event(WRITE_ROWS), query("COMMIT"));
+        assertTransaction(0x08, event(TABLE_MAP), event(WRITE_ROWS), query("ROLLBACK"));
+        assertTransaction(0x4c, event(TABLE_MAP), event(WRITE_ROWS), query("XA END X'78'"), event(38));
+        assertTransaction(0x8d, query("XA COMMIT X'78',X'',1"));
+        assertTransaction(
+                0x0c, event(INTVAR), event(RAND), event(USER_VAR), query("INSERT INTO t VALUES (1)"), event(0x10));
+        assertTransaction(0x0c, event(BEGIN_LOAD_QUERY), event(EXECUTE_LOAD_QUERY), event(0x10));
+        assertTransaction(0x29, event(0xa5)); // QUERY_COMPRESSED
+        assertTransaction(0x0c, query("COMMIT "), query("commit"), query("ROLLBACK TO a"), event(0x10));
     }
 
     @Test
@@ -118,33 +120,33 @@ class MariaDbFramerTest {
     }
 
     @Test
-    void heartbeatsMayComeWithinTransactions() {
+    void heartbeatInsideTransactionIsSkipped() {
         next(gtid(5, 0, 0x0c));
         assertThat(next(event(27))).isEqualTo(SKIP);
         assertThat(next(event(0x10))).isEqualTo(END);
     }
 
     @Test
-    void brokenRulesAreReported() {
-        refuses(gtid(6, 0, 0x0c), "0-1-6 follows 0-1-4");
-        refuses(gtid(4, 0, 0x0c), "0-1-4 follows 0-1-4");
-        refuses(gtid(5, 1, 0x0c), "1-1-5 follows 0-1-4");
-        refuses(event(TABLE_MAP), "outside of any transaction");
-        refuses(event(26), "incident");
-        refuses(event(0xa2, 0, Unpooled.buffer(1).writeByte(1)), "expected: 32 or more");
+    void invalidEventsAreRejected() {
+        assertRejected(gtid(6, 0, 0x0c), "0-1-6 follows 0-1-4");
+        assertRejected(gtid(4, 0, 0x0c), "0-1-4 follows 0-1-4");
+        assertRejected(gtid(5, 1, 0x0c), "1-1-5 follows 0-1-4");
+        assertRejected(event(TABLE_MAP), "outside of any transaction");
+        assertRejected(event(26), "incident");
+        assertRejected(event(0xa2, 0, Unpooled.buffer(1).writeByte(1)), "expected: 32 or more");
         next(gtid(5, 0, 0x0c));
-        refuses(gtid(6, 0, 0x0c), "0-1-5 has no end");
-        refuses(event(2, 0, Unpooled.buffer(4).writeInt(0)), "expected: 32 or more");
+        assertRejected(gtid(6, 0, 0x0c), "0-1-5 has no end");
+        assertRejected(event(2, 0, Unpooled.buffer(4).writeInt(0)), "expected: 32 or more");
     }
 
-    private void refuses(ByteBuf event, String message) {
+    private void assertRejected(ByteBuf event, String message) {
         assertThatThrownBy(() -> next(event))
                 .isInstanceOf(EngineException.class)
                 .hasMessageContaining(message);
     }
 
     @Test
-    void emptyPositionTakesAnyFirstTransaction() {
+    void emptyPositionAcceptsAnyFirstTransaction() {
         MariaDbFramer fresh = new MariaDbFramer(MariaDbPosition.EMPTY);
         ByteBuf first = gtid(77, 0, 0x0c);
         assertThat(fresh.next(EventHeader.peek(first), first)).isEqualTo(BEGIN);
@@ -152,7 +154,7 @@ class MariaDbFramerTest {
     }
 
     @Test
-    void queryWhoseLengthsPointBeyondItIsNoCommit() {
+    void queryWithOutOfBoundsLengthsIsNotACommit() {
         next(gtid(5, 0, 0x0c));
         ByteBuf body = Unpooled.buffer()
                 .writeIntLE(9)

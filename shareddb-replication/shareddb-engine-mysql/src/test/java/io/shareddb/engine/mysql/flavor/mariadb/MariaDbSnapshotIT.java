@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.mysql.ContentCorpus;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
-import io.shareddb.engine.mysql.WholeContent;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.position.EnginePosition;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.MARIADB)
 class MariaDbSnapshotIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     static Path directory;
@@ -55,17 +55,19 @@ class MariaDbSnapshotIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Path folder = directory.resolve(EngineUnderTest.binaries().version().toString());
-        leader = TestEngine.started(folder.resolve("leader"));
-        follower = TestEngine.started(folder.resolve("follower"));
-        target = TestEngine.started(folder.resolve("target"));
+        Path baseDirectory =
+                directory.resolve(EngineUnderTest.binaries().version().toString());
+        leader = TestEngine.started(baseDirectory.resolve("leader"));
+        follower = TestEngine.started(baseDirectory.resolve("follower"));
+        target = TestEngine.started(baseDirectory.resolve("target"));
         leader.administration().prepareToLead(3);
         leader.administration().openForWrites();
         follow(follower, MariaDbPosition.EMPTY);
-        try (Connection client = leader.asClient()) {
-            WholeContent.create(client);
+        try (Connection client = leader.connectAsClient()) {
+            ContentCorpus.create(client);
         }
-        assertThat(follower.administration().awaitApplied(end(), LIMIT)).isTrue();
+        assertThat(follower.administration().awaitApplied(leaderPosition(), TIMEOUT))
+                .isTrue();
     }
 
     @AfterAll
@@ -76,17 +78,17 @@ class MariaDbSnapshotIT {
     }
 
     @Test
-    void copyHoldsEverything() throws Exception {
-        assertThat(WholeContent.differences(follower, leader)).isEmpty();
-        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+    void snapshotContainsAllData() throws Exception {
+        assertThat(ContentCorpus.differences(follower, leader)).isEmpty();
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         List<SnapshotProgress> progress = new ArrayList<>();
-        EnginePosition position = follower.administration().snapshotSource().writeTo(copy, progress::add);
-        assertThat(position).isEqualTo(end());
+        EnginePosition position = follower.administration().snapshotSource().writeTo(snapshot, progress::add);
+        assertThat(position).isEqualTo(leaderPosition());
         assertThat(progress).isNotEmpty();
         target.execute("CREATE DATABASE IF NOT EXISTS leftover", "CREATE USER IF NOT EXISTS leftover");
-        assertThat(load(copy.toByteArray())).isEqualTo(position);
+        assertThat(load(snapshot.toByteArray())).isEqualTo(position);
 
-        assertThat(WholeContent.differences(target, leader)).isEmpty();
+        assertThat(ContentCorpus.differences(target, leader)).isEmpty();
         assertThat(target.query("SELECT name, status FROM mysql.event ORDER BY name"))
                 .containsExactly(
                         List.of("nightly", "SLAVESIDE_DISABLED"),
@@ -100,70 +102,70 @@ class MariaDbSnapshotIT {
             assertThat(TestEngine.query(clerk, "SELECT CURRENT_ROLE(), (SELECT COUNT(*) FROM shop.no_key)"))
                     .containsExactly(List.of("reader", "3000"));
         }
-        try (Connection client = target.asClient()) {
+        try (Connection client = target.connectAsClient()) {
             assertThat(TestEngine.query(client, "SELECT shop.twice(4)")).containsExactly(List.of("8"));
         }
     }
 
     @Test
-    void copyUnderLoadContinuesExactlyWhereItWasTaken() throws Exception {
+    void replicationResumesExactlyAtSnapshotTakenUnderLoad() throws Exception {
         for (TestEngine source : List.of(follower, leader)) {
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger written = new AtomicInteger();
-            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(stop, written));
-            ByteArrayOutputStream copy = new ByteArrayOutputStream();
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> writeUntilStopped(stop, written));
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             EnginePosition position;
             try {
                 await(() -> written.get() > 20 || writer.isDone());
-                position = source.administration().snapshotSource().writeTo(copy, each -> {});
-                int then = written.get();
-                await(() -> written.get() > then + 20 || writer.isDone());
+                position = source.administration().snapshotSource().writeTo(snapshot, ignored -> {});
+                int writtenAtSnapshot = written.get();
+                await(() -> written.get() > writtenAtSnapshot + 20 || writer.isDone());
             } finally {
                 stop.set(true);
             }
             writer.join();
-            assertThat(load(copy.toByteArray())).isEqualTo(position);
+            assertThat(load(snapshot.toByteArray())).isEqualTo(position);
             assertThat(target.administration()
                             .state()
                             .applied()
                             .contains(new MariaDbTransactionId(
-                                    ((MariaDbPosition) end()).last().orElseThrow())))
+                                    ((MariaDbPosition) leaderPosition()).last().orElseThrow())))
                     .isFalse();
             follow(target, position);
-            assertThat(target.administration().awaitApplied(end(), LIMIT))
+            assertThat(target.administration().awaitApplied(leaderPosition(), TIMEOUT))
                     .as(() -> String.valueOf(target.administration().state()))
                     .isTrue();
-            assertThat(WholeContent.differences(target, leader)).isEmpty();
+            assertThat(ContentCorpus.differences(target, leader)).isEmpty();
             target.administration().stopFollowing();
         }
     }
 
     @Test
-    void halfOfACopyIsNeverServed() throws Exception {
-        ByteArrayOutputStream copy = new ByteArrayOutputStream();
-        follower.administration().snapshotSource().writeTo(copy, each -> {});
-        byte[] half = Arrays.copyOf(copy.toByteArray(), copy.size() / 2);
-        assertThatThrownBy(() -> load(half))
+    void partialSnapshotIsNeverServed() throws Exception {
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        follower.administration().snapshotSource().writeTo(snapshot, ignored -> {});
+        byte[] truncated = Arrays.copyOf(snapshot.toByteArray(), snapshot.size() / 2);
+        assertThatThrownBy(() -> load(truncated))
                 .isInstanceOf(SnapshotFormatException.class)
                 .hasMessageContaining("truncated");
         Engine administration = target.administration();
-        assertThatThrownBy(administration::prepare).isInstanceOf(IncompleteCopyException.class);
-        assertThatThrownBy(() -> administration.prepareToLead(9)).isInstanceOf(IncompleteCopyException.class);
+        assertThatThrownBy(administration::prepare).isInstanceOf(IncompleteSnapshotException.class);
+        assertThatThrownBy(() -> administration.prepareToLead(9)).isInstanceOf(IncompleteSnapshotException.class);
         target.process().kill();
         target.process().start();
-        assertThatThrownBy(target.administration()::prepare).isInstanceOf(IncompleteCopyException.class);
-        load(copy.toByteArray());
+        assertThatThrownBy(target.administration()::prepare).isInstanceOf(IncompleteSnapshotException.class);
+        load(snapshot.toByteArray());
         target.administration().prepare();
 
-        byte[] damaged = copy.toByteArray();
+        byte[] damaged = snapshot.toByteArray();
         damaged[damaged.length / 2] ^= 1;
         assertThatThrownBy(() -> load(damaged)).isInstanceOf(SnapshotFormatException.class);
-        load(copy.toByteArray());
+        load(snapshot.toByteArray());
     }
 
     /** Writes rows until stopped, and occasionally changes the schema, a grant and a routine. */
-    private static void write(AtomicBoolean stop, AtomicInteger written) {
-        try (Connection client = leader.asClient();
+    private static void writeUntilStopped(AtomicBoolean stop, AtomicInteger written) {
+        try (Connection client = leader.connectAsClient();
                 Statement statement = client.createStatement()) {
             statement.execute("CREATE TABLE IF NOT EXISTS shop.load_a (id INT AUTO_INCREMENT PRIMARY KEY, v INT)");
             statement.execute("CREATE TABLE IF NOT EXISTS shop.load_b (id INT AUTO_INCREMENT PRIMARY KEY, v INT)");
@@ -185,11 +187,11 @@ class MariaDbSnapshotIT {
         }
     }
 
-    private static EnginePosition load(byte[] copy) throws Exception {
-        return target.administration().snapshotLoader().load(new ByteArrayInputStream(copy), each -> {});
+    private static EnginePosition load(byte[] snapshot) throws Exception {
+        return target.administration().snapshotLoader().load(new ByteArrayInputStream(snapshot), ignored -> {});
     }
 
-    private static EnginePosition end() {
+    private static EnginePosition leaderPosition() {
         return new MariaDbPosition(
                 leader.administration().state().originated().map(gtid -> ((MariaDbTransactionId) gtid).gtid()));
     }
@@ -209,7 +211,7 @@ class MariaDbSnapshotIT {
     }
 
     private static void await(java.util.function.BooleanSupplier condition) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(deadline);
             Thread.onSpinWait();

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
-import io.shareddb.engine.mysql.sql.DefinitionText;
+import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.RefusalTableCheck;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MariaDbStatementPolicyTest {
-    private final StatementPolicy policy = new MariaDbFamily().statements();
+    private final StatementPolicy policy = new MariaDbFlavor().statements();
 
     @ParameterizedTest
     @ValueSource(
@@ -125,7 +125,7 @@ class MariaDbStatementPolicyTest {
                 "DROP TABLE IF EXISTS a, gtid_slave_pos",
                 "UPDATE gtid_slave_pos SET seq_no=1",
             })
-    void refused(String sql) {
+    void unsafeStatementsAreRefused(String sql) {
         assertThat(refuse(sql)).as(sql).isPresent();
     }
 
@@ -201,19 +201,19 @@ class MariaDbStatementPolicyTest {
                 "RESET QUERY CACHE",
                 "CALL reset_master()",
             })
-    void letThrough(String sql) {
+    void harmlessStatementsAreAllowed(String sql) {
         assertThat(refuse(sql)).as(sql).isEmpty();
     }
 
     @Test
-    void backslashesEndNothingWhereTheyEscapeNothing() {
+    void stringBoundariesDependOnBackslashEscapes() {
         String sql = "SELECT 'a\\'; SET sql_log_bin=0 -- '";
-        assertThat(policy.refuse(sql, true)).isEmpty();
-        assertThat(policy.refuse(sql, false)).isPresent();
+        assertThat(policy.findRefusal(sql, true)).isEmpty();
+        assertThat(policy.findRefusal(sql, false)).isPresent();
     }
 
     @Test
-    void saysWhatIsRefusedAndWhy() {
+    void refusalNamesStatementAndReason() {
         Refusal refusal =
                 refuse("SET @@GLOBAL.Rpl_Semi_Sync_Master_Timeout = 10").orElseThrow();
         assertThat(refusal.statement()).isEqualTo("SET rpl_semi_sync_*");
@@ -224,13 +224,13 @@ class MariaDbStatementPolicyTest {
 
     @Test
     void everyEntryOfTheTableIsRefused() {
-        assertThat(RefusalTableCheck.letThrough(RefusedStatements.TABLE, policy))
+        assertThat(RefusalTableCheck.findUnrefused(RefusedStatements.TABLE, policy))
                 .isEmpty();
     }
 
     /** Checks that the policy terminates on random text and gives the same result for a builder and a string. */
     @Test
-    void anyTextEnds() {
+    void terminatesOnRandomText() {
         java.util.Random random = new java.util.Random(7);
         String alphabet = "'\"`@\\/*!-# \n;()=,.MmSET sql_log_bin=0 RESET MASTER";
         for (int i = 0; i < 20_000; i++) {
@@ -238,18 +238,18 @@ class MariaDbStatementPolicyTest {
             for (int j = random.nextInt(40); j > 0; j--) {
                 sql.append(alphabet.charAt(random.nextInt(alphabet.length())));
             }
-            Optional<Refusal> one = policy.refuse(sql, true);
-            assertThat(one).isEqualTo(policy.refuse(sql.toString(), true));
+            Optional<Refusal> result = policy.findRefusal(sql, true);
+            assertThat(result).isEqualTo(policy.findRefusal(sql.toString(), true));
         }
     }
 
     private Optional<Refusal> refuse(String sql) {
-        Optional<Refusal> ofText = policy.refuse(sql, true);
+        Optional<Refusal> textResult = policy.findRefusal(sql, true);
         ByteBuf bytes =
                 Unpooled.copiedBuffer("xx" + sql, StandardCharsets.UTF_8).skipBytes(2);
-        assertThat(policy.refuse(bytes, true)).isEqualTo(ofText);
+        assertThat(policy.findRefusal(bytes, true)).isEqualTo(textResult);
         assertThat(bytes.readerIndex()).isEqualTo(2);
-        return ofText;
+        return textResult;
     }
 
     @ParameterizedTest
@@ -262,8 +262,8 @@ class MariaDbStatementPolicyTest {
     @CsvSource(
             delimiter = '|',
             value = {"CREATE; | IF;", "CREATE; | DROP TABLE (;", "ALTER TABLE t ADD ( | a,"})
-    void definitionsThatWouldTakeTooMuchTimeOrMemoryAreRefused(String head, String repeated) {
-        assertThatThrownBy(() -> DefinitionText.of(head + repeated.repeat(20_000) + "a)", true))
+    void ddlThatWouldTakeTooMuchTimeOrMemoryIsRefused(String prefix, String repeated) {
+        assertThatThrownBy(() -> DdlParser.parse(prefix + repeated.repeat(20_000) + "a)", true))
                 .isInstanceOf(TextTooLargeException.class);
     }
 }

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BinlogTailTest {
     private static final String UUID = "16cd9db7-e6d2-11f1-87aa-02fc00000001";
-    private static final int HEAD = 4 + 122 + 60;
-    private static final int TRANSACTION = 79 + 100;
+    private static final int PREAMBLE_BYTES = 4 + 122 + 60;
+    private static final int TRANSACTION_BYTES = 79 + 100;
 
     @TempDir
-    Path data;
+    Path dataDirectory;
 
     /** Writes a binlog with three transactions, numbered 5 to 7. */
-    private Path binlog(boolean inUse) throws IOException {
+    private Path writeBinlog(boolean inUse) throws IOException {
         ByteBuf file = Unpooled.buffer().writeInt(0xfe62696e);
         ByteBuf format = event(15, 122, inUse ? 1 : 0);
         format.setByte(122 - 5, 1); // CRC-32
@@ -30,14 +30,14 @@ class BinlogTailTest {
             gtid.setLong(20, 0x16cd9db7e6d211f1L)
                     .setLong(28, 0x87aa02fc00000001L)
                     .setLongLE(36, number);
-            gtid.setByte(44, 2).setByte(61 + 7, TRANSACTION);
+            gtid.setByte(44, 2).setByte(61 + 7, TRANSACTION_BYTES);
             file.writeBytes(gtid).writeBytes(event(40, 100, 0));
         }
         byte[] bytes = new byte[file.readableBytes()];
         file.readBytes(bytes);
-        Path path = data.resolve("binlog.000002");
+        Path path = dataDirectory.resolve("binlog.000002");
         Files.write(path, bytes);
-        Files.writeString(data.resolve("binlog.index"), "./binlog.000001\n./binlog.000002\n");
+        Files.writeString(dataDirectory.resolve("binlog.index"), "./binlog.000001\n./binlog.000002\n");
         return path;
     }
 
@@ -47,46 +47,46 @@ class BinlogTailTest {
         return event.writeZero(length - EventHeader.BYTES);
     }
 
-    private boolean cut(String committed) throws IOException {
-        return BinlogTail.of(data, "binlog").cut(MySqlPosition.parse(committed));
+    private boolean truncate(String committed) throws IOException {
+        return BinlogTail.of(dataDirectory, "binlog").truncate(MySqlPosition.parse(committed));
     }
 
     @Test
-    void whatIsNotCommittedGoes() throws IOException {
-        Path file = binlog(true);
-        assertThat(cut(UUID + ":1-7")).isFalse();
-        assertThat(Files.size(file)).isEqualTo(HEAD + 3 * TRANSACTION);
-        assertThat(cut(UUID + ":1-5")).isTrue();
-        assertThat(Files.size(file)).isEqualTo(HEAD + TRANSACTION);
-        assertThat(cut(UUID + ":1-5")).isFalse();
-        assertThat(cut("")).isTrue();
-        assertThat(Files.size(file)).isEqualTo(HEAD);
-        assertThat(cut("")).isFalse();
+    void uncommittedTransactionsAreTruncated() throws IOException {
+        Path file = writeBinlog(true);
+        assertThat(truncate(UUID + ":1-7")).isFalse();
+        assertThat(Files.size(file)).isEqualTo(PREAMBLE_BYTES + 3 * TRANSACTION_BYTES);
+        assertThat(truncate(UUID + ":1-5")).isTrue();
+        assertThat(Files.size(file)).isEqualTo(PREAMBLE_BYTES + TRANSACTION_BYTES);
+        assertThat(truncate(UUID + ":1-5")).isFalse();
+        assertThat(truncate("")).isTrue();
+        assertThat(Files.size(file)).isEqualTo(PREAMBLE_BYTES);
+        assertThat(truncate("")).isFalse();
     }
 
     @Test
-    void tornEventsGo() throws IOException {
-        for (int size = HEAD; size < HEAD + 2 * TRANSACTION; size++) {
-            Path file = binlog(true);
+    void tornEventsAreTruncated() throws IOException {
+        for (int size = PREAMBLE_BYTES; size < PREAMBLE_BYTES + 2 * TRANSACTION_BYTES; size++) {
+            Path file = writeBinlog(true);
             Files.write(file, java.util.Arrays.copyOf(Files.readAllBytes(file), size));
-            cut(UUID + ":1-4");
-            assertThat(Files.size(file)).isEqualTo(HEAD);
+            truncate(UUID + ":1-4");
+            assertThat(Files.size(file)).isEqualTo(PREAMBLE_BYTES);
         }
     }
 
     @Test
-    void fileThatWasClosedInOrderStays() throws IOException {
-        Path file = binlog(false);
-        assertThat(cut("")).isFalse();
-        assertThat(Files.size(file)).isEqualTo(HEAD + 3 * TRANSACTION);
+    void cleanlyClosedFileIsUnchanged() throws IOException {
+        Path file = writeBinlog(false);
+        assertThat(truncate("")).isFalse();
+        assertThat(Files.size(file)).isEqualTo(PREAMBLE_BYTES + 3 * TRANSACTION_BYTES);
     }
 
     @Test
-    void nothingIsDoneWithoutABinlog() throws IOException {
-        assertThat(cut("")).isFalse();
-        Files.writeString(data.resolve("binlog.index"), "./binlog.000009\n");
-        assertThat(cut("")).isFalse();
-        Files.write(data.resolve("binlog.000009"), new byte[0]);
-        assertThat(cut("")).isFalse();
+    void missingOrEmptyBinlogIsIgnored() throws IOException {
+        assertThat(truncate("")).isFalse();
+        Files.writeString(dataDirectory.resolve("binlog.index"), "./binlog.000009\n");
+        assertThat(truncate("")).isFalse();
+        Files.write(dataDirectory.resolve("binlog.000009"), new byte[0]);
+        assertThat(truncate("")).isFalse();
     }
 }

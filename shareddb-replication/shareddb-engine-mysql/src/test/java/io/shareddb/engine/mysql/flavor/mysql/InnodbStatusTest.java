@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class InnodbStatusTest {
     @Test
-    void waitingTransactionNamesTheOneThatHoldsItsRecord() {
+    void findsBlockerOfWaitingTransaction() {
         String status = """
                 LIST OF TRANSACTIONS FOR EACH SESSION:
                 ---TRANSACTION 1627, ACTIVE 1 sec starting index read
@@ -32,7 +32,7 @@ class InnodbStatusTest {
                 RECORD LOCKS space id 3 page no 5 n bits 72 index PRIMARY of table `t`.`a` trx id 1611 lock_mode X
                 Record lock, heap no 4 PHYSICAL RECORD: n_fields 4; compact format; info bits 0
                 """;
-        assertThat(InnodbStatus.waits(status)).containsExactly(new Wait("1627", "1623"));
-        assertThat(InnodbStatus.waits("")).isEmpty();
+        assertThat(InnodbStatus.parseWaits(status)).containsExactly(new Wait("1627", "1623"));
+        assertThat(InnodbStatus.parseWaits("")).isEmpty();
     }
 }

@@ -6,14 +6,14 @@ import org.junit.jupiter.api.Test;
 
 class MySqlAccountsTest {
     @Test
-    void defaultRolesAreTakenOutOfAStatement() {
+    void defaultRoleClauseIsRemoved() {
         assertThat(MySqlAccounts.withoutDefaultRoles("CREATE USER `u`@`%` IDENTIFIED WITH 'p' AS 0x24"
                         + " DEFAULT ROLE `r`@`%`,`a REQUIRE b`@`%` REQUIRE NONE ACCOUNT UNLOCK"))
                 .isEqualTo("CREATE USER `u`@`%` IDENTIFIED WITH 'p' AS 0x24 REQUIRE NONE ACCOUNT UNLOCK");
     }
 
     @Test
-    void quotedWordsStay() {
+    void quotedKeywordsAreIgnored() {
         for (String sql : new String[] {
             "CREATE USER `x DEFAULT ROLE ``y` REQUIRE `@`%` REQUIRE NONE",
             "CREATE USER `u`@`%` REQUIRE SUBJECT 'it''s \\' DEFAULT ROLE `r`@`%` REQUIRE ' ACCOUNT LOCK",

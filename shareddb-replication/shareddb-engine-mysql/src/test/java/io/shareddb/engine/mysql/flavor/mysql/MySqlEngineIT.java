@@ -29,45 +29,45 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests role changes on a real MySQL server. Runs only if MySQL is installed; see {@link TestEngines}. */
 @Tag(Tags.MYSQL)
 class MySqlEngineIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     Path directory;
 
     @Test
-    void restartCutsWhatNobodyAcknowledged() throws Exception {
+    void restartDiscardsUnacknowledgedTransactions() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute(
                     "SET GLOBAL super_read_only=0",
                     "CREATE DATABASE d",
                     "CREATE TABLE d.t (id INT PRIMARY KEY)",
                     "INSERT INTO d.t VALUES (1)");
-            Engine administration = engine.administration();
-            String identity = engine.value("SELECT @@server_uuid");
-            administration.prepareToLead(7);
-            administration.openForWrites();
-            CompletableFuture<Void> insert = background(engine, "INSERT INTO d.t VALUES (2)");
-            CompletableFuture<Void> create = background(engine, "CREATE TABLE d.u (id INT PRIMARY KEY)");
-            await(() -> waiting(engine) > 0);
-            assertThat(administration.closeForWrites(Duration.ofMillis(200))).isFalse();
-            String id = engine.value(
+            Engine admin = engine.administration();
+            String serverUuid = engine.queryValue("SELECT @@server_uuid");
+            admin.prepareToLead(7);
+            admin.openForWrites();
+            CompletableFuture<Void> insert = executeAsync(engine, "INSERT INTO d.t VALUES (2)");
+            CompletableFuture<Void> create = executeAsync(engine, "CREATE TABLE d.u (id INT PRIMARY KEY)");
+            await(() -> countWaitingCommits(engine) > 0);
+            assertThat(admin.closeForWrites(Duration.ofMillis(200))).isFalse();
+            String id = engine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%' AND user='root'");
-            engine.execute(EngineUnderTest.family().sessions().kill(Long.parseLong(id), true));
+            engine.execute(EngineUnderTest.family().sessions().killStatement(Long.parseLong(id), true));
             assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            assertThat(engine.value("SELECT COUNT(*) FROM d.t")).isEqualTo("1");
+            assertThat(engine.queryValue("SELECT COUNT(*) FROM d.t")).isEqualTo("1");
 
             engine.process().kill();
-            assertThatThrownBy(() -> insert.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThatThrownBy(() -> insert.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasRootCauseInstanceOf(java.io.IOException.class);
             assertThatThrownBy(create::join).hasRootCauseInstanceOf(java.io.IOException.class);
             assertThat(engine.process().start()).isFalse();
-            Engine again = engine.administration();
-            again.prepare();
+            Engine restarted = engine.administration();
+            restarted.prepare();
             assertThat(engine.query("SELECT id FROM d.t")).containsExactly(List.of("1"));
             assertThat(engine.query("SHOW TABLES IN d")).containsExactly(List.of("t"));
-            assertThat(again.state().applied()).isEqualTo(MySqlPosition.EMPTY);
-            assertThat(again.state().readOnly()).isTrue();
-            assertThat(engine.value("SELECT @@server_uuid")).isNotEqualTo(identity);
+            assertThat(restarted.state().applied()).isEqualTo(MySqlPosition.EMPTY);
+            assertThat(restarted.state().readOnly()).isTrue();
+            assertThat(engine.queryValue("SELECT @@server_uuid")).isNotEqualTo(serverUuid);
         }
     }
 
@@ -75,19 +75,19 @@ class MySqlEngineIT {
     void positionThatLacksItsOwnTransactionsMeansDivergence() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute("SET GLOBAL super_read_only=0", "SET sql_log_bin=1", "CREATE DATABASE one");
-            RelayAddress nowhere = new RelayAddress(
+            RelayAddress unreachableRelay = new RelayAddress(
                     "127.0.0.1",
                     TestEngine.freePort(),
                     engine.process().access().account());
-            assertThatThrownBy(() -> engine.administration().follow(nowhere, MySqlPosition.EMPTY))
+            assertThatThrownBy(() -> engine.administration().follow(unreachableRelay, MySqlPosition.EMPTY))
                     .isInstanceOf(DivergedException.class)
                     .hasMessageContaining(":1', which is not in ''");
         }
     }
 
     @Test
-    void engineWithoutAnySettingIsMadeReadyWhileItRuns() throws Exception {
-        List<String> stock = List.of(
+    void engineWithDefaultSettingsIsConfiguredAtRunTime() throws Exception {
+        List<String> defaultOptions = List.of(
                 "--plugin-load=",
                 "--gtid-mode=OFF",
                 "--enforce-gtid-consistency=OFF",
@@ -95,9 +95,9 @@ class MySqlEngineIT {
                 "--log-replica-updates=ON",
                 "--relay-log-recovery=OFF",
                 "--skip-replica-start=OFF");
-        try (TestEngine engine = new TestEngine(TestEngine.config(directory).withOptions(stock))) {
+        try (TestEngine engine = new TestEngine(TestEngine.config(directory).withOptions(defaultOptions))) {
             engine.process().start();
-            assertThat(engine.value("SELECT @@gtid_mode")).isEqualTo("OFF");
+            assertThat(engine.queryValue("SELECT @@gtid_mode")).isEqualTo("OFF");
             engine.administration().prepare();
             assertThat(engine.query("SELECT @@gtid_mode, @@enforce_gtid_consistency, @@binlog_row_metadata,"
                             + " @@rpl_semi_sync_source_timeout, @@rpl_semi_sync_source_enabled, @@super_read_only,"
@@ -111,35 +111,36 @@ class MySqlEngineIT {
     }
 
     @Test
-    void applierIsLeftAloneWhileACopyHoldsIt() throws Exception {
+    void applierIsNotReconfiguredWhileSnapshotHoldsItsLock() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
-            Engine administration = engine.administration();
-            RelayAddress nowhere = new RelayAddress(
+            Engine admin = engine.administration();
+            RelayAddress unreachableRelay = new RelayAddress(
                     "127.0.0.1",
                     TestEngine.freePort(),
                     engine.process().access().account());
-            administration.follow(nowhere, MySqlPosition.EMPTY);
-            assertThat(engine.value("SELECT @@replica_parallel_workers")).isEqualTo("1");
-            administration.applyInParallel(true);
-            assertThat(engine.value("SELECT @@replica_parallel_workers")).isEqualTo("8");
-            assertThat(administration.state().following()).isTrue();
-            try (AdminSession copy = AdminSession.open(engine.process().access().administration())) {
-                ApplierLock.take(copy, Duration.ZERO);
-                copy.execute("STOP REPLICA SQL_THREAD");
-                assertThat(administration.state().following()).isTrue();
-                assertThatThrownBy(() -> administration.applyInParallel(false))
+            admin.follow(unreachableRelay, MySqlPosition.EMPTY);
+            assertThat(engine.queryValue("SELECT @@replica_parallel_workers")).isEqualTo("1");
+            admin.applyInParallel(true);
+            assertThat(engine.queryValue("SELECT @@replica_parallel_workers")).isEqualTo("8");
+            assertThat(admin.state().following()).isTrue();
+            try (AdminSession snapshotSession =
+                    AdminSession.open(engine.process().access().administration())) {
+                ApplierLock.acquire(snapshotSession, Duration.ZERO);
+                snapshotSession.execute("STOP REPLICA SQL_THREAD");
+                assertThat(admin.state().following()).isTrue();
+                assertThatThrownBy(() -> admin.applyInParallel(false))
                         .isInstanceOf(EngineException.class)
                         .hasMessageContaining("paused for a copy");
-                ApplierLock.release(copy);
+                ApplierLock.release(snapshotSession);
             }
-            assertThat(administration.state().following()).isFalse();
+            assertThat(admin.state().following()).isFalse();
         }
     }
 
-    private static CompletableFuture<Void> background(TestEngine engine, String sql) {
+    private static CompletableFuture<Void> executeAsync(TestEngine engine, String sql) {
         return CompletableFuture.runAsync(
                 () -> {
-                    try (Connection client = engine.asClient();
+                    try (Connection client = engine.connectAsClient();
                             Statement statement = client.createStatement()) {
                         statement.execute(sql);
                     } catch (SQLException e) {
@@ -149,9 +150,9 @@ class MySqlEngineIT {
                 command -> new Thread(command).start());
     }
 
-    private static int waiting(TestEngine engine) {
+    private static int countWaitingCommits(TestEngine engine) {
         try {
-            return Integer.parseInt(engine.value(
+            return Integer.parseInt(engine.queryValue(
                     "SELECT COUNT(*) FROM information_schema.processlist" + " WHERE state LIKE '%semi-sync ACK%'"));
         } catch (SQLException e) {
             throw new IllegalStateException(e);
@@ -159,7 +160,7 @@ class MySqlEngineIT {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(deadline);
             Thread.onSpinWait();

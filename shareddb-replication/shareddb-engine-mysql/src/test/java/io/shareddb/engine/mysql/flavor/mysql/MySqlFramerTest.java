@@ -24,7 +24,7 @@ class MySqlFramerTest {
      * GTID 16cd9db7-e6d2-11f1-87aa-02fc00000001:28.
      */
     // The header; the event has 79 bytes.
-    private static final String GTID = "c288036b 21 66000000 4f000000 4ce69f01 0000"
+    private static final String GTID_EVENT = "c288036b 21 66000000 4f000000 4ce69f01 0000"
             + "00 16cd9db7e6d211f187aa02fc00000001 1c00000000000000 02 0100000000000000 1a00000000000000"
             + "da4783ade66006 fc1501 50620100";
 
@@ -47,8 +47,8 @@ class MySqlFramerTest {
     }
 
     @Test
-    void transactionEndsWhereItsLengthSays() {
-        assertThat(next(hex(GTID))).isEqualTo(BEGIN);
+    void transactionEndsAtDeclaredLength() {
+        assertThat(next(hex(GTID_EVENT))).isEqualTo(BEGIN);
         assertThat(framer.gtid().text()).isEqualTo(UUID + ":28");
         assertThat(next(event(2, 75))).isEqualTo(PART); // The text of a QUERY is irrelevant.
         assertThat(next(event(16, 40))).isEqualTo(PART); // An XID does not end the transaction.
@@ -58,7 +58,7 @@ class MySqlFramerTest {
 
     @Test
     void compressedTransactionIsOneEvent() {
-        assertThat(next(hex(GTID))).isEqualTo(BEGIN);
+        assertThat(next(hex(GTID_EVENT))).isEqualTo(BEGIN);
         assertThat(next(event(40, 198))).isEqualTo(END);
     }
 
@@ -80,20 +80,20 @@ class MySqlFramerTest {
     }
 
     @Test
-    void brokenRulesAreReported() {
-        refuses(event(30, 60), "outside of any transaction");
-        refuses(event(26, 60), "incident");
-        refuses(event(34, 70), "gtid_mode=ON");
-        refuses(event(33, 25), "cannot be read");
-        assertThat(next(hex(GTID))).isEqualTo(BEGIN);
-        refuses(event(30, 199), "1 bytes beyond the end");
-        refuses(event(4, 50), "has no end");
-        refuses(hex(GTID), "has no end");
+    void invalidEventsAreRejected() {
+        assertRejected(event(30, 60), "outside of any transaction");
+        assertRejected(event(26, 60), "incident");
+        assertRejected(event(34, 70), "gtid_mode=ON");
+        assertRejected(event(33, 25), "cannot be read");
+        assertThat(next(hex(GTID_EVENT))).isEqualTo(BEGIN);
+        assertRejected(event(30, 199), "1 bytes beyond the end");
+        assertRejected(event(4, 50), "has no end");
+        assertRejected(hex(GTID_EVENT), "has no end");
         assertThat(next(event(30, 198))).isEqualTo(END);
-        refuses(hex(GTID), UUID + ":28 occurs twice");
+        assertRejected(hex(GTID_EVENT), UUID + ":28 occurs twice");
     }
 
-    private void refuses(ByteBuf event, String message) {
+    private void assertRejected(ByteBuf event, String message) {
         assertThatThrownBy(() -> next(event))
                 .isInstanceOf(EngineException.class)
                 .hasMessageContaining(message);

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the MySQL-specific rules. Statement parsing is tested with MariaDB's rules. */
 class MySqlStatementPolicyTest {
-    private final StatementPolicy policy = new MySqlFamily().statements();
+    private final StatementPolicy policy = new OracleMySqlFlavor().statements();
 
     @ParameterizedTest
     @ValueSource(
@@ -44,8 +44,8 @@ class MySqlStatementPolicyTest {
                 "DELETE FROM mysql.gtid_executed",
                 "ALTER USER shareddb_operator@localhost IDENTIFIED BY 'x'"
             })
-    void escapesAreRefused(String sql) {
-        assertThat(policy.refuse(sql, true)).isPresent();
+    void unsafeStatementsAreRefused(String sql) {
+        assertThat(policy.findRefusal(sql, true)).isPresent();
     }
 
     @ParameterizedTest
@@ -62,13 +62,13 @@ class MySqlStatementPolicyTest {
                 "SELECT @@gtid_executed",
                 "RESTART_COUNTERS()"
             })
-    void ordinaryStatementsAreNot(String sql) {
-        assertThat(policy.refuse(sql, true)).isEmpty();
+    void harmlessStatementsAreAllowed(String sql) {
+        assertThat(policy.findRefusal(sql, true)).isEmpty();
     }
 
     @Test
     void everyEntryOfTheTableIsRefused() {
-        assertThat(RefusalTableCheck.letThrough(RefusedStatements.TABLE, policy))
+        assertThat(RefusalTableCheck.findUnrefused(RefusedStatements.TABLE, policy))
                 .isEmpty();
     }
 }

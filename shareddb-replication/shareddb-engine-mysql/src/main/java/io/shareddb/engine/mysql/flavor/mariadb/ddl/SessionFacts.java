@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
+import io.shareddb.engine.mysql.sql.DdlParser;
+import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
+import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.DefaultExpression.Source;
-import io.shareddb.engine.mysql.sql.DefinitionSetting;
-import io.shareddb.engine.mysql.sql.DefinitionText;
-import io.shareddb.engine.mysql.sql.DefinitionText.Definition;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,14 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of evaluating {@link #question} in the session that is about to execute DDL.
+ * The result of evaluating {@link #probeExpression} in the session that is about to execute DDL.
  *
- * @param words the name of each {@link Fact} that is true, the name of each {@link DefinitionSetting} that differs from
+ * @param tokens the name of each {@link Fact} that is true, the name of each {@link DdlSetting} that differs from
  *     its global value, and the flags of the global {@code old_mode}, each prefixed with a plus sign
  */
-record SessionFacts(Set<String> words) {
+record SessionFacts(Set<String> tokens) {
     /** A regular expression for the modes of {@link Fact#HIDES_OPTIONS}. */
-    static final String HIDING_MODES = "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
+    static final String OPTION_HIDING_MODES =
+            "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
 
     /** A property of the session, the server or the affected tables. */
     enum Fact {
@@ -37,72 +38,73 @@ record SessionFacts(Set<String> words) {
         COPIES
     }
 
-    static SessionFacts of(String answer) {
-        return new SessionFacts(Set.copyOf(List.of(answer.split(",", -1))));
+    static SessionFacts parse(String probeResult) {
+        return new SessionFacts(Set.copyOf(List.of(probeResult.split(",", -1))));
     }
 
     /** Returns an SQL expression that evaluates to the comma-separated facts. */
-    static String question(List<Definition> definitions, boolean backslashEscapes) {
+    static String probeExpression(List<DdlStatement> statements, boolean backslashEscapes) {
         Set<String> facts = new LinkedHashSet<>();
-        facts.add(when("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
-        facts.add(when("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
-        facts.add(when("@@sql_mode REGEXP " + HIDING_MODES, Fact.HIDES_OPTIONS));
+        facts.add(tokenIf("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
+        facts.add(tokenIf("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
+        facts.add(tokenIf("@@sql_mode REGEXP " + OPTION_HIDING_MODES, Fact.HIDES_OPTIONS));
         facts.add("CONCAT('+',REPLACE(@@GLOBAL.old_mode,',','+'))");
-        facts.add(when("0 /*M!110200 +1 */", Fact.SINCE_11_2));
-        for (DefinitionSetting setting : DefinitionSetting.values()) {
-            String differs = "NOT (" + setting.isGlobal() + ")";
-            facts.add(when(isRecent(setting) ? "0 /*M!110200 OR " + differs + " */" : differs, setting));
+        facts.add(tokenIf("0 /*M!110200 +1 */", Fact.SINCE_11_2));
+        for (DdlSetting setting : DdlSetting.values()) {
+            String differs = "NOT (" + setting.matchesGlobalCondition() + ")";
+            facts.add(tokenIf(requiresVersion112(setting) ? "0 /*M!110200 OR " + differs + " */" : differs, setting));
         }
-        for (Definition definition : definitions) {
-            if (definition.placement() == DefinitionText.Placement.FIRST
-                    && !definition.renames().isEmpty()) {
-                facts.add(
-                        when(TableFacts.anyTemporary(definition.renames(), backslashEscapes), Fact.RENAMES_TEMPORARY));
+        for (DdlStatement ddl : statements) {
+            if (ddl.placement() == DdlParser.Placement.FIRST && !ddl.renames().isEmpty()) {
+                facts.add(tokenIf(
+                        TableExpressions.anyTemporary(ddl.renames(), backslashEscapes), Fact.RENAMES_TEMPORARY));
             }
-            definition.alter().ifPresent(alter -> {
-                TableFacts table = TableFacts.of(alter.database(), alter.name(), backslashEscapes);
-                facts.add(when(table.isPartitioned(), Fact.PARTITIONED));
-                if (alter.columns().stream().anyMatch(column -> column.value().has(Source.RANDOM))) {
-                    facts.add(when(table.isAlwaysCopied(), Fact.COPIES));
+            ddl.alter().ifPresent(alter -> {
+                TableExpressions table = TableExpressions.of(alter.database(), alter.name(), backslashEscapes);
+                facts.add(tokenIf(table.isPartitioned(), Fact.PARTITIONED));
+                if (alter.columns().stream()
+                        .anyMatch(column -> column.defaultValue().has(Source.RANDOM))) {
+                    facts.add(tokenIf(table.isAlwaysCopied(), Fact.COPIES));
                 }
-                if (definition.placement() == DefinitionText.Placement.FIRST && alter.dependsOnOrder()) {
-                    String counts = alter.addsNumbers() ? " AND " + table.counter() + " IS NULL" : "";
-                    facts.add(when(table.isOrdered() + counts, Fact.ORDERED));
+                if (ddl.placement() == DdlParser.Placement.FIRST && alter.dependsOnRowOrder()) {
+                    String counterCondition =
+                            alter.addsAutoIncrement() ? " AND " + table.nextAutoIncrement() + " IS NULL" : "";
+                    facts.add(tokenIf(table.isOrdered() + counterCondition, Fact.ORDERED));
                 }
             });
         }
         return "CONCAT_WS(','," + String.join(",", facts) + ")";
     }
 
-    private static String when(String condition, Enum<?> word) {
-        return "IF(" + condition + ",'" + word.name() + "',NULL)";
+    private static String tokenIf(String condition, Enum<?> token) {
+        return "IF(" + condition + ",'" + token.name() + "',NULL)";
     }
 
-    private static boolean isRecent(DefinitionSetting setting) {
-        return setting == DefinitionSetting.BLOCK_ENCRYPTION_MODE;
+    private static boolean requiresVersion112(DdlSetting setting) {
+        return setting == DdlSetting.BLOCK_ENCRYPTION_MODE;
     }
 
     /** Returns the flags of the global {@code old_mode}, each prefixed with a comma. */
     String globalOldMode() {
-        return words.stream()
-                .filter(word -> word.startsWith("+"))
+        return tokens.stream()
+                .filter(token -> token.startsWith("+"))
                 .collect(Collectors.joining())
                 .replace('+', ',');
     }
 
-    boolean holds(Fact fact) {
-        return words.contains(fact.name());
+    boolean has(Fact fact) {
+        return tokens.contains(fact.name());
     }
 
-    boolean differs(DefinitionSetting setting) {
-        return words.contains(setting.name());
+    boolean differsFromGlobal(DdlSetting setting) {
+        return tokens.contains(setting.name());
     }
 
     /** Returns the settings that this engine version supports and that clients may set. */
-    List<DefinitionSetting> settings() {
-        return Stream.of(DefinitionSetting.values())
-                .filter(setting -> setting != DefinitionSetting.INNODB_FT_USER_STOPWORD_TABLE)
-                .filter(setting -> !isRecent(setting) || holds(Fact.SINCE_11_2))
+    List<DdlSetting> settings() {
+        return Stream.of(DdlSetting.values())
+                .filter(setting -> setting != DdlSetting.INNODB_FT_USER_STOPWORD_TABLE)
+                .filter(setting -> !requiresVersion112(setting) || has(Fact.SINCE_11_2))
                 .toList();
     }
 }

@@ -13,8 +13,8 @@ final class SqlBlock {
 
     static String literal(String text, boolean backslashEscapes) {
         TextTooLargeException.check(text);
-        String doubled = text.replace("'", "''");
-        return "'" + (backslashEscapes ? doubled.replace("\\", "\\\\") : doubled) + "'";
+        String escaped = text.replace("'", "''");
+        return "'" + (backslashEscapes ? escaped.replace("\\", "\\\\") : escaped) + "'";
     }
 
     String literal(String value) {
@@ -22,11 +22,11 @@ final class SqlBlock {
     }
 
     /** Adds a clause that is followed by statements, such as {@code IF … THEN}. */
-    void open(String clause) {
+    void addClause(String clause) {
         text.append(clause).append(' ');
     }
 
-    void statement(String sql) {
+    void addStatement(String sql) {
         TextTooLargeException.check(text.append(sql).append("; "));
     }
 
@@ -34,24 +34,24 @@ final class SqlBlock {
      * Adds a statement as dynamic SQL, which is parsed only when it is executed. This is the only way to use
      * {@code LOCK TABLES} in a block.
      */
-    void dynamic(String sql) {
-        statement("EXECUTE IMMEDIATE " + literal(sql));
+    void addDynamic(String sql) {
+        addStatement("EXECUTE IMMEDIATE " + literal(sql));
     }
 
     /** Adds a dynamic statement whose text is the concatenation of the values of {@code expressions}. */
-    void assembled(String... expressions) {
-        statement("EXECUTE IMMEDIATE CONCAT_WS(' '," + String.join(",", expressions) + ")");
+    void addConcatenated(String... expressions) {
+        addStatement("EXECUTE IMMEDIATE CONCAT_WS(' '," + String.join(",", expressions) + ")");
     }
 
-    void when(String condition, Runnable statements) {
-        open("IF " + condition + " THEN");
+    void addIf(String condition, Runnable statements) {
+        addClause("IF " + condition + " THEN");
         statements.run();
-        statement("END IF");
+        addStatement("END IF");
     }
 
     /** Adds a statement that raises error 1235 with the given message. */
-    void refuse(String message) {
-        statement("SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1235, MESSAGE_TEXT=" + literal(message));
+    void addError(String message) {
+        addStatement("SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1235, MESSAGE_TEXT=" + literal(message));
     }
 
     @Override

@@ -22,14 +22,14 @@ final class StagedColumns {
     /**
      * Keywords that indicate that the engine would copy the table, and therefore evaluate {@code RAND()} for each row.
      */
-    private static final Pattern COPIES =
+    private static final Pattern TABLE_COPY_KEYWORDS =
             Pattern.compile("(?i)\\b(COPY|STORED|PERSISTENT|MODIFY|CHANGE|FOREIGN|CHECK|ENGINE|CONVERT)\\b");
 
     /**
      * An SQL template that converts the value at {@code ?} to a literal. Strings become hexadecimal, regardless of
      * their character set.
      */
-    private static final String AS_LITERAL = "CASE WHEN ? IS NULL THEN ' NULL '"
+    private static final String LITERAL_TEMPLATE = "CASE WHEN ? IS NULL THEN ' NULL '"
             + " WHEN CHARSET(?)=CHARSET(CONCAT(?)) THEN CONCAT(' CONVERT(X''',HEX(?),''' USING ',"
             + "CONVERT(CHARSET(?) USING ascii),') ')"
             + " WHEN ? LIKE '%:%' THEN CONCAT(' TIMESTAMP''',CONVERT(? USING ascii),''' ')"
@@ -41,7 +41,7 @@ final class StagedColumns {
     private final AlterTable alter;
     private final String prefix;
     private final List<NewColumn> columns = new ArrayList<>();
-    private final List<NewColumn> byRow;
+    private final List<NewColumn> perRowColumns;
 
     /**
      * Selects the columns to stage.
@@ -54,25 +54,30 @@ final class StagedColumns {
         List<NewColumn> added = alter.columns();
         for (int i = added.size() - 1; i >= 0; i--) {
             NewColumn column = added.get(i);
-            if (column.value().isOpen() || parts(Source.NAME).anyMatch(part -> column.isCalled(part.name()))) {
+            if (column.defaultValue().isNondeterministic()
+                    || parts(Source.NAME).anyMatch(part -> column.hasName(part.name()))) {
                 columns.add(0, column);
                 TextTooLargeException.check(columns.size(), MAX_COLUMNS, "computed columns");
                 TextTooLargeException.check(
                         columns.stream()
-                                .mapToLong(one -> one.value().parts().size())
+                                .mapToLong(
+                                        staged -> staged.defaultValue().parts().size())
                                 .sum(),
                         MAX_PARTS,
                         "words in defaults");
             }
         }
-        boolean copies = alwaysCopied
+        boolean copiesTable = alwaysCopied
                 || parts(Source.ROW).findAny().isPresent()
                 || columns.stream()
-                        .map(NewColumn::value)
+                        .map(NewColumn::defaultValue)
                         .anyMatch(value -> value.has(Source.RANDOM) && value.has(Source.NAME))
                 || alter.items().stream()
-                        .anyMatch(item -> COPIES.matcher(item.text()).find());
-        byRow = columns.stream().filter(column -> variesByRow(column, copies)).toList();
+                        .anyMatch(
+                                item -> TABLE_COPY_KEYWORDS.matcher(item.text()).find());
+        perRowColumns = columns.stream()
+                .filter(column -> variesByRow(column, copiesTable))
+                .toList();
     }
 
     List<NewColumn> all() {
@@ -83,26 +88,27 @@ final class StagedColumns {
      * Returns the columns whose values are replicated as row changes. The values of the remaining columns are
      * replicated as literals in the DDL text.
      */
-    List<NewColumn> byRow() {
-        return byRow;
+    List<NewColumn> perRowColumns() {
+        return perRowColumns;
     }
 
-    private boolean variesByRow(NewColumn column, boolean copies) {
-        DefaultExpression value = column.value();
+    private boolean variesByRow(NewColumn column, boolean copiesTable) {
+        DefaultExpression value = column.defaultValue();
         return value.has(Source.ROW)
                 || value.has(Source.SEQUENCE)
-                || (value.has(Source.RANDOM) && copies)
-                || value.parts().stream().anyMatch(part -> read(part).isPresent());
+                || (value.has(Source.RANDOM) && copiesTable)
+                || value.parts().stream()
+                        .anyMatch(part -> referencedColumn(part).isPresent());
     }
 
     Stream<Part> parts(Source source) {
         return columns.stream()
-                .flatMap(column -> column.value().parts().stream())
+                .flatMap(column -> column.defaultValue().parts().stream())
                 .filter(part -> part.source() == source);
     }
 
     /** Returns the name of the invisible column that stages {@code column}. */
-    String name(NewColumn column) {
+    String stagingName(NewColumn column) {
         return prefix + "_" + columns.indexOf(column);
     }
 
@@ -110,15 +116,17 @@ final class StagedColumns {
      * Returns the default expression of {@code column}, with references to new columns replaced by their invisible
      * columns.
      */
-    String expression(NewColumn column) {
-        return column.value().parts().stream()
-                .map(part -> read(part).map(other -> " " + name(other)).orElse(part.text()))
+    String defaultExpression(NewColumn column) {
+        return column.defaultValue().parts().stream()
+                .map(part -> referencedColumn(part)
+                        .map(other -> " " + stagingName(other))
+                        .orElse(part.text()))
                 .collect(Collectors.joining("", "(", ")"));
     }
 
-    private Optional<NewColumn> read(Part part) {
+    private Optional<NewColumn> referencedColumn(Part part) {
         return columns.stream()
-                .filter(column -> part.source() == Source.NAME && column.isCalled(part.name()))
+                .filter(column -> part.source() == Source.NAME && column.hasName(part.name()))
                 .findFirst();
     }
 
@@ -126,10 +134,10 @@ final class StagedColumns {
      * Returns an SQL expression that evaluates to the text of the column's default. Values that only the leader's
      * session can compute are replaced by literals.
      */
-    static String withValues(NewColumn column, UnaryOperator<String> literal) {
-        return column.value().parts().stream()
+    static String defaultWithLiterals(NewColumn column, UnaryOperator<String> literal) {
+        return column.defaultValue().parts().stream()
                 .map(part -> part.source() == Source.SESSION || part.source() == Source.RANDOM
-                        ? AS_LITERAL.replace("?", part.text())
+                        ? LITERAL_TEMPLATE.replace("?", part.text())
                         : literal.apply(part.text()))
                 .collect(Collectors.joining(",", "CONCAT('(',", ",')')"));
     }
@@ -138,18 +146,19 @@ final class StagedColumns {
      * Returns the clause that turns the invisible column into the client's column, at the position that {@code ADD}
      * would give it.
      */
-    String reveal(NewColumn column) {
+    String revealClause(NewColumn column) {
         Optional<NewColumn> last = Optional.empty();
         for (NewColumn earlier : alter.columns().subList(0, alter.columns().indexOf(column))) {
             if (earlier.after().isEmpty()
-                    || last.filter(end -> end.isCalled(earlier.after().orElseThrow()))
+                    || last.filter(lastColumn ->
+                                    lastColumn.hasName(earlier.after().orElseThrow()))
                             .isPresent()) {
                 last = Optional.of(earlier);
             }
         }
-        String place = column.after().isEmpty() && last.isPresent()
+        String position = column.after().isEmpty() && last.isPresent()
                 ? " AFTER " + last.get().name()
                 : "";
-        return "CHANGE COLUMN " + name(column) + " " + column.name() + " " + column.definition() + place;
+        return "CHANGE COLUMN " + stagingName(column) + " " + column.name() + " " + column.definition() + position;
     }
 }

@@ -1,0 +1,21 @@
+package io.shareddb.api.admin.backup;
+
+import io.shareddb.engine.mysql.dump.TableChecksum;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A scratch engine that holds the data of a {@link RestorePoint}.
+ *
+ * @param tables the table checksums right after the dump was loaded
+ * @param warning a warning about statements of the dump that were skipped
+ * @param release the action that closes the instance; called once
+ */
+record PointInTimeInstance(ScratchEngine engine, List<TableChecksum> tables, Optional<String> warning, Runnable release)
+        implements AutoCloseable {
+    @Override
+    public void close() {
+        release.run();
+    }
+}

@@ -1,0 +1,155 @@
+package io.shareddb.api.admin.backup;
+
+import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.DumpException;
+import io.shareddb.engine.mysql.dump.TableChecksum;
+import io.shareddb.engine.mysql.scratch.ClusterContext;
+import io.shareddb.engine.mysql.scratch.DumpLoader;
+import io.shareddb.engine.mysql.scratch.LogReplay;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.protocol.auth.Digests;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds point-in-time instances in a bounded number of scratch engines. Thread-safe; methods block. */
+final class PointInTimeInstances implements AutoCloseable {
+    static final int MAX_ENGINES = 5;
+
+    private static final Logger log = LoggerFactory.getLogger(PointInTimeInstances.class);
+
+    private final RestorePointResolver resolver;
+    private final BackupHost host;
+    private final Semaphore permits = new Semaphore(MAX_ENGINES);
+    private final Set<ScratchEngine> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    PointInTimeInstances(RestorePointResolver resolver) {
+        this.resolver = resolver;
+        this.host = resolver.host();
+    }
+
+    /** Builds a writable instance that the caller owns. Falls back to an older backup if a backup cannot be loaded. */
+    PointInTimeInstance build(RestorePoint point, BackupJob job) throws IOException, InterruptedException {
+        try {
+            return buildOnce(point, job);
+        } catch (DumpException e) {
+            RestorePoint olderPoint = resolver.withOlderBase(point).orElseThrow(() -> e);
+            log.warn("skipping a backup that cannot be loaded for {}: {}", point.label(), e.getMessage());
+            return build(olderPoint, job);
+        }
+    }
+
+    private PointInTimeInstance buildOnce(RestorePoint point, BackupJob job) throws IOException, InterruptedException {
+        if (!point.canBeBuilt()) {
+            throw RestorePointResolver.notCovered("no backup and transaction history cover " + point.label());
+        }
+        job.workspace().report("Starting a scratch engine");
+        ScratchEngine engine = start();
+        try {
+            if (closed) {
+                throw new InterruptedIOException("this node is shutting down");
+            }
+            PointInTimeInstance instance = point.base().isPresent()
+                    ? load(point.base().get(), engine, job)
+                    : new PointInTimeInstance(engine, List.of(), Optional.empty(), () -> stop(engine));
+            if (point.replay().isPresent()) {
+                LogReplay replay = point.replay().get();
+                long from = point.base()
+                        .map(base -> RestorePointResolver.seqOf(base.backup()))
+                        .orElse(0L);
+                Account.listAll(host.engine().access().administration()).forEach(engine::addDefiner);
+                replay.replayInto(
+                        engine,
+                        job.workspace(),
+                        seq -> job.percent(100.0 * (seq - from) / (replay.toSeq() - from + 1)));
+            }
+            return instance;
+        } catch (IOException | RuntimeException e) {
+            stop(engine);
+            throw e;
+        }
+    }
+
+    private PointInTimeInstance load(StoredBackup stored, ScratchEngine engine, BackupJob job) throws IOException {
+        Backup backup = stored.manifest();
+        boolean createdByCluster = backup.kind() != Backup.Kind.uploaded;
+        MessageDigest digest = Digests.newSha256();
+        InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));
+        Optional<String> warning;
+        try (InputStream sql = host.settings().codec().decode(new DigestInputStream(file, digest))) {
+            warning = (createdByCluster
+                            ? DumpLoader.ofOwnDump(engine)
+                            : DumpLoader.ofUpload(engine, new ClusterContext(() -> host.engine()
+                                    .access()
+                                    .administration())))
+                    .load(sql, backup.database(), job.workspace());
+        } catch (DumpException e) {
+            throw new DumpException((createdByCluster ? backup.file() : backup.name()) + ": " + e.getMessage(), e);
+        }
+        if (!HexFormat.of().formatHex(digest.digest()).equals(backup.sha256())) {
+            throw new DumpException(backup.file() + " does not match its manifest");
+        }
+        List<TableChecksum> tables = engine.checksums(job.workspace());
+        Map<List<String>, TableChecksum> loadedTables = tables.stream()
+                .collect(Collectors.toMap(table -> List.of(table.database(), table.name()), table -> table));
+        for (TableChecksum table : backup.tables()) {
+            TableChecksum loaded = loadedTables.get(List.of(table.database(), table.name()));
+            if (createdByCluster && (loaded == null || !table.isConfirmedBy(loaded))) {
+                throw new DumpException(backup.file() + ": the rows of " + table.database() + "." + table.name()
+                        + " differ from the manifest");
+            }
+        }
+        return new PointInTimeInstance(engine, tables, warning, () -> stop(engine));
+    }
+
+    private ScratchEngine start() throws IOException, InterruptedException {
+        ScratchEngine.LaunchConfig program = host.scratchProgram();
+        if (!permits.tryAcquire()) {
+            throw new IOException(
+                    "this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
+        }
+        try {
+            ScratchEngine engine = ScratchEngine.start(program, host.scratchDirectory());
+            running.add(engine);
+            return engine;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            permits.release();
+            throw e;
+        }
+    }
+
+    private void stop(ScratchEngine engine) {
+        engine.close();
+        if (running.remove(engine)) {
+            permits.release();
+        }
+    }
+
+    /** Stops all scratch engines, and waits up to ten seconds for those that are still starting. */
+    @Override
+    public void close() {
+        closed = true;
+        running.forEach(this::stop);
+        try {
+            boolean unused = permits.tryAcquire(MAX_ENGINES, 10, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.shareddb.api.admin.backup;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.backup.store.BackupCatalog;
+import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.history.TransactionHistory;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.mysql.scratch.LogReplay;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.PositionResolution;
+import io.shareddb.log.position.EnginePosition;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the backup and the range of the transaction history that reconstruct a past state. Thread-safe; methods block
+ * and may be interrupted.
+ */
+public record RestorePointResolver(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) {
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+    private static final Pattern SEQ_PATTERN = Pattern.compile("\\d{1,18}");
+
+    /** The earliest restorable point. Every transaction from this point on can be restored. */
+    public record Coverage(String from, String fromSeq) {}
+
+    /** Resolves a sequence number, a time, or the id or name of a backup. */
+    public RestorePoint resolve(String text) throws InterruptedException {
+        if (SEQ_PATTERN.matcher(text).matches()) {
+            return atSeq(text);
+        }
+        return text.matches("\\d{4}-.*:.*") ? atTime(text) : ofBackup(catalog.find(text));
+    }
+
+    public RestorePoint latest() throws InterruptedException {
+        return atSeq(host.archive().committed().seq());
+    }
+
+    public RestorePoint ofBackup(StoredBackup stored) {
+        Backup backup = stored.backup();
+        return new RestorePoint(
+                Optional.of(stored),
+                Optional.empty(),
+                isFromThisCluster(backup) ? OptionalLong.of(seqOf(backup)) : OptionalLong.empty(),
+                backup.time());
+    }
+
+    public RestorePoint atTime(String text) throws InterruptedException {
+        Instant time;
+        try {
+            time = OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException e) {
+            throw new ProblemException(
+                    Problem.badRequest("time: " + text + " (expected: a time such as 2026-12-01T10:00Z)"));
+        }
+        if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
+            throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
+        }
+        long seq = readOnSeparateThread(() -> history().firstSeqSince(time.toEpochMilli() + 1) - 1);
+        if (seq < host.archive().firstSeq()) {
+            throw notCovered("the transaction history starts after " + text);
+        }
+        return atSeq(seq);
+    }
+
+    public RestorePoint atSeq(String text) throws InterruptedException {
+        long last = host.archive().committed().seq();
+        if (!SEQ_PATTERN.matcher(text).matches() || Long.parseLong(text) < 1 || Long.parseLong(text) > last) {
+            throw new ProblemException(
+                    Problem.badRequest("sequence number: " + text + " (expected: 1 to " + last + ")"));
+        }
+        return atSeq(Long.parseLong(text));
+    }
+
+    private RestorePoint atSeq(long seq) throws InterruptedException {
+        return atSeq(seq, Instant.MAX);
+    }
+
+    /** Returns another way to reach the same state, starting from an older backup or from the start of the history. */
+    Optional<RestorePoint> withOlderBase(RestorePoint point) throws InterruptedException {
+        if (point.replay().isEmpty() || point.base().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(atSeq(
+                        point.seq().orElseThrow(), point.base().get().backup().time()))
+                .filter(RestorePoint::canBeBuilt);
+    }
+
+    private RestorePoint atSeq(long seq, Instant baseBefore) throws InterruptedException {
+        BackupCatalog.Listing listing = catalog.list();
+        for (StoredBackup base : usableBackups(listing)) {
+            Backup backup = base.backup();
+            if (!backup.time().isBefore(baseBefore)) {
+                continue;
+            }
+            if (seqOf(backup) == seq && seq < host.archive().firstSeq()) {
+                return ofBackup(base);
+            }
+            if (seqOf(backup) <= seq && historyContinuesFrom(positionOf(backup), seqOf(backup))) {
+                return withReplay(Optional.of(base), positionOf(backup), seq);
+            }
+        }
+        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
+            return withReplay(Optional.empty(), "", seq);
+        }
+        if (seq + 1 >= host.archive().firstSeq()) {
+            return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
+        }
+        throw notCovered(("the transaction history starts at transaction "
+                        + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq
+                        + ". " + String.join(" ", listing.warnings()))
+                .strip());
+    }
+
+    private RestorePoint withReplay(Optional<StoredBackup> base, String from, long seq) throws InterruptedException {
+        LogArchive archive = host.archive();
+        LogReplay replay = new LogReplay(archive, from, readOnSeparateThread(() -> archive.positionAt(seq)), seq);
+        return new RestorePoint(base, Optional.of(replay), OptionalLong.of(seq), timeOf(seq));
+    }
+
+    public Optional<Coverage> coverage(BackupCatalog.Listing listing) throws InterruptedException {
+        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
+            return Optional.of(new Coverage(timeOf(1).toString(), "1"));
+        }
+        List<StoredBackup> bases = usableBackups(listing);
+        for (int i = bases.size() - 1; i >= 0; i--) {
+            Backup backup = bases.get(i).backup();
+            if (historyContinuesFrom(positionOf(backup), seqOf(backup))) {
+                return Optional.of(new Coverage(backup.at(), String.valueOf(seqOf(backup))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the sequence number of the last transaction that an engine at {@code position} has applied. */
+    long seqAt(EnginePosition position) throws InterruptedException {
+        PositionResolution resolution =
+                readOnSeparateThread(() -> host.archive().resolve(position));
+        if (resolution.diverged() || resolution.dropped()) {
+            throw new EngineException(
+                    "the engine's position " + position.text() + " is not in the transaction history");
+        }
+        return resolution.nextSeq() - 1;
+    }
+
+    boolean isFromThisCluster(Backup backup) {
+        return backup.source() != null
+                && backup.source().cluster().equals(monitor.view().id());
+    }
+
+    private List<StoredBackup> usableBackups(BackupCatalog.Listing listing) {
+        return listing.items().stream()
+                .filter(item -> isFromThisCluster(item.backup())
+                        && !item.backup().verification().failed())
+                .toList();
+    }
+
+    /**
+     * Returns whether the transaction history continues without a gap from {@code position}. A follower must pass the
+     * same test before it receives transactions.
+     */
+    private boolean historyContinuesFrom(String position, long seq) throws InterruptedException {
+        LogArchive archive = host.archive();
+        return seq + 1 >= archive.firstSeq()
+                && readOnSeparateThread(() -> ManagedEngine.flavors().stream()
+                        .filter(family ->
+                                family.name().equals(archive.committed().family()))
+                        .anyMatch(family -> archive.resolve(family.parsePosition(position))
+                                .equals(new PositionResolution(seq + 1, false, false))));
+    }
+
+    private Instant timeOf(long seq) throws InterruptedException {
+        return readOnSeparateThread(() -> history().find(seq))
+                .map(found -> Instant.ofEpochMilli(found.timestampMillis()))
+                .orElseGet(Instant::now);
+    }
+
+    private TransactionHistory history() {
+        return new TransactionHistory(host.archive(), READ_TIMEOUT);
+    }
+
+    static long seqOf(Backup backup) {
+        return Long.parseLong(backup.seq());
+    }
+
+    private static String positionOf(Backup backup) {
+        return Objects.requireNonNull(backup.source()).position();
+    }
+
+    static ProblemException notCovered(String detail) {
+        return new ProblemException(new Problem(
+                409,
+                "not-covered",
+                "The requested state cannot be restored",
+                detail,
+                "shareddb backup list shows how far back the database can be restored."));
+    }
+
+    /**
+     * Runs {@code lookup} on a separate thread that is never interrupted, because an interrupt would close the Raft
+     * log's files for other readers.
+     */
+    private static <T> T readOnSeparateThread(Callable<T> lookup) throws InterruptedException {
+        FutureTask<T> task = new FutureTask<>(lookup);
+        new Thread(task, "log-lookup").start();
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw new ProblemException(Problem.unavailable("cannot read the transaction history: " + e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.shareddb.api.admin.check;
+
+import io.shareddb.api.admin.monitor.ClusterEvent;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.operation.Operation;
+import io.shareddb.api.admin.operation.OperationRegistry;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts scheduled self-checks on the leader, and monitors this node's session in any running check. Thread-safe. */
+public final class CheckScheduler implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CheckScheduler.class);
+    private static final int THREADS = 2; // One thread may be busy with a check.
+    private static final int SESSION_POLL_MILLIS = 250;
+    private static final int SCHEDULE_POLL_MILLIS = 2000;
+
+    private final SelfCheck check;
+    private final Supplier<CheckSchedule> schedule;
+    private final ClusterMonitor monitor;
+    private final OperationRegistry operations;
+    private final Clock clock;
+    private final ScheduledExecutorService executor;
+
+    /** Creates the scheduler and starts its threads. */
+    public CheckScheduler(
+            SelfCheck check,
+            Supplier<CheckSchedule> schedule,
+            ClusterMonitor monitor,
+            OperationRegistry operations,
+            Clock clock) {
+        this.check = check;
+        this.schedule = schedule;
+        this.monitor = monitor;
+        this.operations = operations;
+        this.clock = clock;
+        executor = Executors.newScheduledThreadPool(THREADS, task -> {
+            Thread thread = new Thread(task, monitor.localMember().name() + "-check-timer");
+            thread.setDaemon(true);
+            return thread;
+        });
+        repeat(SESSION_POLL_MILLIS, check.participant()::poll);
+        repeat(SCHEDULE_POLL_MILLIS, this::startIfDue);
+        DdlCheck ddlCheck = new DdlCheck(check);
+        repeat(SCHEDULE_POLL_MILLIS, () -> checkDdl(ddlCheck));
+    }
+
+    private void repeat(int delayMillis, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                log.debug("cannot start the scheduled self-check, retrying: {}", e.toString());
+            }
+        };
+        var unused = executor.scheduleWithFixedDelay(guarded, delayMillis, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void startIfDue() {
+        CheckSchedule currentSchedule = schedule.get();
+        if (mayStart() && currentSchedule.interval().filter(this::hasElapsed).isPresent()) {
+            start("Scheduled self-check", currentSchedule.repair());
+        }
+    }
+
+    /**
+     * Runs the check of recent DDL if it is due. A repair needs a node on which all objects are correct, so it starts a
+     * full check, which alone can find such a node.
+     */
+    private void checkDdl(DdlCheck ddlCheck) {
+        CheckSchedule currentSchedule = schedule.get();
+        if (ddlCheck.runIfDue(currentSchedule.ddlDelay().filter(delay -> mayStart())) && currentSchedule.repair()) {
+            start("Self-check with repair", true);
+        }
+    }
+
+    /** Returns whether this node may start a check. A former leader may still be coordinating a repair. */
+    private boolean mayStart() {
+        return monitor.findNode(monitor.localMember().id().value())
+                        .filter(node -> node.role().equals("leader"))
+                        .isPresent()
+                && check.preview(false).allowed()
+                && !monitor.isRunningOnPeer(SelfCheck.KIND);
+    }
+
+    private void start(String title, boolean repair) {
+        operations.start(
+                new OperationRegistry.OperationRequest(
+                        SelfCheck.KIND, title, null, CheckCoordinator.COORDINATOR.name(), Optional.empty(), null),
+                progress -> check.run(repair, progress));
+    }
+
+    /**
+     * Returns whether {@code interval} has passed since the last check or, if there was none, since the oldest event.
+     * Events survive restarts and leader changes. Operations count too, because a cancelled check leaves no event.
+     */
+    private boolean hasElapsed(Duration interval) {
+        List<ClusterEvent> events = monitor.events(Integer.MAX_VALUE, Optional.empty());
+        if (events.isEmpty()) {
+            return false;
+        }
+        ClusterEvent last = events.stream()
+                .filter(event -> event.kind().equals(SelfCheck.KIND))
+                .filter(event -> !event.text().startsWith(DdlCheck.TITLE))
+                .findFirst()
+                .orElse(events.get(events.size() - 1));
+        Stream<String> starts = monitor.operations().stream()
+                .filter(operation -> operation.kind().equals(SelfCheck.KIND))
+                .map(Operation::startedAt);
+        return Stream.concat(Stream.of(last.at()), starts)
+                .map(Instant::parse)
+                .allMatch(clock.instant().minus(interval)::isAfter);
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+        check.participant().close();
+    }
+}

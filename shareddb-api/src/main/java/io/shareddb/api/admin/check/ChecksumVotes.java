@@ -1,0 +1,72 @@
+package io.shareddb.api.admin.check;
+
+import io.shareddb.engine.mysql.check.Fingerprint;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The fingerprints of one database object on all compared nodes.
+ *
+ * @param votes each node's fingerprint, by node
+ */
+record ChecksumVotes(Map<String, Fingerprint> votes) {
+    /** Returns the error of a node that could not read the object, if there is one. */
+    Optional<String> error() {
+        return votes.entrySet().stream()
+                .filter(vote -> !vote.getValue().error().isEmpty())
+                .map(vote -> vote.getKey() + ": " + vote.getValue().error())
+                .findFirst();
+    }
+
+    boolean isUnanimous() {
+        return error().isEmpty() && !differs(vote -> vote);
+    }
+
+    /** Returns the aspect in which the nodes differ: {@code existence}, {@code definition} or {@code rows}. */
+    String differingAspect() {
+        if (differs(Fingerprint::exists)) {
+            return "existence";
+        }
+        return differs(Fingerprint::definition) ? "definition" : "rows";
+    }
+
+    private boolean differs(Function<Fingerprint, Object> part) {
+        return votes.values().stream().map(part).distinct().count() > 1;
+    }
+
+    boolean isTransactional() {
+        return votes.values().stream().filter(Fingerprint::exists).allMatch(Fingerprint::transactional);
+    }
+
+    long maxRows() {
+        return votes.values().stream()
+                .mapToLong(vote -> vote.content().rows())
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Returns whether the parts that a consistent read does not cover are unchanged on every node since an earlier
+     * round.
+     */
+    boolean confirms(ChecksumVotes earlier) {
+        Function<Fingerprint, Object> uncovered = vote -> vote.transactional() ? vote.definition() : vote;
+        return error().isEmpty()
+                && votes.entrySet().stream().allMatch(vote -> {
+                    Fingerprint before = earlier.votes.get(vote.getKey());
+                    return before != null && uncovered.apply(before).equals(uncovered.apply(vote.getValue()));
+                });
+    }
+
+    /** Returns the nodes that agree if they number more than half of {@code dataNodeCount}, or else an empty list. */
+    List<String> majority(int dataNodeCount) {
+        return votes.entrySet().stream()
+                .filter(vote -> Collections.frequency(votes.values(), vote.getValue()) > dataNodeCount / 2)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+}

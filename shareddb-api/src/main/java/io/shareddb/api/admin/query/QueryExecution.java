@@ -1,0 +1,155 @@
+package io.shareddb.api.admin.query;
+
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Executes one statement and writes its result. Single-use and not thread-safe. */
+public final class QueryExecution {
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    /** How long the engine waits for a client that has stopped reading rows. */
+    private static final int WRITE_TIMEOUT_SECONDS = 600;
+
+    private final SqlSession session;
+    private final QueryRequest request;
+    private final long startNanos = System.nanoTime();
+
+    public QueryExecution(SqlSession session, QueryRequest request) {
+        this.session = session;
+        this.request = request;
+    }
+
+    /** An executed statement whose result has not been read yet. */
+    public interface PendingResult {
+        /** Writes the result to {@code writer}. */
+        void writeTo(ResultWriter writer) throws SQLException, IOException;
+    }
+
+    /**
+     * Executes the statement. Errors in reading rows are reported later, when the result is written.
+     *
+     * @throws SQLException if the database returns an error
+     */
+    public PendingResult execute() throws SQLException {
+        try (Statement settings = session.connection().createStatement()) {
+            settings.execute("SET SESSION net_write_timeout = " + WRITE_TIMEOUT_SECONDS
+                    // One extra row reveals truncation. A second one reveals that the statement has its own LIMIT.
+                    + (request.options().write() || request.limit() == 0
+                            ? ""
+                            : ", sql_select_limit = " + (request.limit() + 2L)));
+        }
+        PreparedStatement statement =
+                session.connection().prepareStatement(request.statement().sql(), Statement.RETURN_GENERATED_KEYS);
+        request.statement().bind(statement);
+        boolean rows = execute(statement);
+        return writer -> {
+            try (statement) {
+                if (rows) {
+                    writeRows(statement, writer);
+                } else {
+                    writer.begin(List.of());
+                    long changedRows = statement.getLargeUpdateCount();
+                    writer.end(summary(false, changedRows, insertId(statement)));
+                }
+            }
+        };
+    }
+
+    private boolean execute(PreparedStatement statement) throws SQLException {
+        try {
+            return statement.execute();
+        } catch (SQLException e) {
+            SqlProblems.checkFirstWord(request.statement().sql(), e);
+            throw e;
+        }
+    }
+
+    private static @Nullable String insertId(Statement statement) throws SQLException {
+        try (ResultSet generated = statement.getGeneratedKeys()) {
+            return generated.next() ? generated.getString(1) : null;
+        }
+    }
+
+    private void writeRows(Statement statement, ResultWriter writer) throws SQLException, IOException {
+        boolean truncated = false;
+        try (ResultSet rows = statement.getResultSet()) {
+            int columns = writeHeader(rows.getMetaData(), writer);
+            boolean hasCapacity = true;
+            long count = 0;
+            while (!truncated && rows.next()) {
+                truncated = !hasCapacity || (request.limit() > 0 && count == request.limit());
+                if (!truncated) {
+                    count++;
+                    hasCapacity = writer.writeRow(readValues(rows, columns));
+                }
+            }
+            if (truncated && !request.options().write() && rows.next()) {
+                session.cancel(); // Otherwise all remaining rows would be read, and there may be many.
+            }
+        } catch (IOException | RuntimeException e) { // The client has disconnected.
+            session.abort();
+            throw e;
+        } catch (SQLException e) {
+            if (!truncated) {
+                throw e;
+            }
+        }
+        if (session.isExpired() && !request.options().write()) { // MySQL kills some statements without an error.
+            throw new SQLTimeoutException("the statement was killed at its time limit");
+        }
+        truncated |= drainRemainingResults(statement);
+        writer.end(summary(truncated, null, null));
+    }
+
+    /**
+     * Returns whether a procedure has more result sets after the first. Consumes all results so that errors surface.
+     */
+    private static boolean drainRemainingResults(Statement statement) throws SQLException {
+        boolean more = false;
+        while (true) {
+            if (statement.getMoreResults()) {
+                more = true;
+            } else if (statement.getLargeUpdateCount() == -1) {
+                return more;
+            }
+        }
+    }
+
+    private static int writeHeader(ResultSetMetaData metadata, ResultWriter writer) throws SQLException, IOException {
+        List<Column> columns = new ArrayList<>();
+        for (int i = 1; i <= metadata.getColumnCount(); i++) {
+            String name =
+                    Objects.requireNonNullElse(metadata.getColumnLabel(i), ""); // The label is null for SELECT ''.
+            columns.add(new Column(name, metadata.getColumnTypeName(i).toLowerCase(Locale.ROOT)));
+        }
+        writer.begin(columns);
+        return columns.size();
+    }
+
+    private static List<byte @Nullable []> readValues(ResultSet row, int columns) throws SQLException {
+        List<byte @Nullable []> values = new ArrayList<>(columns);
+        for (int i = 1; i <= columns; i++) {
+            values.add(row.getBytes(i));
+        }
+        return values;
+    }
+
+    private ResultWriter.Summary summary(boolean truncated, @Nullable Long changedRows, @Nullable String insertId)
+            throws SQLException {
+        return new ResultWriter.Summary(truncated, changedRows, insertId, elapsedMillis(), session.origin());
+    }
+
+    private double elapsedMillis() {
+        return Math.round((System.nanoTime() - startNanos) / NANOS_PER_MILLI * 10) / 10.0;
+    }
+}

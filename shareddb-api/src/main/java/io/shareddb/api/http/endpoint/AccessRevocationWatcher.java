@@ -1,0 +1,49 @@
+package io.shareddb.api.http.endpoint;
+
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.undertow.server.HttpServerExchange;
+import java.util.concurrent.TimeUnit;
+import org.xnio.IoUtils;
+import org.xnio.XnioExecutor;
+
+/** Closes a long-running exchange, such as an event stream, when its token or login is no longer valid. Thread-safe. */
+record AccessRevocationWatcher(HttpServerExchange exchange, Authenticator authenticator, Scope requiredScope) {
+    private static final int INTERVAL_SECONDS = 10;
+
+    /** Rechecks the credentials periodically until the exchange completes. */
+    void start() {
+        XnioExecutor.Key firstCheck = schedule();
+        exchange.addExchangeCompleteListener((completed, next) -> {
+            firstCheck.remove(); // Most exchanges are short, and the timer would keep them in memory.
+            next.proceed();
+        });
+    }
+
+    private XnioExecutor.Key schedule() {
+        return exchange.getIoThread()
+                .executeAfter(
+                        () -> exchange.getConnection().getWorker().execute(this::check),
+                        INTERVAL_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    private void check() {
+        if (exchange.isResponseComplete() || !exchange.getConnection().isOpen()) {
+            return;
+        }
+        if (isAuthorized()) {
+            schedule();
+        } else {
+            IoUtils.safeClose(exchange.getConnection());
+        }
+    }
+
+    private boolean isAuthorized() {
+        try {
+            return authenticator.authenticate(exchange).scope().includes(requiredScope);
+        } catch (ProblemException e) {
+            return e.problem().status() != 401; // Any other error means that the credentials cannot be verified now.
+        }
+    }
+}

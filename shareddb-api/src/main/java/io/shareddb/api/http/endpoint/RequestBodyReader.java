@@ -1,0 +1,94 @@
+package io.shareddb.api.http.endpoint;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.http.JsonResponses;
+import io.undertow.io.Receiver;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.RequestTooBigException;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.xnio.IoUtils;
+import org.xnio.XnioExecutor;
+
+/**
+ * Reads request bodies asynchronously, so that slow clients do not occupy threads. Limits the duration and size of each
+ * body, and the total memory of all large bodies. Thread-safe.
+ */
+final class RequestBodyReader {
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_TOTAL_BYTES = 8 << 20;
+
+    /**
+     * Bodies up to this size are exempt from the memory limit, so logins and cluster changes succeed regardless of
+     * other traffic.
+     */
+    private static final int SMALL_BODY_BYTES = 4 << 10;
+
+    private final Semaphore memory = new Semaphore(MAX_TOTAL_BYTES);
+    private final Duration timeout;
+
+    /**
+     * Creates a reader.
+     *
+     * @param timeout the time within which a body must arrive before its connection is closed
+     */
+    RequestBodyReader(Duration timeout) {
+        this.timeout = timeout;
+    }
+
+    /**
+     * Reads the complete body and passes it to {@code next} on the I/O thread.
+     *
+     * @throws ProblemException if the body is too large or the memory limit is reached
+     */
+    void receive(HttpServerExchange exchange, Receiver.FullBytesCallback next) {
+        if (exchange.isRequestComplete()) {
+            next.handle(exchange, new byte[0]);
+            return;
+        }
+        reserveMemory(exchange);
+        XnioExecutor.Key timer = exchange.getIoThread()
+                .executeAfter(
+                        () -> IoUtils.safeClose(exchange.getConnection()), timeout.toMillis(), TimeUnit.MILLISECONDS);
+        exchange.getRequestReceiver()
+                .receiveFullBytes(
+                        (current, body) -> {
+                            timer.remove();
+                            next.handle(current, body);
+                        },
+                        (same, failure) -> {
+                            timer.remove();
+                            JsonResponses.sendProblem(
+                                    same.setPersistent(false),
+                                    failure instanceof RequestTooBigException
+                                            ? tooLarge()
+                                            : Problem.badRequest(
+                                                    "cannot read the request body: " + failure.getMessage()));
+                        });
+    }
+
+    private void reserveMemory(HttpServerExchange exchange) {
+        long contentLength = exchange.getRequestContentLength();
+        if (contentLength > MAX_BYTES) {
+            throw new ProblemException(tooLarge());
+        }
+        int bytes = contentLength < 0 ? MAX_BYTES : (int) contentLength;
+        if (bytes <= SMALL_BODY_BYTES) {
+            return;
+        }
+        if (!memory.tryAcquire(bytes)) {
+            throw new ProblemException(
+                    Problem.busy("too many large requests are in progress").withRemedy("Try again in a moment."));
+        }
+        exchange.addExchangeCompleteListener((current, next) -> {
+            memory.release(bytes);
+            next.proceed();
+        });
+    }
+
+    private static Problem tooLarge() {
+        return Problem.tooLarge("the request body is larger than 1 MB");
+    }
+}

@@ -1,0 +1,367 @@
+package io.shareddb.cluster.bootstrap;
+
+import io.shareddb.cluster.discovery.Discovery;
+import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.cluster.peer.Failures;
+import io.shareddb.cluster.peer.OperationClient;
+import io.shareddb.cluster.peer.PeerClient;
+import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.engine.EngineProbeResult;
+import io.shareddb.engine.PreviousOwner;
+import io.shareddb.log.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Forms exactly one cluster from new nodes, even if any of them crashes and restarts. A new node that finds an existing
+ * cluster requests admission instead; see {@link ClusterJoiner}.
+ *
+ * <ol>
+ *   <li>Each node persists its id before it contacts a peer.
+ *   <li>When the configured number of new nodes can reach each other, the node with the lowest id persists a plan
+ *       (cluster id and members). It thereby accepts the plan, and then proposes it to its peers.
+ *   <li>A node accepts only one plan, ever, and persists it before it responds.
+ *   <li>The cluster is formed when <em>all</em> members have accepted the plan. Each member detects this by itself, so
+ *       the last step needs no coordinator. Raft logs start only then, so no two clusters can share a node.
+ * </ol>
+ *
+ * <p>{@link #poll} and {@link #form} must be called from a single thread; {@link #acceptPlan} is thread-safe.
+ */
+public final class Bootstrap {
+    private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
+    private static final Duration LOG_REPEAT_INTERVAL = Duration.ofSeconds(10);
+
+    private final LocalNode localNode;
+    private final Member self;
+    private final BootstrapConfig config;
+    private final PeerClient client;
+    private final Supplier<String> newClusterId;
+    private final BootstrapEngine engine;
+    private final ClusterJoiner joiner;
+    private final PeerScanner scanner;
+
+    /**
+     * Creates the bootstrap procedure without contacting any peer.
+     *
+     * @param self this node, with its advertised addresses
+     * @param newClusterId generates a random cluster id
+     * @param engine this node's engine
+     * @param operations the client for join requests to an existing cluster
+     * @param store persists the addresses of the members
+     * @param logInitializer sets the start of the Raft log when this node joins an existing cluster
+     */
+    public Bootstrap(
+            LocalNode localNode,
+            Member self,
+            BootstrapConfig config,
+            Discovery discovery,
+            PeerClient client,
+            Supplier<String> newClusterId,
+            BootstrapEngine engine,
+            OperationClient operations,
+            StateStore store,
+            LogInitializer logInitializer) {
+        this.localNode = localNode;
+        this.self = self;
+        this.config = config;
+        this.client = client;
+        this.newClusterId = newClusterId;
+        this.engine = engine;
+        this.scanner = new PeerScanner(localNode, self, config.clusterName(), discovery, client, store);
+        this.joiner = new ClusterJoiner(localNode, self, config.clusterName(), operations, store, logInitializer);
+    }
+
+    /**
+     * Polls the peers until this node is a member. Returns immediately if it already is one.
+     *
+     * @param waitListener receives the reason for waiting after each poll
+     * @throws BootstrapException if this node cannot become a member without manual intervention
+     */
+    public Membership form(Consumer<String> waitListener) throws InterruptedException {
+        CountDownLatch sleepLatch = new CountDownLatch(1);
+        String loggedReason = "";
+        long loggedAtNanos = 0;
+        while (true) {
+            BootstrapStatus step = poll();
+            if (step instanceof BootstrapStatus.Formed formed) {
+                return formed.membership();
+            }
+            if (step instanceof BootstrapStatus.Refused refused) {
+                throw new BootstrapException(refused.reason());
+            }
+            String reason = ((BootstrapStatus.Waiting) step).reason();
+            waitListener.accept(reason);
+            if (!reason.equals(loggedReason) || System.nanoTime() - loggedAtNanos > LOG_REPEAT_INTERVAL.toNanos()) {
+                log.info("{} is not in a cluster yet: {}", self.id(), reason);
+                loggedReason = reason;
+                loggedAtNanos = System.nanoTime();
+            }
+            sleepLatch.await(config.pollInterval().toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /**
+     * Handles a peer's proposal.
+     *
+     * @return the plan that this node has accepted: {@code plan}, or an earlier one that still binds it
+     * @throws IllegalArgumentException if the plan does not include this node or contradicts its configuration
+     */
+    public Membership acceptPlan(Membership plan) {
+        if (!plan.clusterName().equals(config.clusterName())) {
+            throw new IllegalArgumentException("plan: cluster '" + plan.clusterName() + "' (expected: '"
+                    + config.clusterName() + "', CLUSTER_NAME of " + self.describe() + ")");
+        }
+        if (localNode.acceptedPlan().isEmpty() && plan.members().size() != config.clusterSize()) {
+            throw new IllegalArgumentException("plan: " + plan.members().size() + " members (expected: "
+                    + config.clusterSize() + ", CLUSTER_SIZE of " + self.describe() + ")");
+        }
+        if (localNode.acceptedPlan().isEmpty()) {
+            candidate().validatePlan(plan);
+        }
+        Membership accepted = localNode.acceptPlan(plan);
+        if (accepted.equals(plan)) {
+            log.info("{} agreed to form {}", self.id(), plan.describe());
+        }
+        return accepted;
+    }
+
+    /** Queries all discovered peers once and performs the next step. Blocks until the slowest peer has responded. */
+    public BootstrapStatus poll() {
+        Optional<Membership> formed = localNode.formedCluster();
+        if (formed.isPresent()) {
+            return new BootstrapStatus.Formed(formed.get());
+        }
+        Map<NodeId, PeerReport> peers = scanner.scan();
+        Optional<Membership> accepted = localNode.acceptedPlan();
+        if (accepted.isPresent() && localNode.isRejoining()) {
+            return rejoinAfterLogLoss(accepted.get(), peers);
+        }
+        return accepted.isPresent() ? complete(accepted.get(), peers) : proposeOrJoin(peers);
+    }
+
+    /** Performs the next step for a node that has not accepted a plan. Proposes one if it is this node's turn. */
+    private BootstrapStatus proposeOrJoin(Map<NodeId, PeerReport> peers) {
+        List<PeerReport> existingMembers = new ArrayList<>();
+        for (PeerReport peer : peers.values()) {
+            if (peer.agreed() != null
+                    && peer.formed()
+                    && peer.agreed().member(self.id()).isEmpty()) {
+                existingMembers.add(peer);
+            }
+        }
+        if (!existingMembers.isEmpty()) {
+            return join(existingMembers);
+        }
+        if (!self.kind().votes()) {
+            return new BootstrapStatus.Waiting(
+                    "waiting for a cluster to join, because a replica cannot form one" + scanner.describeProblems());
+        }
+        for (PeerReport peer : peers.values()) {
+            Membership plan = peer.agreed();
+            if (plan == null && isVoter(peer) && peer.clusterSize() != config.clusterSize()) {
+                return new BootstrapStatus.Refused(peer.member().describe() + " has CLUSTER_SIZE=" + peer.clusterSize()
+                        + ", but this node has " + config.clusterSize() + " (expected: the same on all nodes)");
+            }
+        }
+        for (PeerReport peer : peers.values()) {
+            Membership plan = peer.agreed();
+            // The proposer may be down, so take the plan from any member.
+            if (plan != null && plan.member(self.id()).isPresent()) {
+                try {
+                    return complete(acceptPlan(plan), peers);
+                } catch (IllegalArgumentException e) {
+                    return new BootstrapStatus.Refused(peer.member().describe()
+                            + " is forming a cluster that includes this node, but " + e.getMessage());
+                }
+            }
+        }
+        List<Member> newNodes = new ArrayList<>();
+        newNodes.add(self);
+        for (PeerReport peer : peers.values()) {
+            if (peer.agreed() == null && isVoter(peer)) {
+                newNodes.add(peer.member());
+            }
+        }
+        if (newNodes.size() > config.clusterSize()) {
+            return new BootstrapStatus.Waiting("more new nodes than CLUSTER_SIZE=" + config.clusterSize() + ": "
+                    + describe(newNodes) + " (set CLUSTER_SIZE=" + newNodes.size()
+                    + " on all nodes, or stop extra nodes that hold no data)");
+        }
+        if (newNodes.size() == config.clusterSize()
+                && newNodes.stream().allMatch(member -> member.kind() == NodeKind.WITNESS)) {
+            return new BootstrapStatus.Waiting(
+                    "waiting for a node with an engine: " + describe(newNodes) + " are witnesses");
+        }
+        AdoptionDecision choice = AdoptionDecision.of(
+                candidate(), peers.values().stream().filter(Bootstrap::isVoter).toList());
+        if (choice.conflict()) {
+            engine.startComparison();
+        }
+        if (newNodes.size() == config.clusterSize() && !choice.problem().isEmpty()) {
+            return new BootstrapStatus.Waiting(choice.problem());
+        }
+        boolean hasLowestId = newNodes.stream().allMatch(member -> self.id().compareTo(member.id()) <= 0);
+        if (newNodes.size() < config.clusterSize() || !hasLowestId) {
+            return new BootstrapStatus.Waiting(waitReason(peers, newNodes));
+        }
+        Membership plan = localNode.acceptPlan(new Membership(
+                newClusterId.get(),
+                config.clusterName(),
+                newNodes,
+                choice.adopted().orElse(null),
+                choice.replaces()));
+        log.info("{} proposes to form {}", self.id(), plan.describe());
+        if (!choice.replaces().isEmpty()) {
+            log.warn("the cluster forms again from its engines, because its Raft log is lost."
+                    + " If the engines crashed too, the commits of their last second may be missing");
+        }
+        return complete(plan, peers);
+    }
+
+    /** Rejoins the cluster after this node has lost its Raft log. Waits for as long as that cluster cannot admit it. */
+    private BootstrapStatus rejoinAfterLogLoss(Membership cluster, Map<NodeId, PeerReport> peers) {
+        List<Member> members = new ArrayList<>();
+        for (PeerReport peer : peers.values()) {
+            Membership peerPlan = peer.agreed();
+            if (peerPlan != null && peer.formed() && peerPlan.isOrReplaces(cluster.clusterId())) {
+                members.add(peer.member());
+            }
+        }
+        String formerIdentity = localNode
+                .formerIdentity()
+                .map(former -> " (formerly " + former.id() + ": " + former.reason() + ")")
+                .orElse("");
+        return members.isEmpty()
+                ? new BootstrapStatus.Waiting("waiting for a member of " + cluster.clusterName()
+                        + ", to rejoin as a new node" + formerIdentity + scanner.describeProblems())
+                : joiner.join(members, false); // The engine still holds its data.
+    }
+
+    /**
+     * Joins an existing cluster. Joining replaces the engine's data, so the engine must be empty or have a previous
+     * owner.
+     */
+    private BootstrapStatus join(List<PeerReport> peers) {
+        List<Member> members = peers.stream().map(PeerReport::member).toList();
+        Optional<EngineProbeResult> examined = engine.probeResult();
+        if (examined.isEmpty()) {
+            return new BootstrapStatus.Waiting(
+                    "waiting for the examination of its engine, before it joins " + describe(members));
+        }
+        PreviousOwner previous = examined.get().previous();
+        if (previous != null) {
+            return replacePreviousOwner(previous, peers);
+        }
+        return examined.get().content().hasNoData()
+                ? joiner.join(members, true)
+                : new BootstrapStatus.Refused("the cluster of " + describe(members) + " formed without this node, "
+                        + self.describe() + ", whose engine holds data that would be lost if it joined"
+                        + " (start it with an empty engine)");
+    }
+
+    /**
+     * Joins in place of the engine's previous owner, using only peers whose cluster is allowed to take over the engine.
+     */
+    private BootstrapStatus replacePreviousOwner(PreviousOwner previous, List<PeerReport> peers) {
+        List<Member> members = new ArrayList<>();
+        String problem = "";
+        for (PeerReport peer : peers) {
+            Optional<String> refusal = RebootstrapRules.findJoinProblem(
+                    self, previous, Objects.requireNonNull(peer.agreed()), config.adopt());
+            if (refusal.isEmpty()) {
+                members.add(peer.member());
+            }
+            problem = refusal.orElse(problem);
+        }
+        return members.isEmpty() ? new BootstrapStatus.Waiting(problem) : joiner.join(members, false);
+    }
+
+    private static boolean isVoter(PeerReport peer) {
+        return peer.member().kind().votes();
+    }
+
+    private AdoptionDecision.Candidate candidate() {
+        return new AdoptionDecision.Candidate(self, engine.probeResult().orElse(null), config.adopt());
+    }
+
+    /** Completes an accepted plan. The cluster is formed as soon as all other members have accepted it too. */
+    private BootstrapStatus complete(Membership plan, Map<NodeId, PeerReport> peers) {
+        List<String> missing = new ArrayList<>();
+        boolean formedElsewhere = false;
+        for (Member member : plan.members()) {
+            if (member.id().equals(self.id())) {
+                continue;
+            }
+            PeerReport peer = peers.get(member.id());
+            Membership peerPlan = peer == null ? null : peer.agreed();
+            if (peer != null && peerPlan == null) {
+                peerPlan = propose(peer.member(), plan);
+            }
+            if (peerPlan == null) {
+                missing.add(member.describe());
+            } else if (!peerPlan.clusterId().equals(plan.clusterId())) {
+                return new BootstrapStatus.Waiting(member.describe() + " agreed to form " + peerPlan.describe()
+                        + ", but this node agreed to form " + plan.describe()
+                        + " (empty DATA_DIR on all nodes that have no data and start them again)");
+            } else {
+                formedElsewhere |= peer != null && peer.formed();
+            }
+        }
+        if (!missing.isEmpty() && !formedElsewhere) {
+            return new BootstrapStatus.Waiting(
+                    "waiting for the agreement of " + String.join(", ", missing) + scanner.describeProblems());
+        }
+        localNode.markFormed(plan);
+        log.info("{} is a member of {}", self.id(), plan.describe());
+        return new BootstrapStatus.Formed(plan);
+    }
+
+    /**
+     * Proposes the plan to a member and waits for the response.
+     *
+     * @return the plan that the peer has accepted, or null if the request failed
+     */
+    private @Nullable Membership propose(Member member, Membership plan) {
+        try {
+            return client.propose(member.apiAddress(), plan)
+                    .toCompletableFuture()
+                    .join();
+        } catch (CompletionException e) {
+            scanner.recordProblem(member.apiAddress(), Failures.unwrap(e));
+            return null;
+        }
+    }
+
+    private String waitReason(Map<NodeId, PeerReport> peers, List<Member> newNodes) {
+        for (PeerReport peer : peers.values()) {
+            Membership plan = peer.agreed();
+            if (plan != null) {
+                return "waiting for the proposal of " + plan.describe() + scanner.describeProblems();
+            }
+        }
+        return newNodes.size() < config.clusterSize()
+                ? newNodes.size() + " of " + config.clusterSize() + " nodes reachable: " + describe(newNodes)
+                        + scanner.describeProblems()
+                : "waiting for a proposal from the node with the lowest id among " + describe(newNodes);
+    }
+
+    private static String describe(List<Member> members) {
+        return String.join(", ", members.stream().map(Member::describe).toList());
+    }
+}

@@ -1,0 +1,57 @@
+package io.shareddb.cluster.repair;
+
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** Selects the nodes that can provide a snapshot. Stateless. */
+final class DonorSelector {
+    private DonorSelector() {}
+
+    /**
+     * Returns the possible donors, best first. Followers come first, ordered by lag, to keep the load off the leader.
+     *
+     * @param seq the transaction that a donor must have applied, because this node cannot apply earlier ones on top of
+     *     the snapshot
+     */
+    static List<Member> candidates(List<PeerStatus> peers, long seq) {
+        return upToRank(1, peers, seq);
+    }
+
+    /** Returns the possible donors that are followers. Only followers can provide a file snapshot. */
+    static List<Member> followers(List<PeerStatus> peers, long seq) {
+        return upToRank(0, peers, seq);
+    }
+
+    private static List<Member> upToRank(int maxRank, List<PeerStatus> peers, long seq) {
+        ToDoubleFunction<PeerStatus> lag = peer -> {
+            NodeStatus status = peer.lastKnown();
+            return status == null ? Double.MAX_VALUE : status.lagSeconds();
+        };
+        return peers.stream()
+                .filter(peer -> peer.reachable() && rank(peer) <= maxRank && hasApplied(peer, seq))
+                .sorted(Comparator.comparingInt(DonorSelector::rank).thenComparingDouble(lag))
+                .map(PeerStatus::member)
+                .toList();
+    }
+
+    private static boolean hasApplied(PeerStatus peer, long seq) {
+        NodeStatus status = peer.lastKnown();
+        return status != null && status.appliedSeq() >= seq;
+    }
+
+    private static int rank(PeerStatus peer) {
+        NodeStatus status = peer.lastKnown();
+        if (status == null || !status.readable()) {
+            return 2;
+        }
+        return switch (status.state()) {
+            case FOLLOWING -> 0;
+            case LEADING -> 1;
+            case STARTING, STALLED, RESEEDING, DRAINING, STOPPED, FAILED -> 2;
+        };
+    }
+}

@@ -1,0 +1,151 @@
+package io.shareddb.cluster.role;
+
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.LogState;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.io.FailureText;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the leader's engine may skip syncing its commits. The Raft log alone then provides durability, because a
+ * quorum has each commit on disk. Role thread only.
+ *
+ * <p>If the machine loses power in this mode, the engine's binlog and data may be inconsistent, so the engine must be
+ * reseeded. The boot id detects a power loss: it is stored before the first unsynced commit, and cleared once the
+ * engine's files are synced.
+ *
+ * <p>Every quorum that may restart must contain an intact engine to reseed from. The leader therefore stops syncing
+ * only if the other voters that may be unsynced are fewer than the voter failures that the cluster tolerates. In a
+ * cluster of three, both other nodes must be following. A single node never stops syncing.
+ */
+final class DurabilityPolicy {
+    private static final Logger log = LoggerFactory.getLogger(DurabilityPolicy.class);
+
+    /**
+     * The minimum time to keep syncing after a resume. Each resume syncs all files, so a flapping follower must not
+     * cause many.
+     */
+    private static final Duration MIN_SYNCED_PERIOD = Duration.ofSeconds(10);
+
+    private final RoleDependencies parts;
+    private final PersistentRoleState plan;
+    private final RoleExecutor executor;
+    private boolean relaxed; // Whether the engine leads without syncing.
+    private long relaxNotBeforeNanos;
+
+    DurabilityPolicy(RoleDependencies parts, PersistentRoleState plan, RoleExecutor executor) {
+        this.executor = executor;
+        this.parts = parts;
+        this.plan = plan;
+    }
+
+    /** Returns whether the engine has unsynced data that a power loss could destroy. */
+    boolean hasUnsyncedData() {
+        return plan.unsyncedBootId() != null;
+    }
+
+    /** Returns whether the machine has rebooted with unsynced data, so that the engine's files cannot be trusted. */
+    boolean lostUnsyncedData() {
+        String bootId = plan.unsyncedBootId();
+        return bootId != null && !bootId.equals(parts.bootId());
+    }
+
+    /** Resets this policy after a promotion. A new leader starts by syncing each commit. */
+    void reset() {
+        relaxed = false;
+        relaxNotBeforeNanos = executor.nanoTime();
+    }
+
+    /**
+     * Stops syncing when that is safe, and resumes when it is not. Called at each poll while leading.
+     *
+     * @param leadershipDuration how long this node has been the leader
+     */
+    void poll(Engine engine, Duration leadershipDuration) {
+        if (!parts.engine().isManaged() || parts.bootId().isEmpty()) {
+            return;
+        }
+        try {
+            boolean safe = enoughVotersAreSynced(leadershipDuration);
+            if (relaxed && !safe) {
+                resumeSyncing(engine);
+            } else if (!relaxed && safe && executor.nanoTime() - relaxNotBeforeNanos >= 0) {
+                plan.markUnsynced(parts.bootId());
+                relaxed = true;
+                engine.syncCommits(false);
+            }
+        } catch (EngineException e) {
+            log.warn("cannot change whether the engine syncs each commit: {}", FailureText.of(e));
+        }
+    }
+
+    /** Makes the leading engine sync each commit again, and syncs its earlier writes. Blocks on disk I/O. */
+    void resumeSyncing(Engine engine) {
+        relaxNotBeforeNanos = executor.nanoTime() + MIN_SYNCED_PERIOD.toNanos();
+        if (relaxed) {
+            engine.syncCommits(true);
+            syncPending();
+            relaxed = false;
+        }
+    }
+
+    /**
+     * Returns whether enough other voters are known to follow. Reports from before this node's promotion are ignored,
+     * because their sender may have led since.
+     */
+    private boolean enoughVotersAreSynced(Duration leadershipDuration) {
+        LogState state = parts.log().state();
+        List<PeerStatus> peers = parts.peers().get();
+        long possiblyUnsynced = state.voters().stream()
+                .filter(voter -> !voter.equals(parts.selfId()))
+                .filter(voter -> peers.stream().noneMatch(peer -> isFollowing(peer, voter, leadershipDuration)))
+                .count();
+        int toleratedFailures = (state.voters().size() - 1) / 2;
+        return possiblyUnsynced < toleratedFailures;
+    }
+
+    private static boolean isFollowing(PeerStatus peer, NodeId voter, Duration leadershipDuration) {
+        return peer.member().id().equals(voter)
+                && peer.member().kind() != NodeKind.WITNESS // A witness cannot provide a snapshot.
+                && peer.reachable()
+                && peer.age().compareTo(leadershipDuration) < 0
+                && peer.lastKnown() != null
+                && peer.lastKnown().state() == NodeState.FOLLOWING;
+    }
+
+    /**
+     * Syncs the engine's files if they contain unsynced data. Called when the engine no longer skips syncs or has
+     * exited. Blocks on disk I/O.
+     */
+    void syncPending() {
+        if (hasUnsyncedData()) {
+            parts.engine().sync();
+            plan.markSynced();
+        }
+    }
+
+    /**
+     * Calls {@link #syncPending} during a graceful shutdown, so that the machine can be rebooted safely. A failure is only
+     * logged.
+     */
+    void trySyncPending() {
+        try {
+            syncPending();
+        } catch (RuntimeException e) {
+            log.warn(
+                    "{}: cannot sync the engine's files; a power loss now would require a reseed: {}",
+                    parts.selfId(),
+                    FailureText.of(e),
+                    EngineException.ifUnexpected(e));
+        }
+    }
+}

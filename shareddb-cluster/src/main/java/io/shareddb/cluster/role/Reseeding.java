@@ -1,0 +1,282 @@
+package io.shareddb.cluster.role;
+
+import io.shareddb.cluster.repair.ReseedException;
+import io.shareddb.cluster.repair.SnapshotInstaller;
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.engine.DivergedException;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.IncompleteSnapshotException;
+import io.shareddb.engine.snapshot.FileSnapshots;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the data of an engine that cannot catch up from the log. Role thread only; the data is loaded on a worker
+ * thread.
+ *
+ * <p>The pending reseed is recorded on disk before the engine is touched, and stays recorded until the load is
+ * complete.
+ */
+final class Reseeding {
+    private static final Logger log = LoggerFactory.getLogger(Reseeding.class);
+
+    /** How long a leader with untrusted data waits for a node that can provide a snapshot. */
+    private static final Duration DONOR_TIMEOUT = Duration.ofSeconds(15);
+
+    private final RoleContext context;
+    private final PersistentRoleState plan;
+    private final CommitHorizonCheck commitHorizon;
+    private final BackOff backOff;
+    private long stoppedAtSeq = -1;
+    private OptionalLong untrustedLeaderSinceNanos = OptionalLong.empty();
+    private ReplayPolicy replayPolicy = ReplayPolicy.FIRST;
+
+    /** Whether a replay of the history into an empty engine is tried before a snapshot, after it, or never. */
+    private enum ReplayPolicy {
+        FIRST,
+        LAST,
+        NEVER
+    }
+
+    Reseeding(RoleContext context, PersistentRoleState plan, CommitHorizonCheck commitHorizon) {
+        this.context = context;
+        this.plan = plan;
+        this.commitHorizon = commitHorizon;
+        this.backOff = context.newBackOff();
+    }
+
+    /** Returns whether a reseed is pending. The engine must not be used until it is done. */
+    boolean isPending() {
+        return plan.reseedReason() != null;
+    }
+
+    /** Returns the reason for the pending reseed, or null if none is pending. */
+    @Nullable
+    String reason() {
+        return plan.reseedReason();
+    }
+
+    void request(String reason) {
+        log.warn("{} must be reseeded: {}", context.parts().selfId(), reason);
+        plan.startReseed(reason);
+        context.statusReason().set(reason);
+    }
+
+    /**
+     * Requests a reseed because the applier cannot get past {@code seq}. The history itself may be at fault, so a
+     * snapshot that contains the next transaction is preferred. The history is replayed only if no node provides one,
+     * and only once.
+     */
+    void requestForApplier(long seq, String reason) {
+        request(reason);
+        replayPolicy = seq == stoppedAtSeq ? ReplayPolicy.NEVER : ReplayPolicy.LAST;
+        stoppedAtSeq = seq;
+    }
+
+    /**
+     * Requests a reseed because the engine crashes whenever it applies the transaction after {@code seq}. Only a
+     * snapshot can help, so the history is not replayed.
+     */
+    void requestForCrash(long seq, String reason) {
+        request(reason);
+        replayPolicy = ReplayPolicy.NEVER;
+        stoppedAtSeq = seq;
+    }
+
+    /** Requests a reseed if {@code failure} shows that the engine's data has diverged or is incomplete. */
+    void requestIfDiverged(@Nullable Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof DivergedException || cause instanceof IncompleteSnapshotException) {
+                request(String.valueOf(cause.getMessage()));
+                return;
+            }
+        }
+    }
+
+    /**
+     * Requests a reseed if the engine's data is corrupt, and returns whether it did. The last copy of the data is never
+     * discarded: another node must be able to provide a snapshot, or the log must be complete. The log must have
+     * started.
+     */
+    boolean requestIfCorrupt(boolean isLeader) {
+        Optional<String> corruption = context.runner().corruptionReason();
+        boolean confirmed = corruption.isPresent() && commitHorizon.isSettled(isLeader);
+        if (!confirmed || !(context.parts().snapshotInstaller().hasDonor() || canReplay(true))) {
+            return false;
+        }
+        request(corruption.get());
+        return true;
+    }
+
+    /**
+     * Handles data that a power loss may have damaged. The engine is reseeded from a snapshot or from the log if
+     * possible. If no node has better data, the elected leader keeps its own, and the other nodes reseed from it.
+     *
+     * @return whether a decision was made
+     */
+    boolean resolveUntrustedData(String reason, boolean isLeader) {
+        context.statusReason().set(reason + "; waiting for a node that can provide a copy");
+        if (!isLeader) {
+            untrustedLeaderSinceNanos = OptionalLong.empty();
+        }
+        if (!commitHorizon.isSettled(isLeader)) {
+            return false;
+        }
+        boolean singleVoter = context.parts().log().state().voters().size() == 1;
+        // No follower has ever applied a single node's log, so that node does not discard its only copy for a replay.
+        if (context.parts().snapshotInstaller().hasDonor() || (!singleVoter && canReplay(true))) {
+            request(reason);
+            return true;
+        }
+        long nowNanos = context.executor().nanoTime();
+        if (isLeader && untrustedLeaderSinceNanos.isEmpty()) {
+            untrustedLeaderSinceNanos = OptionalLong.of(nowNanos);
+        }
+
+        if (!isLeader || (!singleVoter && nowNanos - untrustedLeaderSinceNanos.getAsLong() < DONOR_TIMEOUT.toNanos())) {
+            return false;
+        }
+        log.error(
+                "{} keeps its data, because no node has a better copy: {}."
+                        + " Recent changes of that object may be lost; a restore from a backup repairs it",
+                context.parts().selfId(),
+                reason);
+        context.parts().engine().trustData();
+        return true;
+    }
+
+    /**
+     * Starts the pending reseed, once the outcome of all the engine's writes is known and the back-off has elapsed.
+     *
+     * @param isLeader whether this node is the Raft leader
+     */
+    void startIfReady(boolean isLeader) {
+        String reason = plan.reseedReason();
+        if (reason == null || !commitHorizon.isSettled(isLeader) || !backOff.isDue(context.wake())) {
+            return;
+        }
+        EngineSupervisor runner = context.runner();
+        boolean wipe = context.parts().engine().isManaged() && (backOff.failures() > 0 || !runner.isReady());
+        Engine running = wipe ? null : runner.engine();
+        context.statusReason().set(reason);
+        // No node has provided a snapshot for some time.
+        boolean lastResort = backOff.failures() >= context.settings().failureThreshold();
+        boolean useReplay =
+                switch (replayPolicy) {
+                    case FIRST -> canReplay(lastResort);
+                    case LAST ->
+                        (lastResort || !context.parts().snapshotInstaller().hasDonor()) && canReplay(lastResort);
+                    case NEVER -> false;
+                };
+        Optional<FileSnapshots> files = // Try files only once, because the engine may not work with them.
+                backOff.failures() == 0 ? context.parts().engine().files() : Optional.empty();
+        long minSeq =
+                Math.min(stoppedAtSeq + 1, context.parts().archive().committed().seq());
+        runner.reload(() -> load(running, useReplay, files, minSeq), this::onFinished);
+    }
+
+    /**
+     * Loads the engine's new data. Blocks.
+     *
+     * @param running the engine to load, or null to start an empty one
+     * @param useReplay whether the relay is to replay the entire history into an empty engine
+     * @param files the receiver for a file snapshot, or empty to load rows
+     * @param minSeq the transaction on which the applier stopped; other followers may be stuck before it too
+     */
+    private Engine load(@Nullable Engine running, boolean useReplay, Optional<FileSnapshots> files, long minSeq)
+            throws InterruptedException {
+        EngineSupervisor runner = context.runner();
+        if (useReplay) {
+            Engine empty = runner.wipeAndStart();
+            context.parts().engine().trustData();
+            return empty;
+        }
+        LoadTarget target = new LoadTarget(runner, running, files);
+        context.parts().snapshotInstaller().load(target, minSeq, this::reportProgress);
+        context.parts().engine().trustData();
+        return target.engine();
+    }
+
+    /** The engine to load: the running one, an empty one, or one that is started on received files. */
+    private static final class LoadTarget implements SnapshotInstaller.Target {
+        private final EngineSupervisor runner;
+        private final @Nullable Engine running;
+        private final Optional<FileSnapshots> files;
+        private @Nullable Engine engine;
+
+        LoadTarget(EngineSupervisor runner, @Nullable Engine running, Optional<FileSnapshots> files) {
+            this.runner = runner;
+            this.running = running;
+            this.files = files;
+        }
+
+        @Override
+        public Engine prepareForRows() throws InterruptedException {
+            Engine ready = running == null ? runner.wipeAndStart() : running;
+            engine = ready;
+            return ready;
+        }
+
+        @Override
+        public Optional<FileSnapshots> fileReceiver() {
+            return files;
+        }
+
+        @Override
+        public void replaceFiles() throws InterruptedException {
+            engine = runner.replaceAndStart(files.orElseThrow());
+        }
+
+        Engine engine() {
+            return Objects.requireNonNull(engine, "nothing was loaded");
+        }
+    }
+
+    /**
+     * Returns whether the history can be replayed into an empty engine. A short, complete history is faster and more
+     * reliable than a snapshot. A long one is replayed only if {@code ignoreReplayLimit} is set, as a last resort.
+     */
+    private boolean canReplay(boolean ignoreReplayLimit) {
+        RoleDependencies parts = context.parts();
+        return parts.engine().isManaged()
+                && (ignoreReplayLimit
+                        || parts.archive().committed().seq()
+                                <= context.settings().replayLimit())
+                && !parts.archive()
+                        .resolve(parts.engine().family().parsePosition(""))
+                        .dropped();
+    }
+
+    private void reportProgress(String message) {
+        context.executor().execute(() -> {
+            context.statusReason().set(message);
+            context.publish().run();
+        });
+    }
+
+    private void onFinished(@Nullable Throwable failure) {
+        if (failure == null) {
+            plan.finishReseed();
+            backOff.reset();
+            context.statusReason().clear();
+        } else {
+            backOff.recordFailure();
+            context.statusReason()
+                    .set(failure.getMessage()
+                            + (stoppedAtSeq < 0 ? "" : "; the reseed is needed because " + plan.reseedReason()));
+            log.warn(
+                    "{} could not be reseeded (failures={}): {}",
+                    context.parts().selfId(),
+                    backOff.failures(),
+                    failure.getMessage(),
+                    ReseedException.unlessExpected(failure));
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.shareddb.cluster.role;
+
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.RemovedException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the {@link RoleView} from the state of the role's components, without modifying them. Role thread only. */
+final class RoleViewBuilder {
+    private final RoleContext context;
+    private final LeadershipTransfer transfer;
+    private final FollowerState follower;
+    private final LeaderState leader;
+    private final Reseeding reseeding;
+    private final DurabilityPolicy durability;
+    private boolean unresponsive; // As of the last view.
+    private boolean stalled; // As of the last view.
+
+    RoleViewBuilder(
+            RoleContext context,
+            LeadershipTransfer transfer,
+            FollowerState follower,
+            LeaderState leader,
+            Reseeding reseeding,
+            DurabilityPolicy durability) {
+        this.context = context;
+        this.transfer = transfer;
+        this.follower = follower;
+        this.leader = leader;
+        this.reseeding = reseeding;
+        this.durability = durability;
+    }
+
+    /**
+     * Builds the current view.
+     *
+     * @param stopped whether the node has stopped
+     */
+    RoleView build(RoleInputs.Snapshot inputs, boolean stopped) {
+        Promotion promotion = leader.promotion();
+        boolean isLeader = promotion != null && promotion.isDone();
+        unresponsive = follower.isUnresponsive();
+        stalled = follower.isStalled();
+        boolean serving = context.runner().isReady()
+                && follower.isReconciled()
+                && !follower.isAhead()
+                && !inputs.isCutOff(context.parts().log());
+        boolean writable = isLeader && serving && inputs.fatalError() == null && !transfer.isClosedForWrites();
+        boolean switching = inputs.isLeader()
+                && inputs.fatalError() == null
+                && promotion != null
+                && !stopped
+                && (!promotion.isDone() || transfer.isHoldingClients());
+        NodeState state = stopped ? NodeState.STOPPED : state(inputs, isLeader && serving);
+        String reason = reason(inputs, state, promotion);
+        long epoch = promotion != null && isLeader
+                ? promotion.term()
+                : inputs.leader().isPresent() ? inputs.term() : 0;
+        return new RoleView(
+                state,
+                reason,
+                epoch,
+                inputs.leader(),
+                writable,
+                serving && !unresponsive && inputs.fatalError() == null && !stopped,
+                switching);
+    }
+
+    /** Returns whether the last view still shows correctly if the engine is unresponsive or stalled. */
+    boolean isUpToDate() {
+        return unresponsive == follower.isUnresponsive() && stalled == follower.isStalled();
+    }
+
+    private NodeState state(RoleInputs.Snapshot inputs, boolean isLeader) {
+        if (inputs.stopping()) {
+            return NodeState.DRAINING;
+        }
+        if (inputs.fatalError() != null) {
+            return NodeState.FAILED;
+        }
+        if (reseeding.isPending()) {
+            return NodeState.RESEEDING;
+        }
+        if (isLeader) {
+            return NodeState.LEADING;
+        }
+        if (inputs.isCutOff(context.parts().log())) {
+            return NodeState.STARTING;
+        }
+        if (follower.isReconciled()
+                && !follower.isAhead()
+                && context.runner().isReady()
+                && !durability.hasUnsyncedData()
+                && !unresponsive) {
+            return inputs.draining() ? NodeState.DRAINING : stalled ? NodeState.STALLED : NodeState.FOLLOWING;
+        }
+        int failureThreshold = context.settings().failureThreshold();
+        boolean failed =
+                context.runner().failureCount() >= failureThreshold || follower.failureCount() >= failureThreshold;
+        return failed ? NodeState.FAILED : NodeState.STARTING;
+    }
+
+    private String reason(RoleInputs.Snapshot inputs, NodeState state, @Nullable Promotion promotion) {
+        Throwable fatal = inputs.fatalError();
+        StatusReason statusReason = context.statusReason();
+        String engineFailure = context.runner().failureReason();
+        return switch (state) {
+            case FAILED ->
+                fatal != null
+                        ? (fatal instanceof RemovedException ? "" : "the Raft log failed: ") + fatal.getMessage()
+                        : engineFailure.isEmpty() ? statusReason.text() : engineFailure;
+            case RESEEDING ->
+                statusReason.isPresent() ? statusReason.text() : Objects.requireNonNullElse(reseeding.reason(), "");
+            case STARTING -> {
+                if (inputs.isCutOff(context.parts().log())) {
+                    yield RoleInputs.CUT_OFF_REASON;
+                }
+                yield unresponsive
+                        ? follower.unresponsiveMessage()
+                        : statusReason.isPresent() ? statusReason.text() : engineFailure;
+            }
+            case FOLLOWING -> promotion == null ? "" : "taking over as leader: " + promotion.nextStep();
+            case STALLED -> follower.stallMessage();
+            case LEADING -> inputs.draining() ? "drained, but no other node can lead" : "";
+            case DRAINING -> inputs.stopping() ? NodeStatus.STOPPING : "drained: this node does not become the leader";
+            case STOPPED -> "";
+        };
+    }
+}

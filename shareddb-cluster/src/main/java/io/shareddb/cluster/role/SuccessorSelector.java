@@ -1,0 +1,132 @@
+package io.shareddb.cluster.role;
+
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.DiskStatus;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.EngineVersion;
+import io.shareddb.log.LogState;
+import io.shareddb.log.NodeId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Selects the nodes that should lead instead of this node. Stateless. */
+final class SuccessorSelector {
+    static final double LAG_THRESHOLD_SECONDS = 3;
+
+    private SuccessorSelector() {}
+
+    /**
+     * Returns the voters that can take over, best first. Voters whose engine follows come first, then voters with no
+     * known problem. Within each group, voters with a lagging applier come last, and a higher match index wins.
+     *
+     * <p>If a following voter has an engine of an older series, voters with a newer series are excluded.
+     */
+    static List<NodeId> candidates(NodeId selfId, LogState log, List<PeerStatus> peers) {
+        Map<NodeId, Integer> ranks = new HashMap<>();
+        Map<NodeId, EngineVersion> versions = new HashMap<>();
+        for (PeerStatus peer : peers) {
+            ranks.put(peer.member().id(), rank(peer));
+            version(peer).ifPresent(version -> versions.put(peer.member().id(), version));
+        }
+        Optional<EngineVersion> oldest = oldestReadyVersion(selfId, log, peers);
+        return log.voters().stream()
+                .filter(voter -> !voter.equals(selfId))
+                .filter(voter -> !isNewerSeries(Optional.ofNullable(versions.get(voter)), oldest))
+                .filter(voter -> ranks.getOrDefault(voter, 1) < 2)
+                .sorted(Comparator.comparing((NodeId voter) -> ranks.getOrDefault(voter, 1))
+                        .thenComparing(voter -> isLagging(voter, peers))
+                        .thenComparing(voter -> -log.matchIndex().getOrDefault(voter, 0L))
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    /** Returns whether the applier of {@code node} is so far behind that writes would wait noticeably for it. */
+    static boolean isLagging(NodeId node, List<PeerStatus> peers) {
+        return lastStatus(node, peers)
+                .filter(status -> status.lagSeconds() >= LAG_THRESHOLD_SECONDS)
+                .isPresent();
+    }
+
+    /** Returns whether {@code node} has reported a disk that accepts no writes. */
+    static boolean hasUnwritableDisk(NodeId node, List<PeerStatus> peers) {
+        return lastStatus(node, peers)
+                .map(NodeStatus::disk)
+                .filter(disk -> !disk.level().acceptsWrites())
+                .isPresent();
+    }
+
+    private static Optional<NodeStatus> lastStatus(NodeId node, List<PeerStatus> peers) {
+        return peers.stream()
+                .filter(peer -> peer.member().id().equals(node))
+                .findFirst()
+                .map(PeerStatus::lastKnown);
+    }
+
+    /** Returns whether {@code candidate} last reported a following engine and enough disk space. */
+    static boolean isReady(NodeId candidate, List<PeerStatus> peers) {
+        return peers.stream().anyMatch(peer -> peer.member().id().equals(candidate) && rank(peer) == 0);
+    }
+
+    /**
+     * Returns why this node should not lead if a voter with an older engine series could lead instead. An older engine
+     * is not guaranteed to replicate from a newer one.
+     *
+     * @param engine this node's engine
+     */
+    static Optional<String> findVersionProblem(
+            Optional<EngineInfo> engine, NodeId selfId, LogState log, List<PeerStatus> peers) {
+        Optional<EngineVersion> oldest = oldestReadyVersion(selfId, log, peers);
+        return engine.map(info -> EngineVersion.parse(info.version()))
+                .filter(version -> isNewerSeries(Optional.of(version), oldest))
+                .map(version -> "the engine series " + version + " is newer than another node's, "
+                        + oldest.map(EngineVersion::toString).orElse(""));
+    }
+
+    /** Returns the oldest engine version among the other voters that are ready to lead. */
+    private static Optional<EngineVersion> oldestReadyVersion(NodeId selfId, LogState log, List<PeerStatus> peers) {
+        return peers.stream()
+                .filter(peer -> log.voters().contains(peer.member().id())
+                        && !peer.member().id().equals(selfId))
+                .filter(peer -> rank(peer) == 0)
+                .flatMap(peer -> version(peer).stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private static boolean isNewerSeries(Optional<EngineVersion> version, Optional<EngineVersion> oldest) {
+        return version.isPresent() && oldest.isPresent() && version.get().isNewerSeriesThan(oldest.get());
+    }
+
+    private static Optional<EngineVersion> version(PeerStatus peer) {
+        return Optional.ofNullable(peer.lastKnown())
+                .flatMap(status -> Optional.ofNullable(status.engine()))
+                .map(engine -> engine.kind().version());
+    }
+
+    /**
+     * Ranks a peer: 0 if it is ready to lead, 1 if its state is unknown or its disk is full, and 2 if it cannot lead.
+     */
+    private static int rank(PeerStatus peer) {
+        if (peer.member().kind() == NodeKind.WITNESS) {
+            return 2;
+        }
+        if (!peer.reachable() || peer.lastKnown() == null) {
+            return peer.lastKnown() == null ? 1 : 2;
+        }
+        DiskStatus disk = peer.lastKnown().disk();
+        if (disk != null && disk.level() == DiskLevel.FAILED) {
+            return 2;
+        }
+        boolean diskFull = disk != null && disk.level() == DiskLevel.REFUSE;
+        return switch (peer.lastKnown().state()) {
+            case FOLLOWING, LEADING -> diskFull ? 1 : 0;
+            case STARTING -> 1;
+            case STALLED, RESEEDING, DRAINING, STOPPED, FAILED -> 2;
+        };
+    }
+}

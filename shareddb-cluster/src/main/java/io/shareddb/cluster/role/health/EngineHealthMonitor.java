@@ -1,0 +1,184 @@
+package io.shareddb.cluster.role.health;
+
+import io.shareddb.cluster.role.health.AppliedSeq.Progress;
+import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineState;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.position.TransactionId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the engine for its progress, the state of its applier and its responsiveness. Role thread only, except for
+ * {@link #progress()}. The queries run on another thread.
+ */
+public final class EngineHealthMonitor {
+    private static final Logger log = LoggerFactory.getLogger(EngineHealthMonitor.class);
+
+    /** An applier that is not running and reports no error is considered stopped after this many polls. */
+    private static final int MAX_IDLE_POLLS = 10;
+
+    /** An applier is considered stalled if it has pending work and finishes no transaction for this long. */
+    public static final Duration STALL_TIMEOUT = Duration.ofSeconds(15);
+
+    private record PollResult(EngineState state, Progress progress) {}
+
+    private final RoleExecutor executor;
+    private final TransactionArchive archive;
+    private AppliedSeq appliedSeq;
+    private volatile Progress progress = Progress.NONE;
+    private boolean pollInFlight;
+    private OptionalLong unansweredSinceNanos = OptionalLong.empty();
+    private int applierGeneration; // Incremented on each applier start, to discard stale poll results.
+    private int idlePolls;
+    private @Nullable String stopReason;
+    private long lastProgressNanos; // The last time that the applier was idle or made progress.
+    private boolean stalled;
+    private Optional<String> originated = Optional.empty(); // The last local transaction, or "" for none.
+    private boolean errant;
+
+    public EngineHealthMonitor(RoleExecutor executor, TransactionArchive archive) {
+        this.executor = executor;
+        this.archive = archive;
+        this.appliedSeq = new AppliedSeq(archive);
+    }
+
+    /**
+     * Returns the engine's progress at the last poll, or {@link Progress#NONE} before the first poll of this engine
+     * process. Thread-safe.
+     */
+    public Progress progress() {
+        return progress;
+    }
+
+    /** Returns the reason why the applier stopped, or null while it runs. */
+    public @Nullable String stopReason() {
+        return stopReason;
+    }
+
+    /** Records that the engine has just started to follow. */
+    public void onFollowStarted() {
+        applierGeneration++;
+        idlePolls = 0;
+        stopReason = null;
+        lastProgressNanos = executor.nanoTime();
+        stalled = false;
+        originated = Optional.empty();
+        errant = false;
+    }
+
+    /** Records that the engine has just started to follow from {@code state}. Any later local transaction is errant. */
+    public void onFollowStarted(EngineState state) {
+        onFollowStarted();
+        originated = Optional.of(state.originated().map(TransactionId::text).orElse(""));
+    }
+
+    /** Records that the applier was restarted with different settings. */
+    public void onApplierRestarted() {
+        applierGeneration++;
+        idlePolls = 0;
+        stopReason = null;
+    }
+
+    public boolean isStalled() {
+        return stalled;
+    }
+
+    /** Returns whether a client has written directly to this follower's engine. */
+    public boolean hasErrantTransaction() {
+        return errant;
+    }
+
+    /**
+     * Returns whether no poll has succeeded for longer than {@code timeout}. A query that could not be sent also counts
+     * as unanswered.
+     */
+    public boolean isUnresponsive(Duration timeout) {
+        return unansweredSinceNanos.isPresent()
+                && executor.nanoTime() - unansweredSinceNanos.getAsLong() > timeout.toNanos();
+    }
+
+    /**
+     * Resets all state for a new engine process. Pending polls of the previous process are discarded, and the new
+     * process may hold fewer transactions.
+     */
+    public void reset() {
+        onFollowStarted();
+        pollInFlight = false;
+        unansweredSinceNanos = OptionalLong.empty();
+        appliedSeq = new AppliedSeq(archive);
+        progress = Progress.NONE;
+    }
+
+    /**
+     * Polls the engine once, unless a poll is still in flight.
+     *
+     * @param following whether the engine was set to follow, so that its applier should be running
+     * @param onResponse runs when the engine has responded
+     * @param wake runs when the role must take action
+     */
+    public void poll(Engine engine, boolean following, Runnable onResponse, Runnable wake) {
+        if (pollInFlight) {
+            return;
+        }
+        pollInFlight = true;
+        if (unansweredSinceNanos.isEmpty()) {
+            unansweredSinceNanos = OptionalLong.of(executor.nanoTime());
+        }
+        int generation = applierGeneration;
+        long nowMillis = executor.currentTimeMillis();
+        AppliedSeq applied = appliedSeq;
+        executor.runBlocking(
+                () -> {
+                    EngineState state = engine.state();
+                    return new PollResult(state, applied.progressAt(state.applied(), nowMillis));
+                },
+                (result, failure) -> {
+                    pollInFlight = false;
+                    if (generation != applierGeneration) {
+                        return;
+                    }
+                    if (result == null) {
+                        log.debug("the engine did not say how it is: {}", String.valueOf(failure));
+                    } else {
+                        unansweredSinceNanos = OptionalLong.empty();
+                        stalled = false;
+                        if (following) {
+                            if (result.progress().seq() != progress.seq()
+                                    || result.progress().seq()
+                                            >= archive.committed().seq()) {
+                                lastProgressNanos = executor.nanoTime();
+                            }
+                            stalled = executor.nanoTime() - lastProgressNanos >= STALL_TIMEOUT.toNanos();
+                            progress = result.progress();
+                            checkApplier(result.state(), wake);
+                        }
+                        onResponse.run();
+                    }
+                });
+    }
+
+    private void checkApplier(EngineState state, Runnable wake) {
+        String lastLocalGtid = state.originated().map(TransactionId::text).orElse("");
+        if (originated.isPresent() && !lastLocalGtid.isEmpty() && !lastLocalGtid.equals(originated.get())) {
+            errant = true;
+            stopReason = "a client wrote " + lastLocalGtid + " directly to this follower's engine";
+            wake.run();
+            return;
+        }
+        if (state.following()) {
+            idlePolls = 0;
+            return;
+        }
+        idlePolls++;
+        if (state.followError().isPresent() || idlePolls >= MAX_IDLE_POLLS) {
+            stopReason = state.followError().orElse("it is not running");
+            wake.run();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.shareddb.cluster.role.reconcile;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.member.StateStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The role state that must survive a restart, stored in {@code role.json}. Role thread only.
+ *
+ * <p>A reseed is recorded before the engine's data is modified, and the record is cleared when the snapshot is fully
+ * loaded. A partly loaded engine therefore never serves clients.
+ */
+public final class PersistentRoleState {
+    private static final String DOCUMENT_NAME = "role";
+
+    private record Document(
+            @Nullable String reseed,
+            @Nullable String verified,
+            @Nullable String unsyncedBoot,
+            @Nullable String ahead) {
+        static final Document EMPTY = new Document(null, null, null, null);
+    }
+
+    private final StateStore store;
+    private Document document;
+
+    public PersistentRoleState(StateStore store) {
+        this.store = store;
+        this.document = store.read(DOCUMENT_NAME)
+                .map(json -> {
+                    try {
+                        return ClusterJson.mapper().readValue(json, Document.class);
+                    } catch (JsonProcessingException e) {
+                        throw new StateException(
+                                store.describe(DOCUMENT_NAME) + ": unsupported format (restore the file)", e);
+                    }
+                })
+                .orElse(Document.EMPTY);
+    }
+
+    /** Returns the reason why the engine must be reseeded, or null if no reseed is pending. */
+    public @Nullable String reseedReason() {
+        return document.reseed();
+    }
+
+    /** Returns the engine's last local transaction that was found in the history, or null for none. */
+    public @Nullable String lastVerifiedGtid() {
+        return document.verified();
+    }
+
+    public void startReseed(String reason) {
+        save(new Document(reason, null, null, null));
+    }
+
+    public void finishReseed() {
+        save(Document.EMPTY);
+    }
+
+    public void markVerified(String originated) {
+        save(new Document(document.reseed(), originated, document.unsyncedBoot(), document.ahead()));
+    }
+
+    /**
+     * Returns the last of the engine's extra transactions while they are being appended to the log, or null for none.
+     */
+    public @Nullable String aheadGtid() {
+        return document.ahead();
+    }
+
+    public void aheadGtid(@Nullable String last) {
+        save(new Document(document.reseed(), document.verified(), document.unsyncedBoot(), last));
+    }
+
+    /**
+     * Returns the id of the boot during which the engine committed as the leader without syncing. Returns null if there
+     * was none, or if the engine has been synced since.
+     */
+    public @Nullable String unsyncedBootId() {
+        return document.unsyncedBoot();
+    }
+
+    public void markUnsynced(String bootId) {
+        save(new Document(document.reseed(), document.verified(), bootId, document.ahead()));
+    }
+
+    public void markSynced() {
+        save(new Document(document.reseed(), document.verified(), null, document.ahead()));
+    }
+
+    private void save(Document next) {
+        if (next.equals(document)) {
+            return;
+        }
+        try {
+            store.write(DOCUMENT_NAME, ClusterJson.mapper().writeValueAsString(next));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a record of strings is always JSON", e);
+        }
+        document = next;
+    }
+}

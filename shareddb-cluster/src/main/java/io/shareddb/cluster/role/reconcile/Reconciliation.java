@@ -1,0 +1,35 @@
+package io.shareddb.cluster.role.reconcile;
+
+import io.shareddb.log.position.EnginePosition;
+
+/** The result of comparing an engine's data with the transaction history. */
+public sealed interface Reconciliation {
+    /**
+     * The engine holds a prefix of the history and nothing else, so it can follow.
+     *
+     * @param from the engine's position
+     */
+    record Follow(EnginePosition from) implements Reconciliation {}
+
+    /**
+     * The engine holds the entire history, followed by transactions that it wrote as the most recent leader. If this
+     * node leads next, it appends them to the log, because no client has seen them reported as rolled back.
+     *
+     * @param description a human-readable description of the extra transactions
+     */
+    record Ahead(String description) implements Reconciliation {}
+
+    /**
+     * The engine cannot catch up and must be reseeded.
+     *
+     * @param reason a human-readable explanation
+     */
+    record Reseed(String reason) implements Reconciliation {}
+
+    /**
+     * This node does not know enough of the history yet.
+     *
+     * @param reason a human-readable explanation
+     */
+    record Wait(String reason) implements Reconciliation {}
+}

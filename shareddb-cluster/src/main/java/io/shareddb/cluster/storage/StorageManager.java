@@ -1,0 +1,240 @@
+package io.shareddb.cluster.storage;
+
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.DiskStatus;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.LogSegment;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's disk from filling up. Drops history that is no longer needed and decides when writes must be refused.
+ * One thread calls {@link #poll} and {@link #checkFreeSpace()}; all other methods are thread-safe.
+ */
+public final class StorageManager {
+    private static final Logger log = LoggerFactory.getLogger(StorageManager.class);
+    private static final int POLLS_PER_CLEANUP = 10;
+
+    /** MariaDB checks only once a minute whether disk space is available again. */
+    private static final Duration ENGINE_RECOVERY_DELAY = Duration.ofSeconds(70);
+
+    /** The transaction history that is stored on the disk. */
+    public interface History {
+        /** Returns the log segments, oldest first, or an empty list if the log has not started. */
+        List<LogSegment> segments();
+
+        /**
+         * Returns the index of the last log entry that is older than {@code millis} since 1970, or 0 if there is none.
+         */
+        long indexBefore(long millis);
+
+        /** Drops the files that contain nothing beyond transaction {@code seq} and log entry {@code lastIndex}. */
+        void release(long seq, long lastIndex);
+
+        /** Lets the leader's engine purge its own copy of the logged transactions. */
+        void trimEngine();
+    }
+
+    private final String nodeName;
+    private final DiskSpaceMonitor watch;
+    private final StorageLimits limits;
+    private final History history;
+    private final Supplier<NodeStatus> localStatus;
+    private final Supplier<List<PeerStatus>> peers;
+    private final InstantSource clock;
+    private volatile Optional<String> writeRefusal = Optional.empty();
+    private volatile boolean shouldStepDown;
+    private volatile long lastFullMillis = -ENGINE_RECOVERY_DELAY.toMillis();
+    private int pollCount;
+
+    /**
+     * Creates an instance, which does nothing until {@link #poll} is called.
+     *
+     * @param nodeName the node name for messages
+     * @param localStatus supplies the status of this node
+     * @param peers supplies the status of the other nodes
+     */
+    public StorageManager(
+            String nodeName,
+            NodeDisk disk,
+            StorageLimits limits,
+            History history,
+            Supplier<NodeStatus> localStatus,
+            Supplier<List<PeerStatus>> peers,
+            InstantSource clock) {
+        this.nodeName = nodeName;
+        this.watch = new DiskSpaceMonitor(nodeName, disk, limits);
+        this.limits = limits;
+        this.history = history;
+        this.localStatus = localStatus;
+        this.peers = peers;
+        this.clock = clock;
+    }
+
+    /** Returns the status of the disk as of the last poll. */
+    public DiskStatus status() {
+        NodeDisk.State disk = watch.state();
+        return new DiskStatus(
+                watch.level(), disk.freeBytes(), disk.totalBytes(), LogRetention.totalBytes(history.segments()));
+    }
+
+    /**
+     * Returns the reason why this node must refuse writes as the leader, or empty if it may accept them. Writes are
+     * refused if the local disk is nearly full or failing, or if so many other disks are that the remaining nodes form
+     * no quorum. Cheap to call.
+     */
+    public Optional<String> writeRefusal() {
+        return writeRefusal;
+    }
+
+    /**
+     * Returns whether another node should lead, because the local disk is nearly full or failing and a quorum has
+     * healthy disks. Cheap to call.
+     */
+    public boolean shouldStepDown() {
+        return shouldStepDown;
+    }
+
+    /**
+     * Returns whether the disk refuses writes now, or did so recently enough that the engine may not have noticed the
+     * freed space. Cheap to call.
+     */
+    public boolean wasRecentlyFull() {
+        return clock.millis() - lastFullMillis < ENGINE_RECOVERY_DELAY.toMillis();
+    }
+
+    /** Returns a human-readable reason while the disk accepts no writes, and empty otherwise. */
+    public Optional<String> problem() {
+        return watch.level().acceptsWrites() ? Optional.empty() : Optional.of("its disk " + watch.describeProblem());
+    }
+
+    /**
+     * Checks the free space without cleaning up. This is cheap enough to call many times per second, for a disk that
+     * fills quickly.
+     */
+    public void checkFreeSpace() {
+        watch.poll();
+        if (!watch.level().acceptsWrites()) {
+            lastFullMillis = clock.millis();
+        }
+        writeRefusal = computeWriteRefusal();
+        shouldStepDown = !watch.level().acceptsWrites() && peersCanAcceptWrites();
+    }
+
+    /**
+     * Checks the free space, and cleans up periodically or when space is low. Call this method once per second. Reads
+     * and writes files.
+     */
+    public void poll() {
+        checkFreeSpace();
+        boolean due = pollCount++ % POLLS_PER_CLEANUP == 0 || watch.level() != DiskLevel.OK;
+        if (due && watch.level() != DiskLevel.FAILED) {
+            cleanUp();
+        }
+    }
+
+    private Optional<String> computeWriteRefusal() {
+        if (!watch.level().acceptsWrites()) {
+            return Optional.of("the disk of " + nodeName
+                    + (watch.level() == DiskLevel.REFUSE ? " is nearly full" : " cannot be written"));
+        }
+        List<PeerStatus> others = otherVoters();
+        List<String> fullNodes = new ArrayList<>();
+        int healthyVoters = 1;
+        for (PeerStatus peer : others) {
+            NodeStatus status = peer.lastKnown();
+            if (status != null
+                    && status.disk() != null
+                    && !status.disk().level().acceptsWrites()) {
+                fullNodes.add(peer.member().name());
+            } else if (peer.reachable()) {
+                healthyVoters++;
+            }
+        }
+        int quorum = quorumSize(others);
+        return fullNodes.isEmpty() || healthyVoters >= quorum
+                ? Optional.empty()
+                : Optional.of("the disks of " + String.join(", ", fullNodes)
+                        + " are nearly full or failing, and the other nodes do not form a quorum");
+    }
+
+    /** Returns whether the other nodes form a quorum with healthy disks, and one of them can lead. */
+    private boolean peersCanAcceptWrites() {
+        List<PeerStatus> others = otherVoters();
+        int healthyVoters = 0;
+        boolean canLead = false;
+        for (PeerStatus peer : others) {
+            NodeStatus status = peer.lastKnown();
+            if (peer.reachable()
+                    && status != null
+                    && status.disk() != null
+                    && status.disk().level().acceptsWrites()) {
+                healthyVoters++;
+                canLead |=
+                        status.state() == NodeState.FOLLOWING && peer.member().kind() == NodeKind.FULL;
+            }
+        }
+        return canLead && healthyVoters >= quorumSize(others);
+    }
+
+    /** Returns the other voters. The disks of non-voting nodes do not affect commits. */
+    private List<PeerStatus> otherVoters() {
+        return peers.get().stream().filter(peer -> peer.member().kind().votes()).toList();
+    }
+
+    private static int quorumSize(List<PeerStatus> others) {
+        return (others.size() + 1) / 2 + 1;
+    }
+
+    private void cleanUp() {
+        List<LogSegment> segments = history.segments();
+        if (segments.isEmpty()) {
+            return;
+        }
+        NodeStatus status = localStatus.get();
+        if (status.writable()) {
+            history.trimEngine();
+        }
+        long lastExpiredIndex =
+                history.indexBefore(clock.millis() - limits.logAge().toMillis());
+        long dropIndex =
+                LogRetention.lastIndexToDrop(segments, limits, lastExpiredIndex, watch.level() != DiskLevel.OK);
+        long releasableSeq = releasableSeq(status);
+        if (dropIndex > 0 && releasableSeq > 0) {
+            history.release(releasableSeq, dropIndex);
+            long firstIndex = history.segments().stream()
+                    .mapToLong(LogSegment::firstIndex)
+                    .findFirst()
+                    .orElse(0);
+            log.debug(
+                    "{} drops its log up to {} where nobody needs it: it begins at {}",
+                    nodeName,
+                    dropIndex,
+                    firstIndex);
+        }
+    }
+
+    /**
+     * Returns the last sequence number that both the local engine and the logs of all reachable nodes have. A node that
+     * stays unreachable for too long has to reset its log.
+     */
+    private long releasableSeq(NodeStatus status) {
+        long seq = status.writable() ? status.committedSeq() : status.appliedSeq();
+        for (PeerStatus peer : peers.get()) {
+            NodeStatus peerStatus = peer.lastKnown();
+            if (peer.reachable() && peerStatus != null && peerStatus.state() != NodeState.FAILED) {
+                seq = Math.min(seq, peerStatus.committedSeq());
+            }
+        }
+        return seq;
+    }
+}

@@ -1,0 +1,150 @@
+package io.shareddb.engine.mysql.admin;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the operator's account after a client has deleted its rows or replaced the grant tables, as loading a full
+ * server dump does. The guard polls twice a second on a long-lived connection, because a connection keeps its
+ * privileges after its account is gone. Thread-safe.
+ */
+public final class OperatorAccountGuard implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(OperatorAccountGuard.class);
+    private static final int POLL_INTERVAL_MILLIS = 500;
+    private static final int ACCESS_DENIED = 1045;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+    private final DataSource administration;
+    private final List<String> hosts;
+    private final Consumer<AdminSession> restore;
+    private final Runnable onLockedOut;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private @Nullable List<String> expectedState; // The account's intact state. Guard thread only.
+
+    /**
+     * Starts the guard thread.
+     *
+     * @param name the display name of the engine
+     * @param administration supplies connections that use the operator's account
+     * @param hosts the hosts from which the operator logs in
+     * @param restore recreates the account without replicating the change
+     * @param onLockedOut called while the account is missing and no connection remains that could restore it
+     */
+    public OperatorAccountGuard(
+            String name,
+            DataSource administration,
+            List<String> hosts,
+            Consumer<AdminSession> restore,
+            Runnable onLockedOut) {
+        this.administration = administration;
+        this.hosts = List.copyOf(hosts);
+        this.restore = restore;
+        this.onLockedOut = onLockedOut;
+        Thread thread = new Thread(this::run, "operator-guard-" + name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run() {
+        while (!isClosed()) {
+            try (AdminSession session = AdminSession.open(administration, READ_TIMEOUT)) {
+                session.discardOnClose(); // The session's settings must not leak into the pool.
+                while (!isClosed()) {
+                    checkAccount(session);
+                    pause();
+                }
+            } catch (EngineException e) { // The engine is down or shutting down.
+                log.debug("the operator's account cannot be looked after now: {}", e.getMessage());
+                if (isAccessDenied(e) && !isClosed()) {
+                    log.error("the engine no longer accepts the operator's account");
+                    onLockedOut.run();
+                }
+                pause();
+            }
+        }
+    }
+
+    private void checkAccount(AdminSession session) {
+        List<String> found = describeAccount(session);
+        List<String> expected = expectedState;
+        if (expected == null) {
+            expectedState = found;
+        } else if (!found.equals(expected)) {
+            restore(session);
+        }
+    }
+
+    /**
+     * Restores the account. A failure must not close the connection, because a new one cannot be opened without the
+     * account.
+     */
+    private void restore(AdminSession session) {
+        try {
+            restore.accept(session);
+            expectedState = describeAccount(session);
+            log.info("the engine's accounts were replaced or deleted; restored the operator's account");
+        } catch (EngineException e) {
+            describeAccount(session); // Throws if the connection is lost.
+            log.warn("the operator's account is lost and cannot be restored yet: {}", e.getMessage());
+        }
+    }
+
+    private static boolean isAccessDenied(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException error && error.getErrorCode() == ACCESS_DENIED) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the account's definitions and grants from the engine's memory. A missing account contributes no entries.
+     */
+    private List<String> describeAccount(AdminSession session) {
+        List<String> description = new ArrayList<>();
+        for (String host : hosts) {
+            String name = Quoting.string(EngineAccess.OPERATOR) + "@" + Quoting.string(host);
+            for (String clause : List.of("CREATE USER ", "GRANTS FOR ")) {
+                try {
+                    session.rows("SHOW " + clause + name).forEach(row -> description.add(String.valueOf(row.values())));
+                } catch (EngineException e) {
+                    if (!(e.getCause() instanceof SQLException error) || !AccountReader.isUnknownAccount(error)) {
+                        throw e;
+                    }
+                }
+            }
+        }
+        return description;
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    private void pause() {
+        try {
+            boolean unused = closed.await(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            closed.countDown();
+        }
+    }
+
+    /** Stops the guard without waiting for a check in progress. */
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

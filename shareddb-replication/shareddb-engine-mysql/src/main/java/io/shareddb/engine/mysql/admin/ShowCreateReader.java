@@ -1,0 +1,144 @@
+package io.shareddb.engine.mysql.admin;
+
+import io.shareddb.engine.EngineException;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the output of {@code SHOW CREATE}, in which MariaDB leaves binary strings unescaped. Stateless. */
+public final class ShowCreateReader {
+    private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
+    private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
+    private static final Pattern ENUM_OR_SET_COLUMN =
+            Pattern.compile("(?md)^  ((?:`[^`]*+`)++) (enum|set)\\(((?:'(?:[^'\\\\]++|\\\\.)*+',?+)++)\\)");
+    private static final String TABLE_PREFIX = "TABLE ";
+    private static final char REPLACEMENT_CHARACTER = 0xfffd;
+
+    private ShowCreateReader() {}
+
+    /**
+     * Returns the definition of a table or view, with hexadecimal literals for strings that are not UTF-8.
+     *
+     * @param object the type and quoted name, such as {@code TABLE `a`.`b`}
+     */
+    public static String definitionOf(AdminSession session, String object) {
+        String definition = read(session, object);
+        return object.startsWith(TABLE_PREFIX) && definition.contains("?")
+                ? ENUM_OR_SET_COLUMN
+                        .matcher(definition)
+                        .replaceAll(column -> Matcher.quoteReplacement(
+                                withExactLabels(session, object.substring(TABLE_PREFIX.length()), column)))
+                : definition;
+    }
+
+    /**
+     * Restores the binary labels of an {@code ENUM} or {@code SET} column. MariaDB shows each byte that is not valid
+     * {@code utf8mb3} as a question mark.
+     */
+    private static String withExactLabels(AdminSession session, String table, MatchResult column) {
+        if (!column.group(3).contains("?") || !session.value("SELECT VERSION()").contains("MariaDB")) {
+            return column.group();
+        }
+        List<String> labels = new ArrayList<>();
+        for (MatchResult label : QUOTED.matcher(column.group(3)).results().toList()) {
+            String number =
+                    Long.toUnsignedString(column.group(2).equals("set") ? 1L << labels.size() : labels.size() + 1);
+            labels.add(
+                    label.group().contains("?")
+                            ? binaryLabel(session, table + "." + column.group(1), number)
+                                    .orElse(label.group())
+                            : label.group());
+        }
+        return "  " + column.group(1) + " " + column.group(2) + "(" + String.join(",", labels) + ")";
+    }
+
+    /**
+     * Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty if the label is
+     * text.
+     */
+    private static Optional<String> binaryLabel(AdminSession session, String column, String number) {
+        session.execute("BEGIN NOT ATOMIC DECLARE v TYPE OF " + column + " DEFAULT " + number
+                + "; SET @shareddb_label = IF(CHARSET(v) = 'binary', HEX(v), ''); END");
+        String hex = session.value("SELECT @shareddb_label");
+        return hex.isEmpty() ? Optional.empty() : Optional.of("X'" + hex + "'");
+    }
+
+    private static String read(AdminSession session, String object) {
+        try (Statement statement = session.connection().createStatement();
+                ResultSet result = statement.executeQuery("SHOW CREATE " + object)) {
+            String text = result.next() ? result.getString(2) : "";
+            if (text.indexOf(REPLACEMENT_CHARACTER) < 0) {
+                return text;
+            }
+            String bytes = new String(result.getBytes(2), StandardCharsets.ISO_8859_1);
+            String introducer =
+                    object.startsWith("VIEW ") ? introducerOf(result.getString("collation_connection")) : "";
+            return decodeUtf8(QUOTED.matcher(bytes)
+                    .replaceAll(quoted -> isUtf8(quoted.group())
+                            ? Matcher.quoteReplacement(quoted.group())
+                            : (hasIntroducer(bytes, quoted.start()) ? "" : introducer)
+                                    + toHexLiteral(quoted.group(1))));
+        } catch (SQLException e) {
+            throw new EngineException("cannot read the definition of " + object + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns the row of {@code SHOW CREATE}. The engine converts the text from the character set in which the object
+     * was created.
+     */
+    public static Optional<Map<String, @Nullable String>> row(AdminSession session, String object) {
+        session.execute("SET character_set_results=utf8mb4");
+        try {
+            return session.row("SHOW CREATE " + object);
+        } finally {
+            session.execute("SET character_set_results=NULL");
+        }
+    }
+
+    /**
+     * Returns the character set introducer for a view's literals, which use the character set of the connection that
+     * created the view. A hexadecimal literal without an introducer would be binary.
+     */
+    private static String introducerOf(String collation) {
+        return collation.startsWith("utf8") ? "" : "_" + collation.replaceFirst("_.*", "");
+    }
+
+    /**
+     * Returns whether an introducer such as {@code _latin1} precedes a literal. Otherwise the engine puts a space or a
+     * symbol there.
+     */
+    private static boolean hasIntroducer(String definition, int literalStart) {
+        return Character.isLetterOrDigit(definition.charAt(literalStart - 1));
+    }
+
+    private static String decodeUtf8(String bytes) {
+        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    private static boolean isUtf8(String bytes) {
+        return new String(decodeUtf8(bytes).getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)
+                .equals(bytes);
+    }
+
+    private static String toHexLiteral(String escaped) {
+        String bytes = ESCAPE.matcher(escaped).replaceAll(escape -> switch (escape.group(1)) {
+            case "0" -> "\0";
+            case "n" -> "\n";
+            case "r" -> "\r";
+            case "Z" -> "\032";
+            default -> "$1";
+        });
+        return " X'" + HexFormat.of().formatHex(bytes.getBytes(StandardCharsets.ISO_8859_1)) + "'";
+    }
+}

@@ -1,0 +1,27 @@
+package io.shareddb.engine.mysql.copy;
+
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.snapshot.SnapshotFrame;
+import java.io.IOException;
+import java.util.List;
+
+/** Receives a snapshot: the entire content of an engine at one position. */
+public interface SnapshotSink {
+    /**
+     * Starts an attempt. Any DDL that is read during this call matches the snapshot's position, unless the attempt is
+     * restarted.
+     */
+    void begin(SnapshotFrame.Header header) throws IOException;
+
+    /** Receives DDL and accounts, in an order in which they can be created. */
+    void write(List<SnapshotFrame> frames) throws IOException;
+
+    /** Reads the rows of one table. Several threads call this method concurrently. */
+    void copyRows(BulkConnection connection, TableCopy table) throws IOException;
+
+    /** Completes the snapshot. */
+    void end() throws IOException;
+
+    /** Discards everything that was received so far. A new header follows. */
+    void restart(String reason) throws IOException;
+}

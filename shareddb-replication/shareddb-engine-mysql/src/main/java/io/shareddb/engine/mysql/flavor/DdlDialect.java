@@ -1,0 +1,59 @@
+package io.shareddb.engine.mysql.flavor;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Rewrites DDL so that it has the same result on every engine. DDL is replicated as text, and each engine evaluates by
+ * itself whatever the text leaves open: the values of new columns, the order in which rows are numbered, and anything
+ * that depends on session settings. Stateless and thread-safe.
+ */
+public interface DdlDialect {
+    /**
+     * Returns whether {@code sql} must be passed to {@link #rewrite}. The check is cheap for statements that are not
+     * DDL.
+     */
+    boolean appliesTo(CharSequence sql);
+
+    /**
+     * Returns a query whose result {@link #rewrite} needs. The query must run on the connection that will execute
+     * {@code sql}, and returns one row with one column.
+     *
+     * @param sql as for {@link #rewrite}
+     */
+    String contextQuery(String sql, boolean backslashEscapes);
+
+    /**
+     * Returns the SQL that the leader's engine executes instead of {@code sql}.
+     *
+     * @param sql one or more statements, with one character per byte
+     * @param backslashEscapes false if the session's {@code sql_mode} contains {@code NO_BACKSLASH_ESCAPES}
+     * @param context the result of {@link #contextQuery}; empty for NULL
+     * @param isTemporary tests whether a name, as written in the statement but in upper case, refers to a temporary
+     *     table
+     */
+    RewriteResult rewrite(String sql, boolean backslashEscapes, String context, Predicate<String> isTemporary);
+
+    /**
+     * The result of a rewrite.
+     *
+     * @param sql the SQL to execute instead of the original statement
+     * @param cleanup the statements to execute if {@code sql} is interrupted
+     * @param refusal the reason why nothing is executed, if the statement is refused
+     */
+    record RewriteResult(String sql, List<String> cleanup, Optional<StatementPolicy.Refusal> refusal) {
+        public RewriteResult {
+            cleanup = List.copyOf(cleanup);
+        }
+
+        /** Returns whether the SQL takes table locks, which ends the session's {@code LOCK TABLES}. */
+        public boolean takesLocks() {
+            return !cleanup.isEmpty();
+        }
+
+        public static RewriteResult of(String sql) {
+            return new RewriteResult(sql, List.of(), Optional.empty());
+        }
+    }
+}

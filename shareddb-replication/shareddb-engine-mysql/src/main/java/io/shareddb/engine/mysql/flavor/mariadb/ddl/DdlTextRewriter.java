@@ -1,0 +1,322 @@
+package io.shareddb.engine.mysql.flavor.mariadb.ddl;
+
+import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
+import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
+import io.shareddb.engine.mysql.flavor.mariadb.ddl.SessionFacts.Fact;
+import io.shareddb.engine.mysql.sql.DdlParser;
+import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
+import io.shareddb.engine.mysql.sql.DdlParser.Placement;
+import io.shareddb.engine.mysql.sql.DdlParser.Rename;
+import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.DynamicSql;
+import io.shareddb.engine.mysql.sql.Grants;
+import io.shareddb.engine.mysql.sql.MemoryTables;
+import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import io.shareddb.engine.mysql.sql.VersionComments;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Rewrites all DDL statements in one SQL text, including nested ones. The rewrite is idempotent, so dumps of routines
+ * can be loaded again. An instance is used only once.
+ *
+ * <ul>
+ *   <li>A non-deterministic {@code ALTER TABLE} becomes an {@link DeterministicAlter}.
+ *   <li>MariaDB's binlog records only some session settings, and its appliers ignore {@code SET STATEMENT}. DDL is
+ *       therefore executed with the settings that the appliers use.
+ *   <li>{@code RENAME TABLE} is written to the binlog even for temporary tables, so they are renamed with {@code ALTER
+ *       TABLE … RENAME}, which is not.
+ *   <li>{@link MemoryTables} are changed to InnoDB.
+ * </ul>
+ */
+final class DdlTextRewriter {
+    /**
+     * The {@code old_mode} flag that blocks writers while {@code ALTER TABLE} copies a table, as was the default before
+     * 11.2. Without it, the copy of a partitioned table keeps rows that concurrent writers roll back (seen with
+     * 11.4.5), and no other engine has these rows.
+     */
+    private static final String LOCKING_COPY_MODE = "LOCK_ALTER_TABLE_COPY";
+
+    /**
+     * Removes the SQL modes that hide table options. The binlog records {@code CREATE TABLE … SELECT} in the form in
+     * which {@code SHOW CREATE TABLE} shows it to the session.
+     */
+    private static final String SHOW_OPTIONS_SETTING =
+            "sql_mode=REGEXP_REPLACE(@@sql_mode," + SessionFacts.OPTION_HIDING_MODES + ",',')";
+
+    private static final Pattern PARTITION_OPERATION = Pattern.compile("(?i)^(?!.* PARTITION BY ).* PARTITION ");
+
+    private static final int MAX_RENAMES = 10_000;
+    private static final Pattern ONLINE = Pattern.compile("(?i)^ALTER (IGNORE )?ONLINE | LOCK (= )?NONE\\b");
+    private static final Pattern NON_COPYING_ALGORITHM =
+            Pattern.compile("(?i) ALGORITHM (= )?(INPLACE|NOCOPY|INSTANT)\\b");
+    private static final Refusal ONLINE_COPY_REFUSAL = new Refusal(
+            "LOCK=NONE on a partitioned table",
+            "a copying ALTER TABLE would keep rows that other sessions roll back; add"
+                    + " ALGORITHM=INPLACE, or omit LOCK");
+    private static final Pattern NODE_LOCAL_VERSIONING =
+            Pattern.compile("(?i) BIGINT [^,]{0,100}AS ROW START| BY SYSTEM_TIME LIMIT ");
+    private static final Refusal VERSIONING_REFUSAL = new Refusal(
+            "system versioning by transaction ids or with partitions by LIMIT",
+            "each engine would keep a different history; use TIMESTAMP(6) columns, and" + " partitions by INTERVAL");
+    private static final Refusal ORACLE_MODE_REFUSAL = new Refusal(
+            "this ALTER TABLE under sql_mode=ORACLE",
+            "other nodes would compute different values for existing rows; use another sql_mode");
+
+    private final SessionFacts session;
+    private final boolean backslashEscapes;
+    private final Predicate<String> isTemporary;
+    private final List<String> cleanup = new ArrayList<>();
+    private Optional<Refusal> refusal = Optional.empty();
+
+    DdlTextRewriter(SessionFacts session, boolean backslashEscapes, Predicate<String> isTemporary) {
+        this.session = session;
+        this.backslashEscapes = backslashEscapes;
+        this.isTemporary = isTemporary;
+    }
+
+    /**
+     * Rewrites the DDL statements in {@code sql}.
+     *
+     * @param prepared the text that the first statement prepares from variables, if it is known
+     */
+    RewriteResult rewrite(String sql, Optional<String> prepared) {
+        String result = rewriteText(sql, prepared, Placement.FIRST);
+        return new RewriteResult(result, cleanup, refusal);
+    }
+
+    /**
+     * Rewrites a top-level or embedded text.
+     *
+     * @param outer the placement of the text itself
+     */
+    private String rewriteText(String sql, Optional<String> prepared, Placement outer) {
+        if (sql.startsWith(DeterministicAlter.BLOCK_PREFIX)) {
+            return sql;
+        }
+        String normalized = VersionComments.disableSkippedByMariaDb(sql, backslashEscapes);
+        String rewritten = rewriteStatements(normalized, prepared, outer);
+        return rewritten.equals(normalized) ? sql : rewritten;
+    }
+
+    private String rewriteStatements(String sql, Optional<String> prepared, Placement outer) {
+        String withInnoDb = MemoryTables.withInnoDb(rewriteDynamicSql(sql, prepared), backslashEscapes);
+        String withGrants = Grants.rewrite(withInnoDb, backslashEscapes, this::literal);
+        String text = session.differsFromGlobal(DdlSetting.OLD_MODE) && !mayAssign(sql, DdlSetting.OLD_MODE)
+                ? DdlParser.withUtf8As(utf8Charset(), withGrants, backslashEscapes)
+                : withGrants;
+        boolean settingsMayDiffer =
+                outer != Placement.FIRST || session.settings().stream().anyMatch(session::differsFromGlobal);
+        Set<DdlSetting> assignedSettings = session.settings().stream()
+                .filter(setting -> mayAssign(text, setting))
+                .collect(Collectors.toSet());
+        StringBuilder out = new StringBuilder(text.length());
+        int copiedUpTo = 0;
+        for (DdlStatement ddl : DdlParser.parse(text, backslashEscapes, settingsMayDiffer, isTemporary)) {
+            Placement placement = Collections.max(List.of(outer, ddl.placement()));
+            out.append(text, copiedUpTo, ddl.begin()).append(rewriteDdl(text, ddl, placement, assignedSettings));
+            copiedUpTo = ddl.end();
+            TextTooLargeException.check(out);
+        }
+        return out.append(text, copiedUpTo, text.length()).toString();
+    }
+
+    private String rewriteDynamicSql(String sql, Optional<String> prepared) {
+        int first = DdlParser.parsePrepared(sql, backslashEscapes)
+                .map(DdlParser.Prepared::begin)
+                .orElse(-1);
+        StringBuilder out = new StringBuilder(sql.length());
+        int copiedUpTo = 0;
+        for (DynamicSql.Source source : DynamicSql.unknownSources(sql, backslashEscapes)) {
+            String expression = sql.substring(source.begin(), source.end());
+            Optional<String> sourceText =
+                    source.begin() == first ? source.literal().or(() -> prepared) : source.literal();
+            out.append(sql, copiedUpTo, source.begin());
+            if (sourceText.isPresent()) {
+                String inner = rewriteText(
+                        sourceText.get(),
+                        Optional.empty(),
+                        source.begin() == first ? Placement.LATER : Placement.NESTED);
+                out.append(inner.equals(sourceText.get()) ? expression : literal(inner));
+            } else {
+                out.append(DynamicSqlGuard.wrap(expression, session.settings(), backslashEscapes));
+            }
+            copiedUpTo = source.end();
+            TextTooLargeException.check(out);
+        }
+        return out.append(sql, copiedUpTo, sql.length()).toString();
+    }
+
+    /**
+     * Rewrites one DDL statement.
+     *
+     * @param assignedSettings the settings that the text itself may change
+     */
+    private String rewriteDdl(String text, DdlStatement ddl, Placement placement, Set<DdlSetting> assignedSettings) {
+        if (!ddl.renames().isEmpty()) {
+            TextTooLargeException.check(ddl.renames().size(), MAX_RENAMES, "tables");
+            return rewriteRename(ddl.renames(), text.substring(ddl.begin(), ddl.end()), placement);
+        }
+        if (NODE_LOCAL_VERSIONING.matcher(ddl.code()).find()) {
+            refusal = Optional.of(VERSIONING_REFUSAL);
+        }
+        String original = text.substring(ddl.head(), ddl.end());
+        List<String> overrides = applierSettings(ddl, placement, assignedSettings);
+        String settings = overrides.isEmpty()
+                ? text.substring(ddl.begin(), ddl.head())
+                : "SET STATEMENT " + (ddl.settings().isEmpty() ? "" : ddl.settings() + ", ")
+                        + String.join(", ", overrides) + " FOR ";
+        boolean ordered = placement == Placement.FIRST && session.has(Fact.ORDERED);
+        if (ddl.alter().filter(alter -> alter.isNondeterministic(ordered)).isPresent()) {
+            return rewriteAlter(
+                    new DeterministicAlter(ddl, settings, session.has(Fact.COPIES), backslashEscapes),
+                    original,
+                    ddl,
+                    placement);
+        }
+        String withExplicitCharset = DdlParser.withUtf8As(utf8Charset(), original, backslashEscapes);
+        if (ddl.settings().toLowerCase(Locale.ROOT).contains("sql_mode") && !ddl.isCreateTableAsSelect()) {
+            return settings + "EXECUTE IMMEDIATE " + literal(withExplicitCharset); // Appliers parse it in that mode.
+        }
+        if (withExplicitCharset.equals(original)
+                || (placement == Placement.FIRST && !session.differsFromGlobal(DdlSetting.OLD_MODE))) {
+            return settings + original;
+        }
+        if (placement == Placement.FIRST || !assignedSettings.contains(DdlSetting.OLD_MODE)) {
+            return settings + withExplicitCharset;
+        }
+        return DdlParser.wrapInCondition(
+                "FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)",
+                settings + DdlParser.withUtf8As("utf8mb3", original, backslashEscapes),
+                settings + DdlParser.withUtf8As("utf8mb4", original, backslashEscapes));
+    }
+
+    private String rewriteAlter(DeterministicAlter alter, String original, DdlStatement ddl, Placement placement) {
+        if (session.has(Fact.ORACLE)) {
+            refusal = Optional.of(ORACLE_MODE_REFUSAL);
+        }
+        if (placement != Placement.NESTED) {
+            cleanup.add(alter.cleanupSql());
+        }
+        // Dynamic SQL does not see the variables of an enclosing routine.
+        return ddl.placement() == Placement.FIRST
+                ? alter.toSql(original)
+                : "EXECUTE IMMEDIATE " + literal(alter.toSql(original));
+    }
+
+    /**
+     * Returns the additional {@code SET STATEMENT} assignments that make the session compute the same results as the
+     * appliers.
+     */
+    private List<String> applierSettings(DdlStatement ddl, Placement placement, Set<DdlSetting> assignedSettings) {
+        List<String> overrides = new ArrayList<>();
+        boolean runsLater = placement == Placement.NESTED || placement != ddl.placement(); // Stored or prepared.
+        for (DdlSetting setting : session.settings()) {
+            boolean mayDiffer = assignedSettings.contains(setting)
+                    || (placement != Placement.NESTED && session.differsFromGlobal(setting))
+                    || (runsLater && setting != DdlSetting.OLD_MODE && setting.affects(ddl.code()));
+            if (mayDiffer && (!ddl.isCreateTableAsSelect() || setting.name().startsWith("INNODB"))) {
+                overrides.add(setting.variable() + "=DEFAULT");
+            }
+        }
+        if (ddl.isCreateTableAsSelect()
+                && session.has(Fact.HIDES_OPTIONS)
+                && !ddl.settings().toLowerCase(Locale.ROOT).contains("sql_mode")) {
+            overrides.add(SHOW_OPTIONS_SETTING);
+        }
+        if (ddl.alter().isPresent()
+                && session.has(Fact.PARTITIONED)
+                && !PARTITION_OPERATION.matcher(ddl.code()).find()
+                && session.has(Fact.SINCE_11_2)) {
+            overrides.add("old_mode='" + LOCKING_COPY_MODE + session.globalOldMode() + "'");
+            if (ONLINE.matcher(ddl.code()).find()
+                    && !NON_COPYING_ALGORITHM.matcher(ddl.code()).find()) {
+                refusal = Optional.of(ONLINE_COPY_REFUSAL);
+            }
+        }
+        overrides.removeIf(ddl.settings()::contains);
+        return overrides;
+    }
+
+    private String rewriteRename(List<Rename> renames, String text, Placement placement) {
+        String alterStatements = renames.stream()
+                .map(rename -> "ALTER TABLE " + rename.from() + " RENAME TO " + rename.to())
+                .collect(Collectors.joining("; "));
+        if (placement != Placement.FIRST && session.has(Fact.SINCE_11_2)) {
+            return DdlParser.wrapInCondition(
+                    "NOT " + TableExpressions.anyTemporary(renames, backslashEscapes), text, alterStatements);
+        }
+        boolean temporary = session.has(Fact.SINCE_11_2)
+                ? session.has(Fact.RENAMES_TEMPORARY)
+                : renames.stream().anyMatch(Rename::temporary);
+        if (!temporary) {
+            return text;
+        }
+        return renames.size() == 1 ? alterStatements : "IF TRUE THEN " + alterStatements + "; END IF";
+    }
+
+    /** Returns the character set that {@code utf8} denotes in the session. */
+    private String utf8Charset() {
+        return session.has(Fact.UTF8_IS_UTF8MB4) ? "utf8mb4" : "utf8mb3";
+    }
+
+    /** Returns whether {@code sql} may assign the setting. Assignments that this class generates are ignored. */
+    private static boolean mayAssign(String sql, DdlSetting setting) {
+        return Pattern.compile("(?i)" + setting.variable() + "`?\\s*:?=(?!DEFAULT|'" + LOCKING_COPY_MODE + ")")
+                .matcher(sql)
+                .find();
+    }
+
+    private String literal(String text) {
+        return SqlBlock.literal(text, backslashEscapes);
+    }
+
+    /**
+     * Makes the engine check dynamic SQL that the proxy cannot see, because it is built in routines, events and blocks.
+     * A statement that would have a different result on each node is replaced by an error. The check is plain SQL, so a
+     * dump of such a routine works on any MariaDB server. Stateless.
+     */
+    private static final class DynamicSqlGuard {
+        private static final String ADVICE = "from dynamic SQL; send it as a separate statement";
+        private static final String ERROR_SIGNAL =
+                "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='Shared DB cannot replicate this " + ADVICE
+                        + "'";
+
+        /** Matches role grants and revocations that name the current user or role. See {@code Grants}. */
+        private static final String CURRENT_USER_GRANT =
+                "^\\s*(GRANT|REVOKE)\\b(?!.*\\bON\\b).*\\bCURRENT_(USER|ROLE)\\b";
+
+        private static final String DDL_PREFIX = "^\\s*(ALTER|CREATE)\\b(?!.*\\b(TEMPORARY|SELECT)\\b).*";
+
+        private DynamicSqlGuard() {}
+
+        /** Wraps {@code expression}, which evaluates to a statement, in the check, unless it is already wrapped. */
+        static String wrap(String expression, List<DdlSetting> settings, boolean backslashEscapes) {
+            if (expression.contains(ADVICE)) {
+                return expression;
+            }
+            UnaryOperator<String> literal = text -> SqlBlock.literal(text, backslashEscapes);
+            List<String> refused = new ArrayList<>(
+                    List.of(literal.apply(DynamicSql.NONDETERMINISTIC_ALTER + "|" + CURRENT_USER_GRANT)));
+            for (DdlSetting setting : settings) {
+                setting.usagePattern()
+                        .ifPresent(use -> refused.add("IF(" + setting.matchesGlobalCondition() + ",NULL,"
+                                + literal.apply(DDL_PREFIX + use) + ")"));
+            }
+            String bytes = "CAST(" + expression + " AS BINARY)";
+            // The first condition skips the expensive second one for long statements of other kinds.
+            return "IF(" + bytes + " REGEXP " + literal.apply("(?i)(ALTER|CREATE|GRANT|REVOKE)\\s")
+                    + " AND REGEXP_REPLACE(" + bytes + ", " + literal.apply(DynamicSql.QUOTED)
+                    + ", ' x ') REGEXP CONCAT_WS('|'," + String.join(",", refused)
+                    + "), " + literal.apply(ERROR_SIGNAL) + ", " + expression + ")";
+        }
+    }
+}

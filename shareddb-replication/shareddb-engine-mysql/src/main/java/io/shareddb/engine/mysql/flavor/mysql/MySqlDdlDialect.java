@@ -1,0 +1,210 @@
+package io.shareddb.engine.mysql.flavor.mysql;
+
+import io.shareddb.engine.mysql.flavor.DdlDialect;
+import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
+import io.shareddb.engine.mysql.sql.AlterTable;
+import io.shareddb.engine.mysql.sql.DdlParser;
+import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
+import io.shareddb.engine.mysql.sql.DdlParser.Placement;
+import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.DefaultExpression;
+import io.shareddb.engine.mysql.sql.EarlierStatements;
+import io.shareddb.engine.mysql.sql.MemoryTables;
+import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Refuses DDL that would have different results on different MySQL engines.
+ *
+ * <p>MySQL itself refuses nearly all defaults that its replicas would compute differently (error 1674). This class
+ * refuses the remaining statements that depend on state that is not in the binlog. Inside a routine or an event, the
+ * check is embedded and the engine evaluates it at run time.
+ */
+final class MySqlDdlDialect implements DdlDialect {
+    /** Settings that become part of a table definition or an index. */
+    private static final Set<DdlSetting> SCHEMA_SETTINGS = EnumSet.of(
+            DdlSetting.DEFAULT_WEEK_FORMAT,
+            DdlSetting.INNODB_FT_ENABLE_STOPWORD,
+            DdlSetting.INNODB_FT_USER_STOPWORD_TABLE);
+
+    /** Settings that affect the values computed for existing rows. */
+    private static final Set<DdlSetting> VALUE_SETTINGS =
+            EnumSet.of(DdlSetting.DIV_PRECISION_INCREMENT, DdlSetting.BLOCK_ENCRYPTION_MODE);
+
+    private static final int MAX_HAZARDS = 2_000;
+    private static final Refusal UNORDERED_ROWS_REFUSAL = new Refusal(
+            "numbering rows that have no key",
+            "create a new table with the key, fill it by INSERT ... SELECT, rename it");
+    private static final Refusal AUTO_INCREMENT_REFUSAL = new Refusal(
+            "moving AUTO_INCREMENT to a new column", "counters differ by node; add the option AUTO_INCREMENT=n");
+    private static final Refusal INSERT_ID_REFUSAL =
+            new Refusal("this definition under insert_id", "send SET insert_id = 0 before it");
+    private static final Refusal CONNECTION_ID_REFUSAL =
+            new Refusal("CONNECTION_ID() for existing rows", "add the column without it, then set the default");
+
+    /**
+     * A possible cause of divergence.
+     *
+     * @param condition an SQL condition that is true if the engines would diverge
+     */
+    private record Hazard(String condition, Refusal refusal) {}
+
+    @Override
+    public boolean appliesTo(CharSequence sql) {
+        return DdlParser.mayContainDdl(sql);
+    }
+
+    /** Returns a query for the index of the first hazard whose condition is true. */
+    @Override
+    public String contextQuery(String sql, boolean backslashEscapes) {
+        List<Hazard> hazards = hazardsOutsideRoutines(sql, backslashEscapes);
+        return IntStream.range(0, hazards.size())
+                .mapToObj(i -> "IF(" + hazards.get(i).condition() + "," + i + ",NULL),")
+                .collect(Collectors.joining("", "SELECT CAST(COALESCE(", "NULL) AS BINARY) LIMIT 1"));
+    }
+
+    @Override
+    public RewriteResult rewrite(
+            String sql, boolean backslashEscapes, String probeResult, Predicate<String> isTemporary) {
+        if (!probeResult.isEmpty()) {
+            Hazard detected = hazardsOutsideRoutines(sql, backslashEscapes).get(Integer.parseInt(probeResult));
+            return new RewriteResult(sql, List.of(), Optional.of(detected.refusal()));
+        }
+        return RewriteResult.of(withChecksInRoutines(MemoryTables.withInnoDb(sql, backslashEscapes), backslashEscapes));
+    }
+
+    private static String withChecksInRoutines(String sql, boolean backslashEscapes) {
+        StringBuilder out = new StringBuilder(sql.length());
+        int copiedUpTo = 0;
+        for (DdlStatement ddl : DdlParser.parse(sql, backslashEscapes)) {
+            String text = sql.substring(ddl.begin(), ddl.end());
+            for (Hazard hazard : ddl.placement() == Placement.NESTED
+                    ? hazards(ddl, new EarlierStatements("", backslashEscapes))
+                    : List.<Hazard>of()) {
+                text = DdlParser.wrapInCondition("NOT (" + hazard.condition() + ")", text, signal(hazard.refusal()));
+            }
+            out.append(sql, copiedUpTo, ddl.begin()).append(text);
+            copiedUpTo = ddl.end();
+            TextTooLargeException.check(out);
+        }
+        return out.append(sql, copiedUpTo, sql.length()).toString();
+    }
+
+    private static String signal(Refusal refusal) {
+        return String.format(
+                Locale.ROOT,
+                "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='%.128s'",
+                "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
+    }
+
+    private static List<Hazard> hazardsOutsideRoutines(String sql, boolean backslashEscapes) {
+        String text = DdlParser.parsePrepared(sql, backslashEscapes)
+                .map(first -> first.text() + ";" + sql)
+                .orElse(sql);
+        List<DdlStatement> statements = DdlParser.parse(text, backslashEscapes);
+        EarlierStatements earlier = new EarlierStatements(statements.isEmpty() ? "" : text, backslashEscapes);
+        Set<Hazard> hazards = new LinkedHashSet<>();
+        for (DdlStatement ddl : statements) {
+            if (ddl.placement() != Placement.NESTED) {
+                earlier.readUpTo(ddl.begin());
+                hazards.addAll(hazards(ddl, earlier));
+                TextTooLargeException.check(hazards.size(), MAX_HAZARDS, "checks");
+            }
+        }
+        return List.copyOf(hazards);
+    }
+
+    /**
+     * Returns the hazards of one DDL statement.
+     *
+     * @param earlier the statements that run after the conditions are evaluated and before the DDL statement
+     */
+    private static List<Hazard> hazards(DdlStatement ddl, EarlierStatements earlier) {
+        List<Hazard> hazards = new ArrayList<>();
+        for (DdlSetting setting : DdlSetting.values()) {
+            boolean relevant = SCHEMA_SETTINGS.contains(setting)
+                    || (VALUE_SETTINGS.contains(setting) && ddl.alter().isPresent());
+            boolean replicatedAsRows = ddl.isCreateTableAsSelect() && setting == DdlSetting.DEFAULT_WEEK_FORMAT;
+            if (relevant && !replicatedAsRows && setting.affects(ddl.code())) {
+                hazards.add(new Hazard(
+                        earlier.maySet(setting.variable()) ? "TRUE" : "NOT (" + setting.matchesGlobalCondition() + ")",
+                        new Refusal(
+                                "this definition under SESSION " + setting.variable(),
+                                "use SET GLOBAL, which reaches all nodes")));
+            }
+        }
+        ddl.alter().ifPresent(alter -> {
+            if (alter.columns().stream()
+                    .flatMap(column -> column.defaultValue().parts().stream())
+                    .anyMatch(part -> part.source() == DefaultExpression.Source.SESSION
+                            && part.name().equals("CONNECTION_ID"))) {
+                hazards.add(new Hazard("TRUE", CONNECTION_ID_REFUSAL));
+            }
+            alter.items().stream()
+                    .filter(AlterTable.Item::setsAutoIncrement)
+                    .findFirst()
+                    .ifPresent(item -> hazards.addAll(autoIncrementHazards(alter, item, earlier)));
+        });
+        return hazards;
+    }
+
+    private static List<Hazard> autoIncrementHazards(
+            AlterTable alter, AlterTable.Item item, EarlierStatements earlier) {
+        List<Hazard> hazards = new ArrayList<>(List.of(new Hazard("@@insert_id<>0", INSERT_ID_REFUSAL)));
+        if (earlier.mayReplaceTable(alter.name())) {
+            return hazards; // The table cannot be inspected yet.
+        }
+        boolean isNew = item.column().isPresent()
+                || earlier.mayAddColumn(item.autoIncrementColumn().replace("`", ""));
+        String rows = "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s"
+                + (isNew ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0") + " LIMIT 2) few)";
+        String ordered = existsCondition(alter, "tables", "s.engine='InnoDB'") + " AND "
+                + existsCondition(
+                        alter,
+                        "statistics",
+                        "s.non_unique=0 GROUP BY s.index_name HAVING MAX(s.index_name='PRIMARY')"
+                                + " OR SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0");
+        hazards.add(new Hazard(
+                existsCondition(alter, "tables", "TRUE") + " AND NOT (" + ordered + ") AND " + rows + "=2",
+                UNORDERED_ROWS_REFUSAL));
+        if (item.column().isPresent()
+                && alter.items().stream().anyMatch(other -> containsPattern(other.text(), "^(MODIFY|CHANGE)"))
+                && alter.items().stream().noneMatch(other -> containsPattern(other.text(), "AUTO_INCREMENT[ =]+\\d"))) {
+
+            hazards.add(new Hazard(
+                    existsCondition(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND " + rows + ">0",
+                    AUTO_INCREMENT_REFUSAL));
+        }
+        return hazards;
+    }
+
+    private static boolean containsPattern(CharSequence text, String regex) {
+        return Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(text).find();
+    }
+
+    /**
+     * Returns a condition that is true if {@code view} in {@code information_schema} has a matching row for the table.
+     * Temporary tables have no such rows.
+     */
+    private static String existsCondition(AlterTable alter, String view, String condition) {
+        return "EXISTS (SELECT 1 FROM information_schema." + view + " s WHERE s.table_schema="
+                + (alter.database().isEmpty() ? "DATABASE()" : literal(alter.database())) + " AND s.table_name="
+                + literal(alter.name()) + " AND " + condition + ")";
+    }
+
+    private static String literal(String text) {
+        return "_utf8mb4 X'" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.ISO_8859_1)) + "'";
+    }
+}

@@ -1,0 +1,43 @@
+package io.shareddb.engine.mysql.history;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.QueryEvent;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * A statement that is logged as text, so that each engine executes it itself.
+ *
+ * @param database the default database of the statement, or empty if there was none
+ * @param sql the statement, with one character per byte; may contain passwords
+ */
+public record LoggedDdl(long seq, String database, String sql) {
+    /** Returns the statement with which {@code transactionEvents} begins, or empty if the transaction consists of row changes. */
+    static Optional<LoggedDdl> parse(long seq, ByteBuffer transactionEvents) {
+        ByteBuf events = Unpooled.wrappedBuffer(transactionEvents);
+        while (events.readableBytes() >= EventHeader.BYTES && EventHeader.type(events) != EventType.TABLE_MAP) {
+            long length = EventHeader.length(events);
+            if (length < EventHeader.BYTES || length > events.readableBytes()) {
+                break;
+            }
+            ByteBuf event = events.readSlice((int) length);
+            if (EventHeader.type(event) == EventType.QUERY) {
+                return fromQueryEvent(seq, event);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<LoggedDdl> fromQueryEvent(long seq, ByteBuf event) {
+        if (QueryEvent.text(event, Checksum.CRC32).readableBytes() <= "BEGIN".length()) {
+            return Optional.empty();
+        }
+        QueryEvent query = QueryEvent.read(event, Checksum.CRC32);
+        return Optional.of(new LoggedDdl(seq, query.database(), query.text().toString(StandardCharsets.ISO_8859_1)));
+    }
+}

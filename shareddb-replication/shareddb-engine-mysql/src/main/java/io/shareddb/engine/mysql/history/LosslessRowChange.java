@@ -1,0 +1,112 @@
+package io.shareddb.engine.mysql.history;
+
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.protocol.binlog.row.RowColumn;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.capability.Collation;
+import io.shareddb.protocol.packet.ColumnType;
+import io.shareddb.protocol.wire.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A row change that can be written back without loss. Character values are {@link Text} objects, never strings.
+ *
+ * @param table the table definition at the time of the change
+ * @param foreignKeyChecks whether the session that made the change checked foreign keys
+ */
+public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks) {
+    /** The value that an {@code ENUM} stores for invalid input. Engines display it like an empty label. */
+    public static final Long ENUM_ERROR = 0L;
+
+    /** The raw bytes of a character value, with the collation ID of its column. */
+    public record Text(Bytes bytes, int collation) {
+        /** Decodes the text for display. Bytes that Java cannot map to a character are lost. */
+        @Override
+        public String toString() {
+            return bytes.toString(Collation.columnCharset(collation));
+        }
+    }
+
+    /**
+     * Returns the first row changes of {@code transaction}. The result has at most {@code limit} changes and uses at
+     * most about {@code maxBytes} of heap.
+     */
+    public static List<LosslessRowChange> readAll(TransactionRecord transaction, int limit, long maxBytes) {
+        List<LosslessRowChange> changes = new ArrayList<>();
+        Map<Long, TableMapEvent> tables = new HashMap<>();
+        TransactionDecoder.read(transaction, Long.MAX_VALUE, new TransactionDecoder.Listener() {
+            private boolean checks = true;
+            private long bytes;
+
+            @Override
+            public TableMapEvent decodeAs(TableMapEvent logged) {
+                tables.put(logged.tableId(), logged);
+                List<RowColumn> columns = logged.columns().stream()
+                        .map(LosslessRowChange::rawColumn)
+                        .toList();
+                return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
+            }
+
+            @Override
+            public void onForeignKeyChecks(boolean on) {
+                checks = on;
+            }
+
+            @Override
+            public void onRow(TableMapEvent rawTable, RowsEvent.Change raw) {
+                if (!isDone()) {
+                    TableMapEvent table = tables.getOrDefault(rawTable.tableId(), rawTable);
+                    bytes += TransactionDecoder.heapBytes(raw.before()) + TransactionDecoder.heapBytes(raw.after());
+                    changes.add(new LosslessRowChange(
+                            table,
+                            new RowsEvent.Change(
+                                    raw.kind(), decodeValues(table, raw.before()), decodeValues(table, raw.after())),
+                            checks));
+                }
+            }
+
+            @Override
+            public boolean isDone() {
+                return changes.size() >= limit || bytes > maxBytes;
+            }
+        });
+        return changes;
+    }
+
+    private static @Nullable List<@Nullable Object> decodeValues(
+            TableMapEvent table, @Nullable List<@Nullable Object> row) {
+        if (row == null) {
+            return null;
+        }
+        List<@Nullable Object> values = new ArrayList<>(row);
+        for (int i = 0; i < values.size(); i++) {
+            RowColumn column = table.columns().get(i);
+            if (column.hasCharacters() && values.get(i) instanceof Bytes bytes) {
+                values.set(i, new Text(bytes, column.collation()));
+            } else if (column.type() == ColumnType.ENUM) {
+                values.set(i, labelOf(column, values.get(i)));
+            }
+        }
+        return values;
+    }
+
+    /** Returns a column whose texts are decoded as bytes, and whose {@code ENUM} labels are decoded as numbers. */
+    private static RowColumn rawColumn(RowColumn column) {
+        return column.type() == ColumnType.ENUM
+                ? new RowColumn(
+                        column.name(), column.type(), column.meta(), column.unsigned(), column.collation(), List.of())
+                : column.withRawText();
+    }
+
+    private static @Nullable Object labelOf(RowColumn column, @Nullable Object value) {
+        if (value instanceof Long number && number <= column.members().size()) {
+            return column.members().get(number.intValue() - 1);
+        }
+        return "".equals(value) ? ENUM_ERROR : value;
+    }
+}

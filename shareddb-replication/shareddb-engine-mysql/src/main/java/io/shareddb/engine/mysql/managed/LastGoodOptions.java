@@ -1,0 +1,46 @@
+package io.shareddb.engine.mysql.managed;
+
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.EngineException;
+import io.shareddb.log.io.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Records the configured options of the engine's last successful start. A start that fails with different options is no
+ * evidence of damaged data, and must not lead to a reseed, which deletes the data. Not thread-safe.
+ */
+final class LastGoodOptions {
+    private final Path file;
+    private final String current;
+
+    LastGoodOptions(ManagedEngineConfig config) {
+        this.file = config.directory().resolve("engine.options");
+        this.current = (config.bufferPoolMegabytes() + "MiB " + String.join(" ", config.options())).strip();
+    }
+
+    /** Records that the engine has started with the current options. */
+    void record() throws IOException {
+        if (!isRecorded()) {
+            DurableFiles.write(file, current + "\n");
+        }
+    }
+
+    /** Returns {@code failure} itself, unless the options may have caused it. */
+    EngineException explain(BrokenEngineException failure) {
+        return isRecorded()
+                ? failure
+                : new EngineException("it has not started with the current ENGINE_OPTIONS and ENGINE_MEMORY before."
+                        + " Correct them, or run shareddb node reseed if the data is damaged. The cause: "
+                        + failure.getMessage());
+    }
+
+    private boolean isRecorded() {
+        try {
+            return Files.readString(file).strip().equals(current);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.shareddb.engine.mysql.relay;
+
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.log.position.EnginePosition;
+import java.time.Duration;
+
+/**
+ * Tracks the apply progress of the engine that replicates from a {@link BinlogServer}. The relay's threads call it one
+ * at a time, and calls may block.
+ */
+@FunctionalInterface
+public interface ReplicaProgress {
+    /**
+     * Waits until the engine has applied everything up to {@code position}.
+     *
+     * @return false if the timeout expired
+     * @throws EngineException if the engine cannot be queried now
+     */
+    boolean awaitApplied(EnginePosition position, Duration timeout);
+
+    /** Returns whether the engine may receive transaction {@code seq} now; see {@link RelayGate#await}. */
+    default boolean awaitAdmission(long seq, Duration timeout) throws InterruptedException {
+        return true;
+    }
+
+    /**
+     * Prepares the engine for DDL, after it has applied all earlier transactions; see
+     * {@link Engine#prepareForDdl}.
+     */
+    default long prepareForDdl(long variablesVersion) {
+        return variablesVersion;
+    }
+
+    /** Reports that the engine has applied all DDL that it has received, so that the DDL can be made durable. */
+    default void onDdlApplied() {}
+
+    /** Returns whether the engine has received DDL that {@link #onDdlApplied} has not covered yet. */
+    default boolean hasUnsyncedDdl() {
+        return false;
+    }
+}

@@ -1,0 +1,330 @@
+package io.shareddb.engine.mysql.sql;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Finds the DDL statements for tables, databases and accounts in an SQL text. Stateless. */
+public final class DdlParser {
+    private static final HintScanner HINTS =
+            new HintScanner(List.of("create", "alter", "rename", "prepare", "immediate"));
+    private static final Pattern VERBS = Pattern.compile("(?i)(?<![a-z_])(?:create|alter|rename|prepare|immediate)\\b");
+    private static final Set<String> PROGRAM_TYPES = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
+    private static final Set<String> OBJECT_TYPES =
+            Set.of("TABLE", "TABLES", "INDEX", "DATABASE", "SCHEMA", "USER", "ROLE", "SEQUENCE", "VIEW");
+    private static final Set<String> COMPOUND_KEYWORDS =
+            Set.of("IF", "CASE", "WHILE", "LOOP", "REPEAT", "FOR", "DECLARE");
+
+    private static final Pattern CREATE_TABLE_AS_SELECT = Pattern.compile("(?i)^CREATE (OR REPLACE )?TABLE .* SELECT ");
+
+    /** The maximum distance from a verb to its object type. A definer and some options may appear between them. */
+    private static final int MAX_HEADER_TOKENS = 24;
+
+    /** The alias that identifies a statement wrapped by {@link #wrapInCondition}. */
+    private static final String CHECKED_ALIAS = "SHAREDDB_CHECKED";
+
+    private static final int MAX_ALTER_CHARS = 1 << 20;
+
+    private DdlParser() {}
+
+    /** The position of a DDL statement in its text, which determines how much can be known before it runs. */
+    public enum Placement {
+        /** The first statement, which sees the current state of the session and the tables. */
+        FIRST,
+        /** A later statement. Earlier statements in the same text may change the session or the tables. */
+        LATER,
+        /** A statement inside a routine, an event or a compound statement. */
+        NESTED
+    }
+
+    /**
+     * One DDL statement. All positions are character offsets in the text.
+     *
+     * @param alter the parsed statement if it is an {@code ALTER TABLE}, otherwise empty
+     * @param renames the renames of a {@code RENAME TABLE}
+     * @param settings the assignments of a {@code SET STATEMENT} prefix; empty if there is none
+     * @param head the offset at which the DDL itself begins, after the settings
+     * @param code the text from {@code head} on, without strings and comments
+     */
+    public record DdlStatement(
+            int begin,
+            int end,
+            Optional<AlterTable> alter,
+            List<Rename> renames,
+            String settings,
+            int head,
+            Placement placement,
+            String code) {
+        public DdlStatement {
+            renames = List.copyOf(renames);
+        }
+
+        /**
+         * Returns whether this is {@code CREATE TABLE … SELECT}, which the binlog records as a complete table
+         * definition followed by rows.
+         */
+        public boolean isCreateTableAsSelect() {
+            return CREATE_TABLE_AS_SELECT.matcher(code).find();
+        }
+    }
+
+    /**
+     * One rename in a {@code RENAME TABLE} statement.
+     *
+     * @param from the old name as written
+     * @param to the new name as written
+     * @param database the unquoted database of {@code from}; empty for the session's default database
+     * @param name the unquoted table name of {@code from}
+     * @param temporary whether the session has a temporary table of that name, or the same text has created one
+     */
+    public record Rename(String from, String to, String database, String name, boolean temporary) {}
+
+    /** Performs a cheap check that returns false only if {@code sql} certainly contains no DDL. */
+    public static boolean mayContainDdl(CharSequence sql) {
+        return HINTS.occursIn(sql) && VERBS.matcher(sql).find();
+    }
+
+    /**
+     * Calls {@link #parse(String, boolean, boolean, Predicate)} for a session with default settings and no temporary
+     * tables.
+     */
+    public static List<DdlStatement> parse(String sql, boolean backslashEscapes) {
+        return parse(sql, backslashEscapes, false, name -> false);
+    }
+
+    /**
+     * Returns the DDL statements in order, including those in routine bodies. Omits statements that create or alter
+     * temporary tables.
+     *
+     * @param settings whether session settings that affect values differ from those of other engines
+     * @param isTemporary tests whether the session has a temporary table, given its unquoted {@code NAME} or
+     *     {@code DATABASE.NAME}
+     */
+    public static List<DdlStatement> parse(
+            String sql, boolean backslashEscapes, boolean settings, Predicate<String> isTemporary) {
+        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        TemporaryTables temporary = new TemporaryTables(tokens, isTemporary);
+        List<DdlStatement> statements = new ArrayList<>();
+        int bodyEnd = 0;
+        for (int index = 0; index < tokens.size(); index = tokens.endOfStatement(index) + 1) {
+            if (index >= bodyEnd && beginsBody(tokens, index)) {
+                bodyEnd = endOfBody(tokens, index);
+                temporary.enterBody();
+            } else if (index == bodyEnd + 1) {
+                temporary.leaveBody();
+            }
+            temporary.recordDrop(index);
+            int head = findDdlStart(tokens, index);
+            if (head >= 0 && !temporary.recordDdl(head)) {
+                Placement placement =
+                        index < bodyEnd ? Placement.NESTED : index == 0 ? Placement.FIRST : Placement.LATER;
+                statements.add(parseStatement(tokens, index, head, placement, settings, temporary));
+            }
+        }
+        return statements;
+    }
+
+    private static DdlStatement parseStatement(
+            StatementTokens tokens,
+            int index,
+            int head,
+            Placement placement,
+            boolean settings,
+            TemporaryTables temporary) {
+        int first = IntStream.range(index, head)
+                .filter(i -> tokens.is(i, "SET") && tokens.is(i + 1, "STATEMENT"))
+                .findFirst()
+                .orElse(head);
+        int end = tokens.endOfStatement(head);
+        boolean mayDiffer = settings || first < head || placement != Placement.FIRST;
+        return new DdlStatement(
+                tokens.get(first).begin(),
+                tokens.endOffset(first, end),
+                tokens.is(head, "ALTER") ? AlterTable.parse(tokens, head, mayDiffer) : Optional.empty(),
+                tokens.is(head, "RENAME") ? temporary.recordRenames(head) : List.of(),
+                first == head ? "" : tokens.text(first + 2, head - 1),
+                tokens.get(head).begin(),
+                placement,
+                tokens.normalizedText(head, end));
+    }
+
+    /**
+     * Returns the index of the first token of the DDL between {@code from} and the next semicolon, or -1 if there is
+     * none.
+     */
+    private static int findDdlStart(StatementTokens tokens, int from) {
+        for (int index = from; !tokens.isEnd(index); index++) {
+            if (tokens.is(index, "SHOW")
+                    || tokens.is(index, "GRANT")
+                    || tokens.is(index, "REVOKE")
+                    || tokens.is(index, CHECKED_ALIAS)) {
+                break;
+            }
+            if (OBJECT_TYPES.contains(objectKind(tokens, index))) {
+                return index;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Returns the type of object that the statement at {@code verb} creates, alters or renames, or an empty string if
+     * no such statement begins there.
+     */
+    private static String objectKind(StatementTokens tokens, int verb) {
+        boolean defines = tokens.is(verb, "CREATE")
+                || tokens.is(verb, "ALTER")
+                || (tokens.is(verb, "RENAME") && !tokens.is(verb + 1, "TO"));
+        for (int index = verb + 1;
+                defines && !tokens.isSymbol(verb - 1, '.') && !tokens.isEnd(index) && index < verb + MAX_HEADER_TOKENS;
+                index++) {
+            String word = tokens.get(index).upper();
+            if (tokens.is(index, word)
+                    && !tokens.isSymbol(index - 1, '=')
+                    && (OBJECT_TYPES.contains(word) || PROGRAM_TYPES.contains(word))) {
+                return word;
+            }
+        }
+        return "";
+    }
+
+    private static boolean beginsBody(StatementTokens tokens, int index) {
+        return PROGRAM_TYPES.contains(objectKind(tokens, index))
+                || COMPOUND_KEYWORDS.contains(tokens.get(index).upper())
+                || (tokens.is(index, "BEGIN") && !tokens.isEnd(index + 1) && !tokens.is(index + 1, "WORK"));
+    }
+
+    /**
+     * Returns the end of a body, which extends to the last {@code END} before the next routine. A body without
+     * {@code END} is a single statement.
+     */
+    private static int endOfBody(StatementTokens tokens, int from) {
+        int end = tokens.endOfStatement(from);
+        for (int index = end + 1; index < tokens.size(); index = tokens.endOfStatement(index) + 1) {
+            String kind = objectKind(tokens, index);
+            if (tokens.is(index, "CREATE") && PROGRAM_TYPES.contains(kind)) {
+                break;
+            }
+            if (tokens.is(index, "END") || tokens.is(index, "UNTIL")) {
+                end = tokens.endOfStatement(index);
+            }
+        }
+        return end;
+    }
+
+    /**
+     * Returns a compound statement that executes {@code ddl} if {@code condition} is true, and {@code otherwise}
+     * if it is not. {@link #parse} skips the wrapped DDL.
+     */
+    public static String wrapInCondition(String condition, String ddl, String otherwise) {
+        return "IF (SELECT " + condition + " AS " + CHECKED_ALIAS.toLowerCase(Locale.ROOT) + ") THEN " + ddl + "; ELSE "
+                + otherwise + "; END IF";
+    }
+
+    /**
+     * Replaces the ambiguous name {@code utf8} with {@code charset} in all character set and collation names in
+     * {@code sql}.
+     */
+    public static String withUtf8As(String charset, String sql, boolean backslashEscapes) {
+        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        StringBuilder out = new StringBuilder(sql.length() + 16);
+        int from = 0;
+        for (int i = 1; i < tokens.size(); i++) {
+            String name = tokens.get(i).upper();
+            int before = tokens.isSymbol(i - 1, '=') ? i - 2 : i - 1;
+            boolean named = tokens.is(before, "CHARSET")
+                    || tokens.is(before, "COLLATE")
+                    || tokens.is(before, "USING")
+                    || (tokens.is(before, "SET")
+                            && (tokens.is(before - 1, "CHARACTER") || tokens.is(before - 1, "CHAR")));
+            boolean introducer = tokens.is(i, "_UTF8") && tokens.get(i + 1).kind() == SqlTokens.Kind.STRING;
+            if (introducer || (named && (name.equals("UTF8") || name.startsWith("UTF8_")))) {
+                int index =
+                        tokens.get(i).begin() + (tokens.get(i).kind() == SqlTokens.Kind.WORD && !introducer ? 0 : 1);
+                out.append(sql, from, index).append(charset);
+                from = index + "utf8".length();
+            }
+        }
+        return out.append(sql, from, sql.length()).toString();
+    }
+
+    /**
+     * The statement source of {@code PREPARE} or {@code EXECUTE IMMEDIATE}, which is a string literal or an expression.
+     *
+     * @param begin the offset at which the source begins
+     * @param end the offset after the source
+     * @param expression the expression as written; empty for a string literal
+     * @param text the value of the string literal; empty for an expression
+     */
+    public record Prepared(int begin, int end, String expression, String text) {}
+
+    /**
+     * Returns the source of the {@code PREPARE} or {@code EXECUTE IMMEDIATE} that {@code sql} begins with. Returns
+     * empty if there is no such statement, or if evaluating the source could have side effects.
+     */
+    public static Optional<Prepared> parsePrepared(String sql, boolean backslashEscapes) {
+        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        int from = DynamicSql.startOfSource(tokens, 0);
+        int to = from < 0 ? from : DynamicSql.endOfSource(tokens, from);
+        if (to == from || !IntStream.range(from, to).allMatch(index -> isPartOfConcatenation(tokens, index))) {
+            return Optional.empty();
+        }
+        StatementTokens.Token first = tokens.get(from);
+        return Optional.of(
+                to == from + 1 && first.kind() == SqlTokens.Kind.STRING
+                        ? new Prepared(first.begin(), first.end(), "", first.text())
+                        : new Prepared(first.begin(), tokens.get(to - 1).end(), tokens.text(from, to), ""));
+    }
+
+    private static boolean isPartOfConcatenation(StatementTokens tokens, int index) {
+        return switch (tokens.get(index).kind()) {
+            case STRING, USER_VARIABLE -> true;
+            case SYMBOL -> "(,)".contains(tokens.get(index).text());
+            default -> tokens.is(index, "CONCAT");
+        };
+    }
+
+    /**
+     * Returns whether an {@code ALTER TABLE} in {@code sql} is nondeterministic: it adds computed or auto-increment
+     * values, or discards duplicate rows. The text may have any length, but a single {@code ALTER TABLE} of more than 1
+     * MB always counts as nondeterministic.
+     */
+    public static boolean hasNondeterministicAlter(CharSequence sql, boolean backslashEscapes) {
+        if (!HINTS.occursIn(sql)) {
+            return false;
+        }
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            if (tokens.is("ALTER") && isNondeterministicAlter(sql, tokens, backslashEscapes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Reads the statement that starts at the current {@code ALTER} token and returns whether it is nondeterministic.
+     */
+    private static boolean isNondeterministicAlter(CharSequence sql, SqlTokens tokens, boolean backslashEscapes) {
+        int begin = tokens.begin();
+        do {
+            tokens.advance();
+        } while (tokens.is("ONLINE") || tokens.is("IGNORE"));
+        if (!tokens.is("TABLE")) {
+            return false;
+        }
+        while (tokens.kind() != SqlTokens.Kind.END && !tokens.isSymbol(';')) {
+            tokens.advance();
+        }
+        return tokens.begin() - begin > MAX_ALTER_CHARS
+                || parse(sql.subSequence(begin, tokens.begin()).toString(), backslashEscapes).stream()
+                        .flatMap(ddl -> ddl.alter().stream())
+                        .anyMatch(alter ->
+                                alter.hasIgnore() || alter.addsAutoIncrement() || alter.isNondeterministic(true));
+    }
+}

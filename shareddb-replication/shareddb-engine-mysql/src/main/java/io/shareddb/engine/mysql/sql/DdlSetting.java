@@ -1,0 +1,59 @@
+package io.shareddb.engine.mysql.sql;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session variable that affects DDL or the values that DDL computes, but is not recorded in a query event. Appliers
+ * therefore use its global value. Not every engine supports every variable.
+ */
+public enum DdlSetting {
+    BLOCK_ENCRYPTION_MODE("\\bAES_(EN|DE)CRYPT\\b"),
+    /** Appliers check a new constraint regardless of the value in the event. */
+    CHECK_CONSTRAINT_CHECKS,
+    DEFAULT_REGEX_FLAGS("\\b(REGEXP|RLIKE)"),
+    DEFAULT_WEEK_FORMAT("\\bWEEK\\s*([(](?![^(),]*,)|FROM\\b)"),
+    DIV_PRECISION_INCREMENT("(?<![*])/(?![*])"),
+    ENFORCE_STORAGE_ENGINE,
+    INNODB_COMPRESSION_DEFAULT,
+    INNODB_DEFAULT_ENCRYPTION_KEY_ID,
+    INNODB_FT_ENABLE_STOPWORD("\\bFULLTEXT\\b"),
+    INNODB_FT_USER_STOPWORD_TABLE("\\bFULLTEXT\\b"),
+    OLD_MODE("\\b_?utf8(\\b|_)"),
+    OLD_PASSWORDS("\\b(PASSWORD\\s*[(]|IDENTIFIED\\s+BY\\b)");
+
+    private final @Nullable Pattern usagePattern;
+
+    DdlSetting() {
+        this.usagePattern = null;
+    }
+
+    DdlSetting(String usagePattern) {
+        this.usagePattern = Pattern.compile(usagePattern, Pattern.CASE_INSENSITIVE);
+    }
+
+    /** Returns the variable's name in lower case. */
+    public String variable() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Returns a regular expression for the DDL constructs that depend on this variable, or empty if the dependency is
+     * not visible in the text.
+     */
+    public Optional<String> usagePattern() {
+        return Optional.ofNullable(usagePattern).map(Pattern::pattern);
+    }
+
+    /** Returns whether {@code code}, a text without strings and comments, depends on this variable. */
+    public boolean affects(String code) {
+        return usagePattern != null && usagePattern.matcher(code).find();
+    }
+
+    /** Returns an SQL condition that is true if the session value equals the global value, which appliers use. */
+    public String matchesGlobalCondition() {
+        return "@@" + variable() + "<=>@@GLOBAL." + variable();
+    }
+}

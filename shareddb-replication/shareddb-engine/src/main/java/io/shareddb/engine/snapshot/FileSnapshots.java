@@ -1,0 +1,35 @@
+package io.shareddb.engine.snapshot;
+
+import io.shareddb.log.position.EnginePosition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.Consumer;
+
+/**
+ * Creates and installs file snapshots of an engine whose files the operator owns. Thread-safe; supports one snapshot at
+ * a time in each direction.
+ */
+public interface FileSnapshots {
+    /**
+     * Returns a source of snapshots of this engine, which must be a follower. The engine stops applying transactions
+     * while its files are copied on the local disk, and resumes while the snapshot is sent. The reported position may
+     * be earlier than the snapshot's actual position.
+     *
+     * @see SnapshotFormat#FILES
+     */
+    SnapshotSource source();
+
+    /**
+     * Receives a snapshot and stores it next to the engine's data, which remains unchanged. Blocks until done. The
+     * engine may be running or stopped.
+     *
+     * @param in the output of {@link #source}; not closed by this method
+     * @return a lower bound of the snapshot's position
+     * @throws io.shareddb.engine.EngineException if the snapshot cannot be used on this node and another donor's could
+     *     not be used either
+     */
+    EnginePosition receive(InputStream in, Consumer<SnapshotProgress> progress) throws IOException;
+
+    /** Atomically replaces the engine's data with the most recently received snapshot. The engine must be stopped. */
+    void install();
+}

@@ -1,0 +1,201 @@
+package io.shareddb.log.archive;
+
+import io.shareddb.log.LogCursor;
+import io.shareddb.log.LogEntry;
+import io.shareddb.log.Position;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.PositionCodec;
+import io.shareddb.log.position.PositionCodecs;
+import io.shareddb.log.position.TransactionId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the transaction history by finding the nearest checkpoint and scanning the log from there. Reads files.
+ * Thread-safe.
+ */
+final class ArchiveLookup {
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ReplicatedLog log;
+    private final CheckpointIndex index;
+    private final PositionCodecs codecs;
+
+    ArchiveLookup(ReplicatedLog log, CheckpointIndex index, PositionCodecs codecs) {
+        this.log = log;
+        this.index = index;
+        this.codecs = codecs;
+    }
+
+    /** Receives each transaction of a scan, and returns false to stop the scan. */
+    private interface Visitor {
+        boolean visit(LoggedTransaction transaction, EnginePosition positionAfter);
+    }
+
+    /** Returns a sequencer that is positioned at the last checkpoint that matches {@code before}. */
+    TransactionSequencer sequencerBefore(Predicate<Checkpoint> before) {
+        return sequencerAt(index.findLast(before, log.state().firstIndex())
+                .orElseThrow(() -> new IllegalStateException(
+                        "transactions before log entry " + log.state().firstIndex() + " were dropped by retention")));
+    }
+
+    private TransactionSequencer sequencerAt(Checkpoint checkpoint) {
+        return new TransactionSequencer(codecs, checkpoint, index.header(checkpoint));
+    }
+
+    PositionResolution resolve(EnginePosition position, CommitPoint commitPoint) {
+        if (position.equals(commitPoint.position())) {
+            return new PositionResolution(commitPoint.seq() + 1, false, false);
+        }
+        if (commitPoint.epoch() == 0) { // There is no history yet, so any position of the engine may become its base.
+            return new PositionResolution(1, !position.text().isEmpty(), false);
+        }
+        PositionCodec codec = codecs.forName(commitPoint.family());
+        Optional<Checkpoint> start = index.findLast(
+                checkpoint -> checkpoint.lastGtid().isEmpty()
+                        || position.contains(codec.parseTransactionId(checkpoint.lastGtid())),
+                log.state().firstIndex());
+        if (start.isEmpty()) {
+            return resolveBeforeOldest(position);
+        }
+        TransactionSequencer sequencer = sequencerAt(start.get());
+        LastMatch match = new LastMatch(sequencer.seq(), sequencer.lastGtid(), sequencer.position());
+        scan(sequencer, commitPoint.seq(), (transaction, positionAfter) -> {
+            if (!position.contains(transaction.gtid())) {
+                return false;
+            }
+            match.seq = transaction.seq();
+            match.gtid = transaction.gtid();
+            match.position = positionAfter;
+            return true;
+        });
+        if (match.gtid == null) {
+            EpochHeader header = sequencer.header();
+            String base = commitPoint.seq() == 0 || header == null
+                    ? commitPoint.position().text()
+                    : header.base();
+            boolean atBase = position.text().equals(base);
+            boolean empty = position.text().isEmpty();
+            return new PositionResolution(1, !atBase && !empty, !atBase && empty);
+        }
+        return new PositionResolution(match.seq + 1, !position.equals(match.position), false);
+    }
+
+    /** Resolves a position that does not contain even the oldest retained transaction. */
+    private PositionResolution resolveBeforeOldest(EnginePosition position) {
+        Checkpoint first = index.findFirst(log.state().firstIndex()).orElse(Checkpoint.START);
+        boolean atOldest = !first.position().isEmpty() && position.text().equals(first.position());
+        return new PositionResolution(first.seq() + 1, false, !atOldest);
+    }
+
+    private static final class LastMatch {
+        long seq;
+
+        @Nullable
+        TransactionId gtid;
+
+        /** The position of an engine that has applied exactly the transactions up to this one. */
+        EnginePosition position;
+
+        LastMatch(long seq, @Nullable TransactionId gtid, EnginePosition position) {
+            this.seq = seq;
+            this.gtid = gtid;
+            this.position = position;
+        }
+    }
+
+    OptionalLong seqOf(TransactionId gtid, CommitPoint commitPoint) {
+        if (commitPoint.epoch() == 0 || !commitPoint.position().contains(gtid)) {
+            return OptionalLong.empty();
+        }
+        Optional<Checkpoint> start = index.findLast(
+                checkpoint -> checkpoint.epoch() == 0
+                        || !codecs.forName(commitPoint.family())
+                                .parsePosition(checkpoint.position())
+                                .contains(gtid),
+                log.state().firstIndex());
+        if (start.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long[] seq = new long[1];
+        scan(sequencerAt(start.get()), commitPoint.seq(), (transaction, positionAfter) -> {
+            if (transaction.gtid().equals(gtid)) {
+                seq[0] = transaction.seq();
+            }
+            return !positionAfter.contains(gtid);
+        });
+        return seq[0] == 0 ? OptionalLong.empty() : OptionalLong.of(seq[0]);
+    }
+
+    EnginePosition positionAt(long seq, CommitPoint commitPoint) {
+        if (seq < 0 || seq > commitPoint.seq()) {
+            throw new IllegalArgumentException("seq: " + seq + " (expected: 0 to " + commitPoint.seq() + ")");
+        }
+        if (seq == commitPoint.seq()) {
+            return commitPoint.position();
+        }
+        TransactionSequencer sequencer = sequencerBefore(checkpoint -> checkpoint.seq() <= seq);
+        EnginePosition[] position = {sequencer.position()};
+        scan(sequencer, seq, (transaction, positionAfter) -> {
+            // The sequencer itself advances to the end of the entry, which may contain more transactions.
+            position[0] = positionAfter;
+            return true;
+        });
+        return position[0];
+    }
+
+    /**
+     * Returns the snapshot metadata of the last checkpoint at or before {@code seq}, with the log position of the entry
+     * that precedes it.
+     */
+    ArchiveSnapshot snapshotAt(long seq) {
+        long firstIndex = log.state().firstIndex();
+        TransactionSequencer sequencer = sequencerBefore(checkpoint -> checkpoint.seq() <= seq);
+        long index = sequencer.nextIndex() - 1;
+        if (index == 0) {
+            return new ArchiveSnapshot(Position.START, SnapshotMetadata.write(sequencer));
+        }
+        if (index < firstIndex) {
+            throw new IllegalStateException("transaction " + seq + " was dropped by retention");
+        }
+        try (LogCursor cursor = log.read(index)) {
+            LogEntry entry = cursor.next(READ_TIMEOUT);
+            if (entry == null) {
+                throw new IllegalStateException("log entry " + index + " cannot be read");
+            }
+            return new ArchiveSnapshot(entry.position(), SnapshotMetadata.write(sequencer));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while reading the log", e);
+        }
+    }
+
+    /** Visits the transactions up to {@code endSeq}, which must be committed. */
+    private void scan(TransactionSequencer sequencer, long endSeq, Visitor visitor) {
+        if (sequencer.seq() >= endSeq) {
+            return;
+        }
+        boolean[] done = new boolean[1];
+        try (LogCursor cursor = log.read(sequencer.nextIndex())) {
+            while (!done[0]) {
+                LogEntry entry = cursor.next(READ_TIMEOUT);
+                if (entry == null) {
+                    throw new IllegalStateException("log entry " + sequencer.nextIndex() + " cannot be read");
+                }
+                sequencer.apply(
+                        entry,
+                        transaction -> done[0] = done[0]
+                                || transaction.seq() > endSeq
+                                || !visitor.visit(transaction, sequencer.position())
+                                || transaction.seq() == endSeq);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while reading the log", e);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.shareddb.log.raft;
+
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.impl.state.LeaderState;
+import io.microraft.model.message.AppendEntriesFailureResponse;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.RaftMessage;
+import java.util.function.Consumer;
+
+/**
+ * Filters and corrects the followers' append responses on the leader before MicroRaft handles them. Log thread only.
+ */
+final class AppendResponseFilter {
+    private final RaftNodeImpl node;
+    private final MessageCodec codec;
+    private final Consumer<RaftMessage> raftHandler;
+
+    /**
+     * Creates the filter.
+     *
+     * @param raftHandler passes a message to MicroRaft synchronously
+     */
+    AppendResponseFilter(RaftNodeImpl node, MessageCodec codec, Consumer<RaftMessage> raftHandler) {
+        this.node = node;
+        this.codec = codec;
+        this.raftHandler = raftHandler;
+    }
+
+    /**
+     * Returns whether a response is from an earlier term. A term has only one leadership, so a response from the
+     * current term always belongs to the current leadership.
+     */
+    private boolean isStale(RaftMessage response) {
+        return response.getTerm() < node.state().term();
+    }
+
+    void onSuccess(AppendEntriesSuccessResponse response) {
+        if (isStale(response)) {
+            return;
+        }
+        raftHandler.accept(response);
+        LeaderState leaderState = node.state().leaderState();
+        FollowerState follower = leaderState == null ? null : leaderState.getFollowerStateOrNull(response.getSender());
+        if (follower != null
+                && !follower.isRequestBackoffSet()
+                && follower.matchIndex() > 0
+                && follower.nextIndex() <= node.state().log().lastLogOrSnapshotIndex()) {
+            node.sendAppendEntriesRequest(response.getSender());
+        }
+    }
+
+    /**
+     * Handles a response from a follower whose log ends at {@code lastIndex} or conflicts. MicroRaft moves back only
+     * one entry per failure response, so this method passes it as many responses as needed. Only the last one carries
+     * the flow control number, so that MicroRaft sends nothing before it.
+     */
+    void onMismatch(AppendEntriesFailureResponse response, long lastIndex) {
+        LeaderState leaderState = node.state().leaderState();
+        if (isStale(response)) {
+            return;
+        }
+        FollowerState follower = leaderState == null ? null : leaderState.getFollowerStateOrNull(response.getSender());
+        if (follower == null
+                || response.getTerm() > node.state().term()
+                || response.getExpectedNextIndex() != follower.nextIndex()) {
+            raftHandler.accept(response);
+            return;
+        }
+        Endpoint sender = (Endpoint) response.getSender();
+        if (follower.nextIndex() - 1 <= follower.matchIndex()) {
+            // This is a late response to an earlier request, and the follower now has the missing entries. It only
+            // proves that the follower is alive.
+            raftHandler.accept(codec.failureResponse(
+                    sender,
+                    response.getTerm(),
+                    0,
+                    response.getQuerySequenceNumber(),
+                    response.getFlowControlSequenceNumber()));
+            return;
+        }
+        long next = Math.max(follower.matchIndex() + 1, Math.min(follower.nextIndex() - 1, lastIndex + 1));
+        for (long expected = follower.nextIndex(); expected > next + 1 && follower.isRequestBackoffSet(); expected--) {
+            raftHandler.accept(codec.failureResponse(sender, response.getTerm(), expected, 0, 0));
+        }
+        raftHandler.accept(codec.failureResponse(
+                sender,
+                response.getTerm(),
+                follower.nextIndex(),
+                response.getQuerySequenceNumber(),
+                response.getFlowControlSequenceNumber()));
+    }
+}

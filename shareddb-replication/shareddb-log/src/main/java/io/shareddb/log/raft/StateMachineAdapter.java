@@ -1,0 +1,97 @@
+package io.shareddb.log.raft;
+
+import io.microraft.impl.statemachine.InternalCommitAware;
+import io.microraft.statemachine.StateMachine;
+import io.shareddb.log.LogEntry;
+import io.shareddb.log.LogListener;
+import io.shareddb.log.Position;
+import io.shareddb.log.raft.internal.EntryKind;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Implements MicroRaft's state machine by passing committed entries to the listener. Log thread only. */
+final class StateMachineAdapter implements StateMachine, InternalCommitAware {
+    private static final int MAX_SNAPSHOT_BYTES = 64 << 10;
+
+    /** A no-op query that is used only to obtain its commit index. */
+    static final Object BARRIER = "barrier";
+
+    /** The callbacks that connect the delivery of entries to the rest of the node. */
+    interface Progress {
+        boolean isStopped();
+
+        /** Returns the term of a committed entry that is in memory. */
+        long termOf(long index);
+
+        /** Called after an entry has been delivered to the listener. */
+        void onDelivered(Position position, boolean newTerm);
+
+        void fail(Throwable cause);
+    }
+
+    private final LogListener listener;
+    private final Progress progress;
+
+    StateMachineAdapter(LogListener listener, Progress progress) {
+        this.listener = listener;
+        this.progress = progress;
+    }
+
+    @Override
+    public Object runOperation(long commitIndex, Object operation) {
+        if (operation instanceof EntryData data) {
+            deliver(data, data.kind() == EntryKind.NEW_TERM);
+        }
+        return operation;
+    }
+
+    @Override
+    public void onInternalCommit(long commitIndex) {
+        EntryData entry = new EntryData(EntryKind.MEMBERS, ByteBuffer.allocate(0));
+        entry.setPosition(commitIndex, progress.termOf(commitIndex));
+        deliver(entry, false);
+    }
+
+    private void deliver(LogEntry entry, boolean newTerm) {
+        if (progress.isStopped()) {
+            return;
+        }
+        try {
+            listener.onCommitted(entry);
+        } catch (RuntimeException | Error e) {
+            progress.fail(e);
+            return;
+        }
+        progress.onDelivered(entry.position(), newTerm);
+    }
+
+    @Override
+    public void takeSnapshot(long commitIndex, Consumer<Object> chunks) {
+        try {
+            ByteBuffer snapshot = listener.takeSnapshot();
+            if (snapshot.remaining() > MAX_SNAPSHOT_BYTES) {
+                throw new IllegalArgumentException("the application's marker has " + snapshot.remaining()
+                        + " bytes (expected: at most " + MAX_SNAPSHOT_BYTES + ")");
+            }
+            ByteBuffer copy = ByteBuffer.allocate(snapshot.remaining());
+            copy.put(snapshot.duplicate()).flip();
+            chunks.accept(copy.asReadOnlyBuffer());
+        } catch (RuntimeException | Error e) {
+            progress.fail(e);
+            throw e;
+        }
+    }
+
+    /**
+     * Does nothing. MicroRaft calls this method only at startup, with a snapshot that the listener has already
+     * received. A running log never skips entries.
+     */
+    @Override
+    public void installSnapshot(long commitIndex, List<Object> chunks) {}
+
+    @Override
+    public Object getNewTermOperation() {
+        return EntryData.newTerm();
+    }
+}

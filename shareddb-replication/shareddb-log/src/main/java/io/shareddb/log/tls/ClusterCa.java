@@ -1,0 +1,98 @@
+package io.shareddb.log.tls;
+
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECPoint;
+import java.security.spec.ECPrivateKeySpec;
+import java.security.spec.ECPublicKeySpec;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.jce.ECNamedCurveTable;
+import org.bouncycastle.jce.spec.ECNamedCurveParameterSpec;
+import org.bouncycastle.jce.spec.ECNamedCurveSpec;
+
+/**
+ * The certificate authority of a cluster. Its keys are derived from a secret, so all nodes that know the secret have
+ * the same CA, and a certificate from this CA proves knowledge of the secret. Immutable and thread-safe.
+ */
+final class ClusterCa {
+    private static final String CURVE = "secp256r1";
+    private static final ECNamedCurveParameterSpec P256 = ECNamedCurveTable.getParameterSpec(CURVE);
+    private static final int FINGERPRINT_BYTES = 4;
+
+    // A node's key lives only as long as its process, so a validity period would only add a dependency on clocks.
+    private static final Instant NOT_BEFORE = Instant.parse("2000-01-01T00:00:00Z");
+    private static final Instant NOT_AFTER = Instant.parse("9999-12-31T23:59:59Z"); // RFC 5280: no expiration date
+
+    private final X500Principal name;
+    private final PrivateKey privateKey;
+    private final PublicKey publicKey;
+
+    private ClusterCa(X500Principal name, PrivateKey privateKey, PublicKey publicKey) {
+        this.name = name;
+        this.privateKey = privateKey;
+        this.publicKey = publicKey;
+    }
+
+    /** Derives the CA from {@code secret}, which must be at least 16 unguessable bytes. */
+    static ClusterCa of(byte[] secret) {
+        try {
+            BigInteger scalar = derivePrivateScalar(secret);
+            var point = P256.getG().multiply(scalar).normalize();
+            ECNamedCurveSpec curve =
+                    new ECNamedCurveSpec(CURVE, P256.getCurve(), P256.getG(), P256.getN(), P256.getH(), P256.getSeed());
+            KeyFactory factory = KeyFactory.getInstance("EC");
+            PublicKey publicKey = factory.generatePublic(new ECPublicKeySpec(
+                    new ECPoint(
+                            point.getAffineXCoord().toBigInteger(),
+                            point.getAffineYCoord().toBigInteger()),
+                    curve));
+            PrivateKey privateKey = factory.generatePrivate(new ECPrivateKeySpec(scalar, curve));
+            byte[] fingerprint = MessageDigest.getInstance("SHA-256").digest(publicKey.getEncoded());
+            String name = "CN=shareddb authority " + HexFormat.of().formatHex(fingerprint, 0, FINGERPRINT_BYTES);
+            return new ClusterCa(new X500Principal(name), privateKey, publicKey);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("P-256 is part of every JDK", e);
+        }
+    }
+
+    /**
+     * Derives a private key that is uniform in 1 to n - 1 by taking the first candidate in that range (FIPS 186-5,
+     * A.2.2).
+     */
+    private static BigInteger derivePrivateScalar(byte[] secret) throws GeneralSecurityException {
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(secret, "HmacSHA256"));
+        for (int candidate = 0; ; candidate++) {
+            BigInteger scalar = new BigInteger(
+                    1,
+                    mac.doFinal(
+                            ByteBuffer.allocate(Integer.BYTES).putInt(candidate).array()));
+            if (scalar.signum() > 0 && scalar.compareTo(P256.getN()) < 0) {
+                return scalar;
+            }
+        }
+    }
+
+    /** Issues a certificate for {@code keys} with {@code node} as its common name. */
+    X509Certificate issue(String node, KeyPair keys) {
+        var content = new CertificateIssuer.Content(node, List.of(), NOT_BEFORE, NOT_AFTER);
+        return CertificateIssuer.issue(name, privateKey, keys.getPublic(), content);
+    }
+
+    TrustAnchor trustAnchor() {
+        return new TrustAnchor(name, publicKey, null);
+    }
+}

@@ -1,0 +1,59 @@
+package io.shareddb.server.chaos;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The outcomes that were reported to clients for uniquely named operations. Thread-safe. */
+final class ReportedOutcomes {
+    private static final int MAX_EXAMPLES = 5;
+
+    private final Set<String> committed = Collections.synchronizedSet(new HashSet<>());
+    private final Set<String> rolledBack = Collections.synchronizedSet(new HashSet<>());
+
+    void recordCommit(String name) {
+        committed.add(name);
+    }
+
+    void recordOutcome(String name, Outcome outcome) {
+        switch (outcome) {
+            case COMMITTED -> committed.add(name);
+            case ROLLED_BACK -> rolledBack.add(name);
+            case UNKNOWN -> {}
+        }
+    }
+
+    /**
+     * Returns the contradictions between the reported outcomes and the stored data.
+     *
+     * @param found the stored names, each repeated as often as its operation was applied
+     */
+    List<String> contradictions(Collection<String> found) {
+        List<String> contradictions = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        Set<String> duplicates = new HashSet<>();
+        for (String name : found) {
+            if (!seen.add(name)) {
+                duplicates.add(name);
+            }
+        }
+        addContradiction(contradictions, "happened twice", duplicates);
+        Set<String> lost = new HashSet<>(committed);
+        lost.removeAll(seen);
+        addContradiction(contradictions, "acknowledged and lost", lost);
+        Set<String> unexpected = new HashSet<>(rolledBack);
+        unexpected.retainAll(seen);
+        addContradiction(contradictions, "reported as rolled back and there", unexpected);
+        return contradictions;
+    }
+
+    private static void addContradiction(List<String> contradictions, String description, Set<String> names) {
+        if (!names.isEmpty()) {
+            contradictions.add(description + " (" + names.size() + "): "
+                    + names.stream().sorted().limit(MAX_EXAMPLES).toList());
+        }
+    }
+}

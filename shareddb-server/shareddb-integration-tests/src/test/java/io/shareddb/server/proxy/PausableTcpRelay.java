@@ -1,0 +1,91 @@
+package io.shareddb.server.proxy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+
+/** A TCP relay to a local port. While it is paused, it accepts connections but forwards no data. */
+final class PausableTcpRelay implements AutoCloseable {
+    private final ServerSocket listener;
+    private final int targetPort;
+    private final List<Socket> clients = new CopyOnWriteArrayList<>();
+    private volatile boolean open = true;
+
+    PausableTcpRelay(int targetPort) throws IOException {
+        this.listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        this.targetPort = targetPort;
+        startThread(this::accept);
+    }
+
+    private static void startThread(IoAction action) {
+        Thread thread = new Thread(() -> {
+            try {
+                action.run();
+            } catch (IOException e) {
+                // One side has closed the connection.
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private interface IoAction {
+        void run() throws IOException;
+    }
+
+    int port() {
+        return listener.getLocalPort();
+    }
+
+    /** Returns the number of connections accepted so far. */
+    int connectionCount() {
+        return clients.size();
+    }
+
+    void resume() {
+        open = true;
+    }
+
+    void pause() {
+        open = false;
+    }
+
+    private void accept() throws IOException {
+        while (true) {
+            Socket client = listener.accept();
+            clients.add(client);
+            Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+            startThread(() -> forward(client, server));
+            startThread(() -> forward(server, client));
+        }
+    }
+
+    private void forward(Socket from, Socket to) throws IOException {
+        try (from;
+                to) {
+            byte[] bytes = new byte[1 << 16];
+            InputStream in = from.getInputStream();
+            for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+                while (!open) {
+                    LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
+                }
+                to.getOutputStream().write(bytes, 0, count);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        resume();
+        listener.close();
+        for (Socket client : clients) {
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.shareddb.node.admin;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.activity.DigestTotals;
+import io.shareddb.api.admin.activity.DigestTotals.Latency;
+import io.shareddb.api.admin.activity.NodeSlowStatement;
+import io.shareddb.api.admin.activity.SlowStatementView;
+import io.shareddb.api.admin.activity.StatementSource;
+import io.shareddb.proxy.mysql.sql.StatementDigest;
+import io.shareddb.proxy.stats.Latencies;
+import io.shareddb.proxy.stats.SlowStatement;
+import io.shareddb.proxy.stats.StatementStatistics;
+import io.shareddb.proxy.stats.StatementStatistics.Interval;
+import io.shareddb.proxy.stats.Totals;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Exposes the statement statistics of this node's proxy to the management API. Thread-safe.
+ *
+ * @param node this node's name
+ */
+public record ProxyStatementSource(String node, StatementStatistics statistics, AccountRights rights)
+        implements StatementSource {
+    private static final int MAX_DIGESTS = 200; // The limit applies to each request.
+
+    @Override
+    public List<DigestTotals> statements(Caller caller, Duration range) {
+        if (!rights.mayViewAll(caller)) {
+            throw new ProblemException(
+                    Problem.forbidden(caller.name() + " may not see the statements of other accounts")
+                            .withRemedy("GRANT PROCESS ON *.* TO the account"));
+        }
+        List<Interval> intervals = statistics.since(range);
+        long startMillis = intervals.get(intervals.size() - 1).endMillis() - range.toMillis();
+        Map<String, Totals> sums = new HashMap<>();
+        Map<String, double[]> trends = new HashMap<>();
+        for (Interval interval : intervals) {
+            long midpointMillis = (interval.startMillis() + interval.endMillis()) / 2;
+            int trendIndex = (int) Math.max(
+                    0,
+                    Math.min(
+                            DigestTotals.TREND_BUCKETS - 1,
+                            (midpointMillis - startMillis) * DigestTotals.TREND_BUCKETS / range.toMillis()));
+            interval.totals().forEach((digest, totals) -> {
+                sums.merge(digest, totals, Totals::plus);
+                trends.computeIfAbsent(digest, added -> new double[DigestTotals.TREND_BUCKETS])[trendIndex] +=
+                        totals.micros() / 1e6;
+            });
+        }
+        List<DigestTotals> items = new ArrayList<>();
+        StatementStatistics.topByTime(sums, MAX_DIGESTS)
+                .forEach((digest, totals) -> items.add(
+                        toView(digest, totals, trends.getOrDefault(digest, new double[DigestTotals.TREND_BUCKETS]))));
+        return items;
+    }
+
+    private static DigestTotals toView(String digest, Totals totals, double[] trend) {
+        List<Latency> latencies = new ArrayList<>();
+        for (int i = 0; i < totals.latencies().length; i++) {
+            if (totals.latencies()[i] != 0) {
+                latencies.add(
+                        new Latency(Latencies.midpointMicros(totals.firstBucket() + i) / 1_000, totals.latencies()[i]));
+            }
+        }
+        return new DigestTotals(
+                new String(digest.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8),
+                totals.database(),
+                totals.micros() / 1e6,
+                totals.errors(),
+                totals.leader(),
+                totals.fullScans(),
+                totals.rowsSent(),
+                totals.rowsChanged(),
+                latencies,
+                Arrays.stream(trend).boxed().toList());
+    }
+
+    @Override
+    public List<NodeSlowStatement> slowStatements(Caller caller, Duration range) {
+        boolean mayViewAll = rights.mayViewAll(caller);
+        return statistics.slow().since(range).stream()
+                .filter(statement -> mayViewAll || statement.user().equals(caller.name()))
+                .map(this::toView)
+                .toList();
+    }
+
+    private NodeSlowStatement toView(SlowStatement slow) {
+        SlowReason reason = SlowReason.of(slow);
+        double millis = slow.execution().micros() / 1_000.0;
+        SlowStatementView view = new SlowStatementView(
+                Instant.ofEpochMilli(slow.atMillis()).toString(),
+                millis,
+                slow.user(),
+                node,
+                slow.database(),
+                redact(slow.text()),
+                slow.waits().rowsRead(),
+                slow.execution().rowsSent(),
+                slow.execution().rowsChanged(),
+                slow.execution().failed(),
+                reason.text());
+        return new NodeSlowStatement(
+                view,
+                Long.toString(slow.session()),
+                slow.peer(),
+                slow.connection() == 0 ? null : Long.toString(slow.connection()),
+                slow.atMillis(),
+                reason.millis());
+    }
+
+    /** Returns {@code text}, with its literals removed if the statement may contain a secret such as a password. */
+    static String redact(String text) {
+        return StatementDigest.mayContainSecret(text) ? StatementDigest.of(text, true) : text;
+    }
+}

@@ -1,0 +1,86 @@
+package io.shareddb.node.admin;
+
+import io.shareddb.engine.mysql.flavor.ConnectionActivity;
+import io.shareddb.proxy.mysql.client.Observation;
+import io.shareddb.proxy.mysql.client.SessionActivity;
+import io.shareddb.proxy.mysql.session.SessionMonitor;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls the engine once per second for the wait state of statements that have run for at least a second. The samples
+ * later explain why a statement was slow. The engine is not queried while there is no such statement. Thread-safe.
+ */
+public final class SlowStatementSampler implements AutoCloseable {
+    private static final Duration SLOW_THRESHOLD = Duration.ofSeconds(1);
+
+    private final SessionMonitor sessions;
+    private final StatementStatistics statistics;
+    private final EngineMonitor engine;
+    private final ScheduledExecutorService timer;
+
+    /** Creates the sampler and starts polling. */
+    public SlowStatementSampler(SessionMonitor sessions, StatementStatistics statistics, EngineMonitor engine) {
+        this.sessions = sessions;
+        this.statistics = statistics;
+        this.engine = engine;
+        timer = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "slow-statements");
+            thread.setDaemon(true);
+            return thread;
+        });
+        var unused = timer.scheduleWithFixedDelay(this::poll, 1, 1, TimeUnit.SECONDS);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed query only means a missing sample.
+    private void poll() {
+        statistics.roll();
+        if (sessions.hasStatementLongerThan(SLOW_THRESHOLD)) {
+            engine.connectionActivity().thenAccept(this::observe);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void observe(Map<Long, ConnectionActivity> connections) {
+        boolean anyBlocked = connections.values().stream().anyMatch(connection -> connection.blockedBy() != 0);
+        (anyBlocked ? sessions.all() : CompletableFuture.completedFuture(List.<SessionActivity>of()))
+                .thenAccept(activities -> {
+                    Map<Long, String> clientNames = clientsByConnection(activities);
+                    sessions.observe(SLOW_THRESHOLD, id -> observation(connections.get(id), clientNames));
+                });
+    }
+
+    private static Map<Long, String> clientsByConnection(List<SessionActivity> sessions) {
+        Map<Long, String> clientNames = new HashMap<>();
+        for (SessionActivity session : sessions) {
+            if (session.local()) {
+                clientNames.put(session.connection(), session.user() + " from " + session.client());
+            }
+        }
+        return clientNames;
+    }
+
+    private static @Nullable Observation observation(
+            @Nullable ConnectionActivity activity, Map<Long, String> clientNames) {
+        return activity == null
+                ? null
+                : new Observation(
+                        activity.isWaitingForLock(),
+                        activity.isReplicating(),
+                        clientNames.get(activity.blockedBy()),
+                        activity.rowsRead());
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,136 @@
+package io.shareddb.node.tls;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The TLS certificate that this node presents to clients, either supplied or self-signed. Thread-safe.
+ *
+ * <p>The files are reloaded when they change. Open sessions are not affected.
+ */
+public final class ServerCertificate implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
+    private static final long POLL_INTERVAL_SECONDS = 10;
+
+    private final CertificateFiles files;
+    private final CurrentKeyManager keyManager;
+    private final SslContext context;
+    private final ScheduledExecutorService scheduler =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("certificate", true));
+    private FileTime lastModified;
+
+    private ServerCertificate(CertificateFiles files, Optional<PeerTls> peers) throws IOException {
+        this.files = files;
+        this.lastModified = files.lastModified();
+        this.keyManager = new CurrentKeyManager(files.read(), peers.orElse(null));
+        this.context = SslContextBuilder.forServer(keyManager)
+                // Keeps session resumption working when the key manager switches certificates.
+                .sslProvider(SslProvider.JDK)
+                .protocols("TLSv1.3", "TLSv1.2")
+                .build();
+        var unused = scheduler.scheduleWithFixedDelay(
+                this::reloadIfChanged, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Loads a supplied certificate.
+     *
+     * @param peers provides the certificate for other nodes; if empty, they get the same one as clients
+     * @throws IOException if the files are missing or invalid; the message names the file
+     */
+    public static ServerCertificate fromFiles(CertificateFiles files, Optional<PeerTls> peers) throws IOException {
+        return new ServerCertificate(files, peers);
+    }
+
+    /**
+     * Loads a self-signed certificate from {@code files}, generating it first if necessary. Delete the files to get a
+     * new one.
+     *
+     * @param name the node's name
+     * @param hosts the host names and addresses at which clients reach the node
+     * @param peers provides the certificate for other nodes; if empty, they get the same one as clients
+     */
+    public static ServerCertificate selfSigned(
+            CertificateFiles files, String name, List<String> hosts, Optional<PeerTls> peers) throws IOException {
+        ensureSelfSigned(files, name, hosts);
+        return new ServerCertificate(files, peers);
+    }
+
+    /** Generates the certificate for {@link #selfSigned}, unless {@code files} already hold one that has not expired. */
+    public static void ensureSelfSigned(CertificateFiles files, String name, List<String> hosts) throws IOException {
+        if (!files.exist() || isExpired(files.read())) {
+            files.generate(name, hosts);
+            log.info("created a certificate for clients: file={} hosts={}", files.certificate(), hosts);
+        }
+    }
+
+    /**
+     * Returns the names for this machine's certificate: {@code advertised}, the local host name and the loopback
+     * addresses.
+     */
+    public static List<String> hosts(String advertised) {
+        Set<String> hosts = new LinkedHashSet<>();
+        hosts.add(advertised);
+        try {
+            hosts.add(InetAddress.getLocalHost().getHostName());
+        } catch (UnknownHostException e) {
+            log.debug("this machine has no name: {}", e.getMessage());
+        }
+        hosts.addAll(List.of("localhost", "127.0.0.1", "::1"));
+        return List.copyOf(hosts);
+    }
+
+    private static boolean isExpired(CertificateFiles.Content content) {
+        return content.certificate().getNotAfter().toInstant().isBefore(Instant.now());
+    }
+
+    /** Returns the server-side TLS context that uses this certificate. */
+    public SslContext context() {
+        return context;
+    }
+
+    /** Returns the JDK context that underlies {@link #context()}. */
+    public SSLContext jdkContext() {
+        return ((JdkSslContext) context).context();
+    }
+
+    /** Reloads the files if they have changed. Keeps the current certificate if they are invalid. */
+    synchronized void reloadIfChanged() {
+        try {
+            FileTime modified = files.lastModified();
+            if (!modified.equals(lastModified)) {
+                keyManager.set(files.read());
+                lastModified = modified;
+                log.info(
+                        "new certificate for clients: file={} until={}",
+                        files.certificate(),
+                        keyManager.current().certificate().getNotAfter().toInstant());
+            }
+        } catch (IOException e) {
+            log.warn("cannot reload the certificate for clients; keeping the old one: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        scheduler.shutdownNow();
+    }
+}

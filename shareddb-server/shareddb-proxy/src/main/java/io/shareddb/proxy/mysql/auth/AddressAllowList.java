@@ -1,0 +1,115 @@
+package io.shareddb.proxy.mysql.auth;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The addresses from which clients may connect: single addresses and CIDR blocks such as {@code 10.0.0.0/8} or
+ * {@code fd00::/8}. An IPv4 address also matches its IPv4-mapped IPv6 form ({@code ::ffff:10.0.0.1}). Immutable.
+ *
+ * @param blocks at least one block
+ */
+public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
+    /** Allows every address. */
+    public static final AddressAllowList ALL = parse("0.0.0.0/0,::/0");
+
+    public AddressAllowList {
+        blocks = List.copyOf(blocks);
+    }
+
+    /**
+     * A CIDR block.
+     *
+     * @param network the first address
+     * @param prefixBits the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
+     */
+    public record Block(InetAddress network, int prefixBits) {
+        boolean contains(InetAddress address) {
+            byte[] networkBytes = network.getAddress();
+            byte[] addressBytes = address.getAddress();
+            if (networkBytes.length != addressBytes.length) {
+                return false;
+            }
+            int fullBytes = prefixBits / 8;
+            int remainingBits = prefixBits % 8;
+            if (!Arrays.equals(networkBytes, 0, fullBytes, addressBytes, 0, fullBytes)) {
+                return false;
+            }
+            return remainingBits == 0
+                    || (networkBytes[fullBytes] & 0xff) >>> (8 - remainingBits)
+                            == (addressBytes[fullBytes] & 0xff) >>> (8 - remainingBits);
+        }
+    }
+
+    /** Parses {@code entries}, each of which is an address or a block. */
+    public static AddressAllowList of(List<String> entries) {
+        return parse(String.join(",", entries));
+    }
+
+    /**
+     * Parses a comma-separated list of addresses and blocks. Whitespace around an entry is ignored.
+     *
+     * @throws IllegalArgumentException if entries are invalid; the message names all of them. Host names are invalid,
+     *     because the address that a name resolves to can later belong to another machine.
+     */
+    public static AddressAllowList parse(String text) {
+        List<Block> blocks = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (String entry : text.split(",", -1)) {
+            if (entry.isBlank()) {
+                continue;
+            }
+            try {
+                blocks.add(parseBlock(entry.trim()));
+            } catch (IllegalArgumentException e) {
+                problems.add(String.valueOf(e.getMessage()));
+            }
+        }
+        if (blocks.isEmpty() && problems.isEmpty()) {
+            problems.add("is empty, so no client could connect");
+        }
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException("whitelist: " + String.join("; ", problems)
+                    + " (expected: addresses such as 10.1.2.3 or blocks such as 10.0.0.0/8, separated by commas)");
+        }
+        return new AddressAllowList(blocks);
+    }
+
+    private static Block parseBlock(String entry) {
+        int slash = entry.indexOf('/');
+        String address = slash < 0 ? entry : entry.substring(0, slash);
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
+        if (bytes == null) {
+            boolean isHostName = address.chars().anyMatch(Character::isLetter) && !address.contains(":");
+            throw new IllegalArgumentException(
+                    "'" + entry + "' is " + (isHostName ? "a host name, whose address may change" : "not an address"));
+        }
+        int bits = bytes.length * 8;
+        if (slash >= 0) {
+            String prefix = entry.substring(slash + 1);
+            if (!prefix.matches("[0-9]{1,3}") || Integer.parseInt(prefix) > bits) {
+                throw new IllegalArgumentException("'" + entry + "' has a prefix other than 0 to " + bits);
+            }
+            bits = Integer.parseInt(prefix);
+        }
+        try {
+            return new Block(InetAddress.getByAddress(bytes), bits);
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("address of " + bytes.length + " bytes", e);
+        }
+    }
+
+    @Override
+    public boolean allows(InetAddress address) {
+        for (Block block : blocks) {
+            if (block.contains(address)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

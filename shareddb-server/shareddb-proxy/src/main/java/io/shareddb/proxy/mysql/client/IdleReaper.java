@@ -1,0 +1,57 @@
+package io.shareddb.proxy.mysql.client;
+
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.mysql.backend.BackendPool;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Periodically applies the idle timeouts to all sessions and pooled backends, each on its own event loop. Thread-safe.
+ */
+public final class IdleReaper {
+    private static final Duration MAX_PERIOD = Duration.ofSeconds(5);
+    private static final Duration MIN_PERIOD = Duration.ofMillis(50);
+
+    private final ProxyConfig config;
+    private final SessionRegistry sessions;
+    private final BackendPool pool;
+    private final AtomicLong lastEvictionNanos = new AtomicLong(System.nanoTime() - MIN_PERIOD.toNanos());
+
+    public IdleReaper(ProxyConfig config, SessionRegistry sessions, BackendPool pool) {
+        this.config = config;
+        this.sessions = sessions;
+        this.pool = pool;
+    }
+
+    /** Starts the periodic check, which runs until {@code loops} shuts down. */
+    public void start(EventLoopGroup loops) {
+        ProxyConfig.Timeouts times = config.timeouts();
+        Duration shortest = times.idle();
+        for (Duration other : new Duration[] {times.interactiveIdle(), times.slowReader(), times.engineIdle()}) {
+            shortest = other.compareTo(shortest) < 0 ? other : shortest;
+        }
+        long periodNanos = Math.max(MIN_PERIOD.toNanos(), Math.min(shortest.toNanos() / 4, MAX_PERIOD.toNanos()));
+        var unused =
+                loops.next().scheduleAtFixedRate(() -> tick(false), periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Makes idle sessions release their backends immediately, because the engine accepts no more connections. */
+    public void evictNow() {
+        long now = System.nanoTime();
+        long last = lastEvictionNanos.get();
+        if (now - last >= MIN_PERIOD.toNanos() && lastEvictionNanos.compareAndSet(last, now)) {
+            pool.clear();
+            tick(true);
+        }
+    }
+
+    private void tick(boolean underPressure) {
+        pool.evictExpired();
+        long now = System.nanoTime();
+        for (SessionHandle session : sessions.all()) {
+            session.eventLoop().execute(() -> session.checkIdle(now, underPressure));
+        }
+    }
+}

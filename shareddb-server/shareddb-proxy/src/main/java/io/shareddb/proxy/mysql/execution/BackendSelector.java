@@ -1,0 +1,91 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.proxy.core.Router;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.sql.Statement.Target;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the backend for a command by describing the session and the command to the {@link Router}. Has no side
+ * effects. Event loop only.
+ */
+final class BackendSelector implements Router.RoutingContext {
+    private final Session session;
+
+    BackendSelector(Session session) {
+        this.session = session;
+    }
+
+    /**
+     * Returns the role of the backend for {@code request}, or null if the command must wait. The backend may not be
+     * open yet.
+     */
+    @Nullable
+    ConnectionRole select(RoleView view, Request request) {
+        return switch (Router.route(role(view), need(request), this)) {
+            case LOCAL -> ConnectionRole.READER;
+            case LEADER -> ConnectionRole.WRITER;
+            case WAIT -> null;
+        };
+    }
+
+    private static Router.Role role(RoleView view) {
+        if (view.writable()) {
+            return view.switching() ? Router.Role.SWITCHING : Router.Role.LEADER;
+        }
+        return view.readable() ? Router.Role.FOLLOWER : Router.Role.UNREADABLE;
+    }
+
+    private static Router.EngineRequirement need(Request request) {
+        if (request.requiresLeader() || request.large()) {
+            return Router.EngineRequirement.LEADER;
+        }
+        Target target = request.statement().target();
+        if (target == Target.ANY || target == Target.NO_TABLES) {
+            return Router.EngineRequirement.ANY_ENGINE;
+        }
+        return target == Target.LAST ? Router.EngineRequirement.LAST_ENGINE : Router.EngineRequirement.LEADER;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return session.isPeer();
+    }
+
+    @Override
+    public boolean inTransaction() {
+        return session.state().inTransaction();
+    }
+
+    @Override
+    public boolean isPinned() {
+        return session.state().isPinned();
+    }
+
+    @Override
+    public boolean lastUsedLeader() {
+        return session.state().lastRole() == ConnectionRole.WRITER;
+    }
+
+    @Override
+    public boolean hasLeaderConnection() {
+        return session.backends().get(ConnectionRole.WRITER) != null;
+    }
+
+    @Override
+    public boolean hasLocalConnection() {
+        return session.backends().get(ConnectionRole.READER) != null;
+    }
+
+    @Override
+    public boolean isEngineRunning() {
+        return session.context().engine().current().isPresent();
+    }
+
+    @Override
+    public boolean isLeaderKnown() {
+        return session.context().cluster().leaderEndpoint().isPresent();
+    }
+}

@@ -1,0 +1,81 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.engine.mysql.origin.Origin;
+import io.shareddb.log.position.TransactionId;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.history.NodeHistory;
+import io.shareddb.proxy.mysql.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records in the transaction history which client made the transactions that a session commits on the local engine.
+ * Event loop only.
+ */
+final class CommitAttribution {
+    private static final int MAX_STATEMENTS = 10;
+    private static final int MAX_PROGRAM_LENGTH = 64;
+
+    private final Session session;
+    private final List<String> statements = new ArrayList<>(0);
+    private @Nullable Origin baseOrigin;
+
+    CommitAttribution(Session session) {
+        this.session = session;
+    }
+
+    /** Called when the engine has executed {@code request}, or its first statement. */
+    void onExecuted(Request request) {
+        Statement statement = request.statement();
+        if (!(statement.changesRows() || statement.callsRoutine())
+                || statements.size() > MAX_STATEMENTS
+                || history().filter(NodeHistory::recordsStatements).isEmpty()) {
+            return;
+        }
+        String text = statements.size() < MAX_STATEMENTS
+                ? DisplayedStatement.of(request).summary()
+                : null;
+        statements.add(text == null ? "…" : TransactionDecoder.withoutCredentials(text));
+    }
+
+    /** Called when the log contains {@code gtid}, which the session has just committed. */
+    void onCommitted(TransactionId gtid) {
+        if (baseOrigin == null) {
+            baseOrigin = originOf(session.login().orElseThrow());
+        }
+        Origin origin = statements.isEmpty()
+                ? baseOrigin
+                : new Origin(baseOrigin.account(), baseOrigin.address(), baseOrigin.program(), statements);
+        statements.clear();
+        history().ifPresent(history -> history.recordOrigin(gtid, origin));
+    }
+
+    private static Origin originOf(SessionLogin login) {
+        String program = login.program();
+        return new Origin(
+                login.principal().account().user(),
+                login.principal().address().getHostAddress(),
+                program.substring(0, Math.min(program.length(), MAX_PROGRAM_LENGTH)),
+                List.of());
+    }
+
+    private Optional<NodeHistory> history() {
+        return session.context().cluster().nodeHistory();
+    }
+
+    /** Called before a command is sent. */
+    void beforeSend() {
+        if (!session.state().inTransaction()) {
+            statements.clear();
+        }
+    }
+
+    /** Called when the session is reset, possibly for a different user. */
+    void reset() {
+        baseOrigin = null;
+    }
+}

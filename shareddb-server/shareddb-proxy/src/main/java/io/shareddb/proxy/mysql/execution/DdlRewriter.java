@@ -1,0 +1,135 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.flavor.DdlDialect;
+import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
+import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
+import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.relay.StatementText;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.protocol.wire.Packets;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.cluster.EngineCache;
+import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Rewrites DDL on the leader so that it has the same result on every engine. Statements from clients of other nodes
+ * also pass through this class. Event loop only.
+ */
+final class DdlRewriter {
+    private static final Refusal UNDER_LOCK_TABLES =
+            new Refusal("this ALTER TABLE under LOCK TABLES", "it needs its own lock; send UNLOCK TABLES first");
+
+    private final EngineCache engine;
+    private final Runnable onReady;
+    private final Consumer<ErrPacket> onRefused;
+
+    /**
+     * Creates a rewriter.
+     *
+     * @param onReady called when a command for which {@link #begin} returned true may proceed
+     * @param onRefused called instead if the command is rejected
+     */
+    DdlRewriter(EngineCache engine, Runnable onReady, Consumer<ErrPacket> onRefused) {
+        this.engine = engine;
+        this.onReady = onReady;
+        this.onRefused = onRefused;
+    }
+
+    /**
+     * Starts rewriting {@code request} if it is DDL that needs it. Returns false if the request can be sent unchanged.
+     */
+    boolean begin(Backend backend, Request request, SessionState state) {
+        ByteBuf packet = request.packet();
+        if (packet == null || request.isRewritten() || !backend.route().local() || !mayBeDdl(request)) {
+            return false;
+        }
+        Optional<DdlDialect> dialect =
+                engine.lastKnown().map(localEngine -> localEngine.flavor().ddl());
+        Optional<String> text = StatementText.of(
+                        packet, Packets.HEADER_BYTES, backend.handshake().capabilities())
+                .map(state.charset()::markTrailingBytes);
+        if (dialect.isEmpty() || text.isEmpty() || !dialect.get().appliesTo(text.get())) {
+            return false;
+        }
+        String sql = text.get();
+        boolean backslashEscapes = state.backslashEscapes();
+        String lookupSql;
+        try {
+            lookupSql = ClientCharset.unmarkTrailingBytes(dialect.get().contextQuery(sql, backslashEscapes));
+            TextTooLargeException.check(lookupSql);
+        } catch (TextTooLargeException e) {
+            onRefused.accept(ProxyErrors.refused(tooLarge(e)));
+            return true;
+        }
+        InternalQuery.run(backend, lookupSql).thenAccept(lookupResult -> {
+            if (lookupResult.isLost() || request.packet() == null) { // A request without a packet has timed out.
+                onReady.run();
+            } else if (lookupResult.error().isPresent()) {
+                onRefused.accept(lookupResult.error().get());
+            } else {
+                applyRewriting(
+                        request,
+                        state,
+                        sql,
+                        rewrite(dialect.get(), sql, lookupResult.value().orElse(""), state));
+            }
+        });
+        return true;
+    }
+
+    private static RewriteResult rewrite(DdlDialect dialect, String sql, String lookupResult, SessionState state) {
+        try {
+            return dialect.rewrite(sql, state.backslashEscapes(), lookupResult, name -> isTemporaryTable(state, name));
+        } catch (TextTooLargeException e) {
+            return new RewriteResult(sql, List.of(), Optional.of(tooLarge(e)));
+        }
+    }
+
+    private static Refusal tooLarge(TextTooLargeException cause) {
+        return new Refusal("this text", cause.getMessage() + " to be replicated; send it in smaller parts");
+    }
+
+    private static boolean isTemporaryTable(SessionState state, String marked) {
+        return state.pins()
+                .isTemporaryTable(state.charset().hideTrailingBytes(ClientCharset.unmarkTrailingBytes(marked)));
+    }
+
+    private static boolean mayBeDdl(Request request) {
+        Statement prepared = request.statementToPrepare();
+        return switch (request.command()) {
+            case CommandCode.QUERY -> mayBeDdl(request.statement());
+            case CommandCode.STMT_PREPARE -> prepared != null && mayBeDdl(prepared);
+            default -> false;
+        };
+    }
+
+    /** Returns whether the statement may be DDL. {@code PREPARE} is classified as maintenance. */
+    private static boolean mayBeDdl(Statement statement) {
+        return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.UPKEEP;
+    }
+
+    private void applyRewriting(Request request, SessionState state, String sql, RewriteResult rewriting) {
+        Optional<Refusal> refusal = rewriting.takesLocks() && state.pins().isPinnedBy(SessionPin.Reason.TABLE_LOCK)
+                ? Optional.of(UNDER_LOCK_TABLES)
+                : rewriting.refusal();
+        if (refusal.isPresent()) {
+            onRefused.accept(ProxyErrors.refused(refusal.get()));
+            return;
+        }
+        request.cleanup(rewriting.cleanup().stream()
+                .map(ClientCharset::unmarkTrailingBytes)
+                .toList());
+        request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(rewriting.sql()));
+        onReady.run();
+    }
+}

@@ -1,0 +1,112 @@
+package io.shareddb.proxy.mysql.sql;
+
+import io.shareddb.engine.mysql.sql.SqlTokens;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Caches the classification of statements by their normalized SQL, which is the text without its numbers and
+ * single-quoted strings. A lookup takes a fraction of the time of a classification. Thread-safe.
+ *
+ * <p>Only plain reads and DML without comments, variables, backslashes, double quotes and semicolons are normalized,
+ * because numbers and strings do not affect their classification. Do not use this cache for sessions with
+ * {@code NO_BACKSLASH_ESCAPES}.
+ */
+public final class ClassificationCache {
+    private static final int MAX_LENGTH = 2_000; // The unit is characters.
+    private static final int MAX_ENTRIES = 1_000;
+    private static final String NUMBER = "0";
+    private static final String STRING = "''";
+
+    private final ConcurrentHashMap<String, Statement> cache = new ConcurrentHashMap<>();
+
+    /** Returns the normalized form of {@code sql}, or empty if the text must be classified individually. */
+    public static Optional<String> normalize(String sql) {
+        // This loop runs for every query, so it avoids the work of the lexer by rejecting comments and escapes.
+        int length = sql.length();
+        if (length > MAX_LENGTH || !startsWithCacheableKeyword(sql)) {
+            return Optional.empty();
+        }
+        StringBuilder normalizedSql = new StringBuilder(length);
+        int copied = 0; // The text before this offset has been copied.
+        int position = 0;
+        while (position < length) {
+            char c = sql.charAt(position);
+            int start = position;
+            if (SqlTokens.isWordChar(c)) {
+                boolean digits = true;
+                while (position < length && SqlTokens.isWordChar(sql.charAt(position))) {
+                    digits &= SqlTokens.isDigit(sql.charAt(position++));
+                }
+                if (isWord(sql, start, position, "EXECUTE") || isWord(sql, start, position, "PREPARE")) {
+                    return Optional.empty(); // These statements take their SQL from a string.
+                }
+                if (digits) {
+                    normalizedSql.append(sql, copied, start).append(NUMBER);
+                    copied = position;
+                }
+            } else if (c == '\'' || c == '`') {
+                position = sql.indexOf(c, position + 1) + 1;
+                if (position == 0 || (c == '\'' && hasBackslash(sql, start, position))) {
+                    return Optional.empty();
+                }
+                if (c == '\'') {
+                    normalizedSql.append(sql, copied, start).append(STRING);
+                    copied = position;
+                }
+            } else if (preventsCaching(c, position + 1 < length ? sql.charAt(position + 1) : 0)) {
+                return Optional.empty();
+            } else {
+                position++;
+            }
+        }
+        return Optional.of(normalizedSql.append(sql, copied, length).toString());
+    }
+
+    private static boolean startsWithCacheableKeyword(String sql) {
+        return switch (sql.isEmpty() ? 0 : sql.charAt(0)) {
+            case 's', 'S' -> matchesAt(sql, 0, "SELECT");
+            case 'i', 'I' -> matchesAt(sql, 0, "INSERT");
+            case 'u', 'U' -> matchesAt(sql, 0, "UPDATE");
+            case 'd', 'D' -> matchesAt(sql, 0, "DELETE");
+            case 'r', 'R' -> matchesAt(sql, 0, "REPLACE");
+            default -> false;
+        };
+    }
+
+    private static boolean isWord(String sql, int start, int end, String word) {
+        return end - start == word.length() && matchesAt(sql, start, word);
+    }
+
+    private static boolean matchesAt(String sql, int start, String word) {
+        return sql.regionMatches(true, start, word, 0, word.length());
+    }
+
+    private static boolean hasBackslash(String sql, int start, int end) {
+        int found = sql.indexOf('\\', start);
+        return found >= 0 && found < end;
+    }
+
+    /** Detects variables, comments, further statements, and text whose tokens depend on the session's SQL mode. */
+    private static boolean preventsCaching(char c, char next) {
+        return c == '@' || c == '/' || c == '#' || c == ';' || c == '"' || c == '\\' || (c == '-' && next == '-');
+    }
+
+    /** Returns the cached classification for {@code normalizedSql}, if there is one. */
+    public Optional<Statement> find(String normalizedSql) {
+        return Optional.ofNullable(cache.get(normalizedSql));
+    }
+
+    /** Caches a classification, unless it could differ for another statement with the same normalized SQL. */
+    public void put(String normalizedSql, Statement statement) {
+        boolean plain = statement.kind() == Kind.READ || statement.kind() == Kind.CHANGE;
+        if (!plain || statement.mayPin() || !statement.removesPins().isEmpty()) {
+            return;
+        }
+        if (cache.size() >= MAX_ENTRIES) {
+            cache.clear(); // Entries that are still in use will soon be added again.
+        }
+        cache.put(normalizedSql, statement);
+    }
+}

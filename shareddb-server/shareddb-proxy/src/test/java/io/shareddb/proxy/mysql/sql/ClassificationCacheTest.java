@@ -1,0 +1,184 @@
+package io.shareddb.proxy.mysql.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.sql.Statement.Target;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClassificationCacheTest {
+    private static final int ITERATIONS = 20_000;
+
+    private static final List<String> PREFIXES = List.of(
+            "SELECT ",
+            "select c FROM sbtest1 WHERE id=",
+            "INSERT INTO t2 VALUES (",
+            "UPDATE t SET a=",
+            "DELETE ",
+            "REPLACE ",
+            "SELECTED ");
+
+    /** SQL fragments that cover everything that affects a classification. */
+    private static final List<String> FRAGMENTS = List.of(
+            "1",
+            "42",
+            "0x1F",
+            "1e5",
+            "7abc",
+            "a1",
+            "t2.3",
+            ".5",
+            "'x'",
+            "'it''s'",
+            "'RELEASE_LOCK'",
+            "'session_track_gtids'",
+            "'SHUTDOWN'",
+            "''",
+            "`t1`",
+            "`t``2`",
+            "`processlist`",
+            "now(",
+            "my_function(",
+            "GET_LOCK('a',1)",
+            "RELEASE_LOCK('b')",
+            "LAST_INSERT_ID(",
+            "INTO ",
+            "FOR UPDATE",
+            "LOCK IN SHARE MODE",
+            "NEXT VALUE FOR ",
+            " ",
+            ",",
+            "(",
+            ")",
+            "=",
+            "-",
+            "- ",
+            "+",
+            "*",
+            "THEN ",
+            "DO ",
+            "SHUTDOWN",
+            "KILL 5",
+            "BINLOG 'x'",
+            "EXECUTE IMMEDIATE 'x'",
+            "mysql.user ",
+            "ssl",
+            "é",
+            "N'a'",
+            "FROM ",
+            "SET ",
+            "information_schema.processlist",
+            "UPDATE ",
+            "\t",
+            "--1",
+            ";",
+            "@a",
+            "@@last_gtid",
+            "\"b\"",
+            "#",
+            "/*",
+            "\\");
+
+    /** A cache hit returns the classification of another statement, so it must not depend on strings or numbers. */
+    @Test
+    void sameNormalizedSqlHasSameClassification() {
+        Random random = new Random(20_261_129);
+        int shapes = 0;
+        for (int i = 0; i < ITERATIONS; i++) {
+            String text = randomSql(random);
+            String other = withOtherLiterals(text, random);
+            Optional<String> normalizedSql = ClassificationCache.normalize(text);
+            if (normalizedSql.isEmpty() || !ClassificationCache.normalize(other).equals(normalizedSql)) {
+                continue;
+            }
+            shapes++;
+            assertThat(cached(normalizedSql.get(), other))
+                    .as("%s, %s", text, other)
+                    .isEqualTo(cached(normalizedSql.get(), text));
+            for (MySqlFlavor flavor : ManagedEngine.flavors()) {
+                assertThat(flavor.statements().findRefusal(other, true).isPresent())
+                        .as("%s, %s", text, other)
+                        .isEqualTo(flavor.statements().findRefusal(text, true).isPresent());
+            }
+        }
+        assertThat(shapes).isGreaterThan(ITERATIONS / 10);
+    }
+
+    private static String randomSql(Random random) {
+        StringBuilder text = new StringBuilder(PREFIXES.get(random.nextInt(PREFIXES.size())));
+        for (int i = random.nextInt(8); i >= 0; i--) {
+            text.append(FRAGMENTS.get(random.nextInt(FRAGMENTS.size())));
+        }
+        return text.toString();
+    }
+
+    /** Returns the text with different numbers and strings. */
+    private static String withOtherLiterals(String text, Random random) {
+        String number = String.valueOf(random.nextInt(100_000));
+        String string =
+                List.of("'x'", "'DO SHUTDOWN'", "'ssl_cipher'", "'KILL'").get(random.nextInt(4));
+        return text.replaceAll("\\b\\d+\\b", number).replaceAll("'[^'`]*'", string);
+    }
+
+    private static Optional<Statement> cached(String normalizedSql, String text) {
+        ClassificationCache shapes = new ClassificationCache();
+        shapes.put(normalizedSql, StatementClassifier.classify(text));
+        return shapes.find(normalizedSql);
+    }
+
+    @ParameterizedTest
+    @CsvSource(quoteCharacter = '|', delimiter = ';', textBlock = """
+            SELECT c FROM sbtest1 WHERE id=1234            ; SELECT c FROM sbtest1 WHERE id=0
+            SELECT c FROM `t 12` WHERE n='O''Brien' AND b=1.5; SELECT c FROM `t 12` WHERE n='''' AND b=0.0
+            insert into t values (1, -2, 0x12, 1e5, 'a')   ; insert into t values (0, -0, 0x12, 1e5, '')
+            """)
+    void normalizesLiterals(String text, String normalizedSql) {
+        assertThat(ClassificationCache.normalize(text)).contains(normalizedSql);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT @a",
+                "SELECT 1; SELECT 2",
+                "SELECT 1 /* shareddb: consistency=strong */",
+                "SELECT 1 -- x",
+                "SELECT 'a\\'b'",
+                "SELECT \"a\"",
+                "SELECT 'a",
+                "SHOW STATUS LIKE 'ssl_cipher'",
+                "KILL 5",
+                " SELECT 1",
+                ""
+            })
+    void doesNotNormalizeUncacheableSql(String text) {
+        assertThat(ClassificationCache.normalize(text)).isEmpty();
+    }
+
+    @Test
+    void statementsThatChangePinsAreNotCached() {
+        assertThat(cached("s", "SELECT GET_LOCK('a', 1)")).isEmpty();
+        assertThat(cached("s", "SELECT RELEASE_LOCK('a')")).isEmpty();
+        assertThat(cached("s", "SELECT my_function(1)")).isEmpty();
+        assertThat(cached("s", "SELECT 1")).contains(Statement.of(Kind.READ, Target.NO_TABLES));
+    }
+
+    @Test
+    void cacheSizeIsBounded() {
+        ClassificationCache shapes = new ClassificationCache();
+        Statement read = Statement.of(Kind.READ, Target.ANY);
+        for (int i = 0; i < 5_000; i++) {
+            shapes.put("SELECT a" + i, read);
+        }
+        assertThat(shapes.find("SELECT a4999")).contains(read);
+        assertThat(shapes.find("SELECT a1")).isEmpty();
+    }
+}
