@@ -23,7 +23,8 @@ import java.security.MessageDigest;
  * </pre>
  *
  * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_caching_sha2_authentication_exchanges.html">manual</a>
+ *     <a href=
+ * "https://dev.mysql.com/doc/dev/mysql-server/latest/page_caching_sha2_authentication_exchanges.html">manual</a>
  */
 public final class CachingSha2Password {
     /** The method's name on the wire. */

@@ -22,7 +22,8 @@ import io.shareddb.protocol.wire.MalformedPacketException;
  * @param nextPosition the file offset of the next event; MariaDB 11.4 writes 0 within transactions
  * @param flags a combination of the flag constants
  * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_replication_binlog_event.html">manual</a>
+ *     <a href=
+ * "https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_replication_binlog_event.html">manual</a>
  */
 public record EventHeader(long timestamp, int type, long serverId, long length, long nextPosition, int flags) {
     /** The length of the header in bytes. */
@@ -119,19 +120,26 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
         return (flags(event) & ARTIFICIAL) != 0;
     }
 
-    /** Sets the server id in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change. */
+    /**
+     * Sets the server id in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last
+     * change.
+     */
     public static void setServerId(ByteBuf event, long serverId) {
         event.setIntLE(event.readerIndex() + SERVER_ID_OFFSET, (int) serverId);
     }
 
     /**
-     * Sets the next position in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change.
+     * Sets the next position in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last
+     * change.
      */
     public static void setNextPosition(ByteBuf event, long nextPosition) {
         event.setIntLE(event.readerIndex() + NEXT_POSITION_OFFSET, (int) nextPosition);
     }
 
-    /** Sets the timestamp in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change. */
+    /**
+     * Sets the timestamp in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last
+     * change.
+     */
     public static void setTimestamp(ByteBuf event, long timestamp) {
         event.setIntLE(event.readerIndex(), (int) timestamp);
     }

@@ -4,7 +4,8 @@ package io.shareddb.protocol.capability;
  * A flag with which the server reports the session's status after a statement.
  *
  * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/mysql__com_8h.html#a1d854e841086925be1883e4d7b4e8cad">manual</a>
+ *     <a href=
+ * "https://dev.mysql.com/doc/dev/mysql-server/latest/mysql__com_8h.html#a1d854e841086925be1883e4d7b4e8cad">manual</a>
  */
 public enum StatusFlag {
     /**

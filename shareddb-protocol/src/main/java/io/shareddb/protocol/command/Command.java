@@ -352,7 +352,8 @@ public sealed interface Command extends Payload
      * </pre>
      *
      * @see
-     *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">manual</a>
+     *     <a href=
+     * "https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">manual</a>
      */
     record ComResetConnection() implements Command {
         @Override

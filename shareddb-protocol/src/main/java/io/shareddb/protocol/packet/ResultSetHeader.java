@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param definitionsFollow whether column definitions follow; {@code null} if the connection has no such flag, in which
  *     case they always follow
  * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset.html">manual</a>
+ *     <a href=
+ * "https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset.html">manual</a>
  */
 public record ResultSetHeader(int columns, @Nullable Boolean definitionsFollow) implements Payload {
     private static final int MAX_COLUMNS = 0xffff;

@@ -16,7 +16,8 @@ import io.netty.channel.ChannelPipeline;
  * numbers, which count both directions and restart at 0 with each command.
  *
  * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_compression_packet.html">manual</a>
+ *     <a href=
+ * "https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_compression_packet.html">manual</a>
  */
 public final class CompressedPackets {
     /** The length of the header. */

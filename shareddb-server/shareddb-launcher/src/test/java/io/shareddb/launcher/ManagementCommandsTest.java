@@ -103,8 +103,8 @@ class ManagementCommandsTest {
 
     @Test
     void waitReturnsWhenTheOperationCompletes() {
-        String running =
-                "{\"id\": \"op-1\", \"title\": \"Reseed node2\", \"state\": \"running\", \"phase\": \"copying\", \"percent\": 10}";
+        String running = "{\"id\": \"op-1\", \"title\": \"Reseed node2\", \"state\": \"running\", \"phase\":"
+                + " \"copying\", \"percent\": 10}";
         api.on("POST /v1/nodes/node2/reseed", 202, "{\"operation\": " + running + "}")
                 .on("GET /v1/operations/op-1", 200, running)
                 .on("GET /v1/operations/op-1", 200, "{\"id\": \"op-1\", \"state\": \"done\"}");
@@ -125,7 +125,8 @@ class ManagementCommandsTest {
                 .on(
                         "GET /v1/operations/op-1",
                         200,
-                        "{\"state\": \"failed\", \"title\": \"Switch over\", \"problem\": {\"status\": 409, \"detail\": \"node2 is drained\"}}");
+                        "{\"state\": \"failed\", \"title\": \"Switch over\", \"problem\": {\"status\": 409,"
+                                + " \"detail\": \"node2 is drained\"}}");
 
         Outcome outcome = run("cluster", "switchover", "node2");
 

@@ -69,11 +69,10 @@ public final class LoginCache {
     }
 
     /**
-     * Verifies a login like {@link DatabaseAccounts#authenticate}, using the cache if possible. Fails with status 429 if too
-     * many other logins are being verified.
+     * Verifies a login like {@link DatabaseAccounts#authenticate}, using the cache if possible. Fails with status 429
+     * if too many other logins are being verified.
      *
-     * @param fallback the scope to use if the database is unavailable and the login is not cached; null to fail
-     *     instead
+     * @param fallback the scope to use if the database is unavailable and the login is not cached; null to fail instead
      */
     public Scope authenticate(Caller.Login login, InetAddress client, @Nullable Scope fallback) {
         String cacheKey = cacheKey(login, client);

@@ -114,13 +114,16 @@ public final class ContentCorpus {
                     content,
                     connection,
                     "SELECT db, name, type, specific_name, language, sql_data_access, is_deterministic,"
-                            + " security_type, param_list, returns, body, definer, sql_mode, comment, character_set_client,"
-                            + " collation_connection, db_collation, body_utf8, aggregate FROM mysql.proc ORDER BY 1, 2, 3");
+                            + " security_type, param_list, returns, body, definer, sql_mode, comment,"
+                            + " character_set_client,"
+                            + " collation_connection, db_collation, body_utf8, aggregate FROM mysql.proc ORDER"
+                            + " BY 1, 2, 3");
             add(
                     content,
                     connection,
                     "SELECT db, name, body, definer, execute_at, interval_value, interval_field, starts,"
-                            + " ends, on_completion, sql_mode, comment, time_zone, character_set_client, collation_connection,"
+                            + " ends, on_completion, sql_mode, comment, time_zone, character_set_client,"
+                            + " collation_connection,"
                             + " db_collation, body_utf8 FROM mysql.event ORDER BY 1, 2");
         }
         return content;

@@ -112,7 +112,8 @@ final class BankTransfers implements Workload {
         try (ResultSet mismatches =
                 statement.executeQuery("SELECT id, balance, expected FROM (SELECT id, balance, " + OPENING_BALANCE
                         + " + COALESCE((SELECT SUM(amount) FROM transfers WHERE target = id), 0)"
-                        + " - COALESCE((SELECT SUM(amount) FROM transfers WHERE source = id), 0) AS expected FROM accounts) AS a"
+                        + " - COALESCE((SELECT SUM(amount) FROM transfers WHERE source = id), 0) AS expected"
+                        + " FROM accounts) AS a"
                         + " WHERE balance <> expected")) {
             while (mismatches.next()) {
                 history.recordViolation("bank: account " + mismatches.getInt(1) + " holds " + mismatches.getInt(2)

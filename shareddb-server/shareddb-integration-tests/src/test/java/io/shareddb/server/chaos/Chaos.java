@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Breaks a cluster of real processes again and again, and checks what its clients were told.",
-            "Writes report.txt and report.json into --dir; keeps the history and the nodes' files when a promise was broken.",
+            "Writes report.txt and report.json into --dir; keeps the history and the nodes' files when a"
+                    + " promise was broken.",
             "The same seed gives the same row of faults; what they meet depends on the machine."
         },
         exitCodeListHeading = "%nExit codes:%n",

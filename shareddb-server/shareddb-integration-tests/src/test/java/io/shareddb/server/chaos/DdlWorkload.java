@@ -80,7 +80,8 @@ final class DdlWorkload implements Workload {
     public void check(Statement statement) throws SQLException {
         List<String> found = Rows.column(
                 statement,
-                "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name LIKE 'made%'");
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND"
+                        + " table_name LIKE 'made%'");
         expected.forEach((table, exists) -> {
             if (found.contains(table) != exists) {
                 history.recordViolation(

@@ -31,16 +31,20 @@ class AdoptionIT {
 
     private static final List<String> SCHEMA = List.of(
             "CREATE DATABASE rental",
-            "CREATE TABLE rental.actor (actor_id SMALLINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, last_name VARCHAR(45) NOT NULL,"
+            "CREATE TABLE rental.actor (actor_id SMALLINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, last_name"
+                    + " VARCHAR(45) NOT NULL,"
                     + " last_update TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP)",
-            "CREATE TABLE rental.film (film_id SMALLINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, title VARCHAR(128) NOT NULL,"
+            "CREATE TABLE rental.film (film_id SMALLINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, title VARCHAR(128)"
+                    + " NOT NULL,"
                     + " rental_rate DECIMAL(4,2) NOT NULL DEFAULT 4.99, rating ENUM('G','PG','R') DEFAULT 'G',"
                     + " special_features SET('Trailers','Commentaries'), description TEXT, poster BLOB)",
             "CREATE TABLE rental.film_actor (actor_id SMALLINT UNSIGNED, film_id SMALLINT UNSIGNED, PRIMARY KEY"
-                    + " (actor_id, film_id), FOREIGN KEY (actor_id) REFERENCES rental.actor (actor_id) ON UPDATE CASCADE,"
+                    + " (actor_id, film_id), FOREIGN KEY (actor_id) REFERENCES rental.actor (actor_id) ON"
+                    + " UPDATE CASCADE,"
                     + " FOREIGN KEY (film_id) REFERENCES rental.film (film_id) ON UPDATE CASCADE)",
             "CREATE TABLE rental.without_key (note VARCHAR(20))",
-            "CREATE TABLE rental.payment (writer INT, number INT, amount DECIMAL(5,2) DEFAULT 1.5, PRIMARY KEY (writer, number))",
+            "CREATE TABLE rental.payment (writer INT, number INT, amount DECIMAL(5,2) DEFAULT 1.5, PRIMARY KEY"
+                    + " (writer, number))",
             "CREATE TABLE rental.audit (id INT AUTO_INCREMENT PRIMARY KEY, writer INT)",
             "CREATE TRIGGER rental.paid AFTER INSERT ON rental.payment FOR EACH ROW"
                     + " INSERT INTO rental.audit (writer) VALUES (NEW.writer)",
@@ -48,8 +52,8 @@ class AdoptionIT {
                     + " JOIN rental.film_actor USING (film_id) JOIN rental.actor a USING (actor_id)",
             "CREATE PROCEDURE rental.films() SELECT COUNT(*) FROM rental.film",
             "INSERT INTO rental.actor (last_name) VALUES ('GUINESS'), ('WAHLBERG'), ('JÖRGENSEN')",
-            "INSERT INTO rental.film (title, special_features, poster) VALUES ('ACADEMY DINOSAUR', 'Trailers', x'00ff27'),"
-                    + " ('ACE GOLDFINGER', NULL, NULL)",
+            "INSERT INTO rental.film (title, special_features, poster) VALUES ('ACADEMY DINOSAUR', 'Trailers',"
+                    + " x'00ff27')," + " ('ACE GOLDFINGER', NULL, NULL)",
             "INSERT INTO rental.film_actor VALUES (1, 1), (2, 1), (3, 2)",
             "INSERT INTO rental.without_key VALUES ('one'), ('one'), (NULL)",
             "CREATE USER 'app'@'%' IDENTIFIED BY 'app'",

@@ -170,7 +170,8 @@ class ChangesIT {
                     .isEqualTo(201);
             execute(
                     "CREATE TABLE mysql.hidden (id INT PRIMARY KEY)",
-                    "CREATE TRIGGER shop.copy AFTER INSERT ON shop.other FOR EACH ROW INSERT INTO mysql.hidden VALUES (NEW.id * 1111)",
+                    "CREATE TRIGGER shop.copy AFTER INSERT ON shop.other FOR EACH ROW INSERT INTO mysql.hidden"
+                            + " VALUES (NEW.id * 1111)",
                     "INSERT INTO shop.other VALUES (2), (3)",
                     "INSERT INTO shop.t (id) VALUES (1)");
             assertThat(reader("cdc").atPosition("", 4).read())
@@ -242,8 +243,8 @@ class ChangesIT {
         }
 
         void hugeRowsReachReplicasAndAreReportedOverHttp() throws Exception {
-            execute(
-                    "CREATE TABLE shop.films (id INT PRIMARY KEY, a LONGBLOB, b LONGBLOB /*M! COMPRESSED */, c LONGBLOB /*M! COMPRESSED */)");
+            execute("CREATE TABLE shop.films (id INT PRIMARY KEY, a LONGBLOB, b LONGBLOB /*M! COMPRESSED */, c"
+                    + " LONGBLOB /*M! COMPRESSED */)");
             long from = nextSeq();
             execute(
                     "INSERT INTO shop.films (id, a) VALUES (1, REPEAT('x', 5000000))",
@@ -255,8 +256,8 @@ class ChangesIT {
         }
 
         void readerThatLosesItsPrivilegeIsDisconnected() throws Exception {
-            String dumps =
-                    "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'cdc' AND COMMAND = 'Binlog Dump'";
+            String dumps = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'cdc' AND COMMAND ="
+                    + " 'Binlog Dump'";
             Poll.until("the replica reads", TIMEOUT, () -> queryValue(dumps).equals("1"));
             execute("REVOKE REPLICATION SLAVE ON *.* FROM cdc");
             Poll.until("the replica is disconnected", TIMEOUT, () -> queryValue(dumps)
@@ -300,7 +301,8 @@ class ChangesIT {
         }
 
         /**
-         * Returns the ids of the rows that are inserted after transaction {@code lastSeq}, read from server-sent events.
+         * Returns the ids of the rows that are inserted after transaction {@code lastSeq}, read from server-sent
+         * events.
          */
         private Stream<String> insertEvents(int node, long lastSeq) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(

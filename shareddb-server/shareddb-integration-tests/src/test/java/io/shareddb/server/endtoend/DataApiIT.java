@@ -155,10 +155,12 @@ class DataApiIT {
         execute(
                 "SET sql_mode=''",
                 "CREATE TABLE shop.exact_values (id INT PRIMARY KEY, u BIGINT UNSIGNED, d DECIMAL(40,10), f DOUBLE,"
-                        + " t DATETIME(6), y YEAR, b BIT(64), x VARBINARY(10), j JSON, g GEOMETRY, s VARCHAR(20), e TIME)");
+                        + " t DATETIME(6), y YEAR, b BIT(64), x VARBINARY(10), j JSON, g GEOMETRY, s"
+                        + " VARCHAR(20), e TIME)");
         String values =
                 "{'values': {'id': 1, 'u': '18446744073709551615', 'd': '-123456789012345678901234567890.0123456789',"
-                        + " 'f': 1.7976931348623157e308, 't': '2024-02-29 23:59:59.123456', 'y': 2155, 'b': '18446744073709551615',"
+                        + " 'f': 1.7976931348623157e308, 't': '2024-02-29 23:59:59.123456', 'y': 2155, 'b':"
+                        + " '18446744073709551615',"
                         + " 'x': 'AP8=', 'j': {'a': [1, null]}, 's': 'Zoë 😀', 'e': '-838:59:59',"
                         + " 'g': 'AAAAAAEBAAAAAAAAAAAA8D8AAAAAAAAAQA=='}}";
         assertSuccess(follower.send("POST", SHOP_TABLES + "exact_values/rows", values));
@@ -212,7 +214,8 @@ class DataApiIT {
                 "INSERT INTO shop.safe VALUES (1)",
                 "CREATE FUNCTION shop.writing() RETURNS INT MODIFIES SQL DATA BEGIN SET SESSION TRANSACTION READ WRITE;"
                         + " DELETE FROM shop.safe; RETURN 1; END",
-                "CREATE PROCEDURE shop.writes() BEGIN COMMIT; SET SESSION TRANSACTION READ WRITE; DELETE FROM shop.safe; END",
+                "CREATE PROCEDURE shop.writes() BEGIN COMMIT; SET SESSION TRANSACTION READ WRITE; DELETE FROM"
+                        + " shop.safe; END",
                 "CREATE VIEW shop.writing_view AS SELECT shop.writing()");
         for (String sql : List.of(
                 "DELETE FROM shop.safe",

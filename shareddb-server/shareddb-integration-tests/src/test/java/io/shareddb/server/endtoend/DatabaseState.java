@@ -14,8 +14,10 @@ import java.util.List;
 /** Reads the schema and rows of a database through the JDBC driver, independently of the backup code. Stateless. */
 public final class DatabaseState {
     private static final List<String> STORED_OBJECT_QUERIES = List.of(
-            "CONCAT_WS('|', trigger_name, action_order, action_statement, definer, sql_mode) FROM information_schema.triggers WHERE trigger_schema",
-            "CONCAT_WS('|', routine_name, routine_definition, definer, sql_mode) FROM information_schema.routines WHERE routine_schema",
+            "CONCAT_WS('|', trigger_name, action_order, action_statement, definer, sql_mode) FROM"
+                    + " information_schema.triggers WHERE trigger_schema",
+            "CONCAT_WS('|', routine_name, routine_definition, definer, sql_mode) FROM"
+                    + " information_schema.routines WHERE routine_schema",
             "CONCAT_WS('|', table_name, view_definition, definer) FROM information_schema.views WHERE table_schema",
             "CONCAT_WS('|', event_name, event_definition, starts) FROM information_schema.events WHERE event_schema");
 
@@ -30,7 +32,8 @@ public final class DatabaseState {
             for (String table : Engines.column(
                     statement,
                     "SELECT CONCAT(table_schema, '.`', REPLACE(table_name, '`', '``'), '`')"
-                            + " FROM information_schema.tables WHERE table_type NOT IN ('VIEW', 'SEQUENCE') AND table_schema = '"
+                            + " FROM information_schema.tables WHERE table_type NOT IN ('VIEW', 'SEQUENCE') AND"
+                            + " table_schema = '"
                             + database + "'")) {
                 String definition;
                 try (ResultSet result = statement.executeQuery("SHOW CREATE TABLE " + table)) {

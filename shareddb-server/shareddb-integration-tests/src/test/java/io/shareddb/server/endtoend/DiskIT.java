@@ -85,8 +85,8 @@ class DiskIT {
             try (Connection connection = cluster.leader().connect("");
                     Statement statement = connection.createStatement()) {
                 statement.execute("CREATE DATABASE shop");
-                statement.execute(
-                        "CREATE TABLE shop.t (PRIMARY KEY (seq)) SELECT seq, RANDOM_BYTES(1000) v FROM shop.seq_1_to_10000");
+                statement.execute("CREATE TABLE shop.t (PRIMARY KEY (seq)) SELECT seq, RANDOM_BYTES(1000) v FROM"
+                        + " shop.seq_1_to_10000");
                 assertThat(backups.awaitFailure(backups.api().send("POST", "/v1/backups", "")))
                         .contains("MB free");
                 try (Stream<Path> leftovers = Files.walk(dumps.path())) {

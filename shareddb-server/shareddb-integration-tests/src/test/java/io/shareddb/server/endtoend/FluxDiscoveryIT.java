@@ -43,7 +43,8 @@ class FluxDiscoveryIT {
                     .orElse("");
             byte[] body = (ready
                             ? "{\"status\":\"success\",\"data\":[" + data + "]}"
-                            : "{\"status\":\"error\",\"data\":{\"code\":0,\"name\":\"Error\",\"message\":\"not ready\"}}")
+                            : "{\"status\":\"error\",\"data\":{\"code\":0,\"name\":\"Error\",\"message\":\"not"
+                                    + " ready\"}}")
                     .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);

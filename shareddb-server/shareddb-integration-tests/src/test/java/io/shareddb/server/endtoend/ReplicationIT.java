@@ -145,8 +145,8 @@ class ReplicationIT {
                             .connect("chance", "&allowLoadLocalInfile=true");
                     Statement statement = connection.createStatement()) {
                 for (int i = 0; i < 20; i++) {
-                    statement.execute(
-                            "INSERT INTO t (u, r, n, c, s) VALUES (UUID(), RAND(), NOW(6), CONNECTION_ID(), SYSDATE(6))");
+                    statement.execute("INSERT INTO t (u, r, n, c, s) VALUES (UUID(), RAND(), NOW(6), CONNECTION_ID(),"
+                            + " SYSDATE(6))");
                     statement.execute("UPDATE t SET r = RAND(), s = UUID() ORDER BY RAND() LIMIT 2");
                 }
                 statement.execute("SET @x := RAND()");
@@ -220,9 +220,8 @@ class ReplicationIT {
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE bank");
             statement.execute("CREATE TABLE bank.account (id INT PRIMARY KEY, amount INT NOT NULL)");
-            statement.execute(
-                    "INSERT INTO bank.account WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20)"
-                            + " SELECT i, 100 FROM n");
+            statement.execute("INSERT INTO bank.account WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
+                    + " WHERE i < 20)" + " SELECT i, 100 FROM n");
         }
         inParallel(6, client -> {
             String options = client < 3 ? "&useServerPrepStmts=true" : "";

@@ -178,10 +178,10 @@ class TransferIT {
         List<String> values = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connectEngine()) {
-                values.add(
-                        queryValue(
-                                connection,
-                                "SELECT CONCAT_WS(' ', @@GLOBAL.max_connect_errors, @@GLOBAL.sql_mode, @@GLOBAL.sort_buffer_size)"));
+                values.add(queryValue(
+                        connection,
+                        "SELECT CONCAT_WS(' ', @@GLOBAL.max_connect_errors, @@GLOBAL.sql_mode,"
+                                + " @@GLOBAL.sort_buffer_size)"));
             } catch (SQLException e) {
                 values.add("down");
             }

@@ -47,12 +47,15 @@ record VariedTables(Random random, boolean mySql) {
                         + ", twice INT AS (c2 * 2) STORED, half INT AS (c2 DIV 2),"
                         + " changed TIMESTAMP(6) NULL ON UPDATE CURRENT_TIMESTAMP(6))",
                 "CREATE TABLE parents (id INT PRIMARY KEY, code INT UNIQUE, CHECK (code >= 0))",
-                "CREATE TABLE children (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES parents (id) ON DELETE CASCADE)",
-                "CREATE TABLE `odd ``né;` (a VARCHAR(9) COLLATE utf8mb4_general_ci, b VARBINARY(12), n INT, PRIMARY KEY (a, b))",
+                "CREATE TABLE children (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES parents"
+                        + " (id) ON DELETE CASCADE)",
+                "CREATE TABLE `odd ``né;` (a VARCHAR(9) COLLATE utf8mb4_general_ci, b VARBINARY(12), n INT,"
+                        + " PRIMARY KEY (a, b))",
                 "CREATE TABLE keyless (n INT)",
                 "CREATE TABLE parts (id INT PRIMARY KEY) PARTITION BY HASH (id) PARTITIONS 2",
                 "CREATE TRIGGER second AFTER INSERT ON children FOR EACH ROW BEGIN INSERT INTO keyless VALUES (1); END",
-                "CREATE TRIGGER first AFTER INSERT ON children FOR EACH ROW PRECEDES second INSERT INTO keyless VALUES (2)",
+                "CREATE TRIGGER first AFTER INSERT ON children FOR EACH ROW PRECEDES second INSERT INTO keyless"
+                        + " VALUES (2)",
                 "CREATE FUNCTION tag() RETURNS TEXT DETERMINISTIC RETURN 'é;;'",
                 "CREATE VIEW inner_view AS SELECT id, tag() AS tag FROM parents",
                 "CREATE VIEW above AS SELECT * FROM inner_view",

@@ -57,9 +57,9 @@ class WebUiIT {
             statement.execute("CREATE DATABASE shop");
             statement.execute("CREATE TABLE shop.customers (id BIGINT UNSIGNED PRIMARY KEY AUTO_INCREMENT,"
                     + " name VARCHAR(80) NOT NULL, city VARCHAR(40), balance DECIMAL(30,10), photo VARBINARY(20))");
-            statement.execute(
-                    "INSERT INTO shop.customers VALUES (1, 'Ada', 'Lyon', 12.5, 0x00ff),"
-                            + " (2, 'Bram', NULL, 12345678901234567890.0123456789, NULL), (18446744073709551614, '', '', 0, '')");
+            statement.execute("INSERT INTO shop.customers VALUES (1, 'Ada', 'Lyon', 12.5, 0x00ff),"
+                    + " (2, 'Bram', NULL, 12345678901234567890.0123456789, NULL),"
+                    + " (18446744073709551614, '', '', 0, '')");
         }
         browser.logIn(pageUrl(0, ""));
     }

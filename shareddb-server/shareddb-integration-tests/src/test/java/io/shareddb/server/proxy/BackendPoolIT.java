@@ -108,7 +108,8 @@ class BackendPoolIT {
     void sessionStateDoesNotLeakToTheNextClient() throws Exception {
         String template =
                 "SELECT CONCAT_WS(' ', @@time_zone, @@sql_mode, @@character_set_client, @@collation_connection,"
-                        + " @@character_set_results, @@max_execution_time, @@group_concat_max_len, DATABASE(), LAST_INSERT_ID())";
+                        + " @@character_set_results, @@max_execution_time, @@group_concat_max_len, DATABASE(),"
+                        + " LAST_INSERT_ID())";
         String sql = engine.isMariaDb() ? template.replace("max_execution_time", "max_statement_time") : template;
         for (TestProxy proxy : List.of(leader, follower)) {
             String before;

@@ -68,9 +68,12 @@ class CommandsIT {
     static void start() throws Exception {
         nodes = TwoNodes.start(directory, TestProxy.config());
         nodes.executeOnBothEngines(
-                "CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a VARCHAR(100) DEFAULT 'some', b BLOB, c DATETIME)",
-                "INSERT INTO test.t (a, b, c) VALUES ('one', 'x', '2000-01-01'), ('two', NULL, NULL), ('three', 'z', NULL)",
-                "CREATE PROCEDURE test.p(IN i INT, OUT o INT) BEGIN SELECT i; SET o = i + 1; SELECT a FROM t ORDER BY id; END");
+                "CREATE TABLE test.t (id INT PRIMARY KEY AUTO_INCREMENT, a VARCHAR(100) DEFAULT 'some', b BLOB,"
+                        + " c DATETIME)",
+                "INSERT INTO test.t (a, b, c) VALUES ('one', 'x', '2000-01-01'), ('two', NULL, NULL), ('three',"
+                        + " 'z', NULL)",
+                "CREATE PROCEDURE test.p(IN i INT, OUT o INT) BEGIN SELECT i; SET o = i + 1; SELECT a FROM t"
+                        + " ORDER BY id; END");
     }
 
     @AfterAll

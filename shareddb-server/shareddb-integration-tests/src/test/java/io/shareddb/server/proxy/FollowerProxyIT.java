@@ -432,8 +432,8 @@ class FollowerProxyIT {
                 });
                 ProxyEngine executingEngine = sleep.contains("FOR UPDATE") ? leaderEngine : followerEngine;
                 TestProxy.eventually(() -> executingEngine
-                        .queryValue(
-                                "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP(60)%'")
+                        .queryValue("SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT"
+                                + " SLEEP(60)%'")
                         .equals("1"));
                 statement.execute("KILL QUERY " + id);
                 assertThat(sleeping.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
@@ -1027,8 +1027,8 @@ class FollowerProxyIT {
 
     @Test
     void aTransactionThatAFailedRoutineLeftOpenIsNotLostSilently() throws Exception {
-        leaderEngine.execute(
-                "CREATE PROCEDURE test.fails() BEGIN START TRANSACTION; INSERT INTO t (a) VALUES ('lost'); SIGNAL SQLSTATE '45000'; END");
+        leaderEngine.execute("CREATE PROCEDURE test.fails() BEGIN START TRANSACTION; INSERT INTO t (a) VALUES ('lost');"
+                + " SIGNAL SQLSTATE '45000'; END");
         long epoch = 1;
         for (TestProxy node : List.of(follower, leader)) {
             try (Connection connection = node.connect();

@@ -342,9 +342,8 @@ class KillIT {
             execute(killer, "KILL QUERY " + connectionId(victim));
 
             assertThat(error).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(1317);
-            assertThat(
-                            engine.queryValue(
-                                    "SELECT GROUP_CONCAT(column_name) FROM information_schema.columns WHERE table_name = 'slow'"))
+            assertThat(engine.queryValue("SELECT GROUP_CONCAT(column_name) FROM information_schema.columns WHERE"
+                            + " table_name = 'slow'"))
                     .isEqualTo("id");
             execute(killer, "DROP TABLE slow NOWAIT");
         }

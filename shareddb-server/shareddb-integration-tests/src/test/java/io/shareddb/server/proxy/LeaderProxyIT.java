@@ -364,7 +364,8 @@ class LeaderProxyIT {
                 });
                 TestProxy.eventually(() -> ProxyEngine.queryValue(
                                 killer,
-                                "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP(60)%'")
+                                "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT"
+                                        + " SLEEP(60)%'")
                         .equals("1"));
                 try (Statement statement = killer.createStatement()) {
                     statement.execute(

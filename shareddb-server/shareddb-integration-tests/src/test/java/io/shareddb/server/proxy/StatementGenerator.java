@@ -129,9 +129,12 @@ final class StatementGenerator {
     Corpus corpus() {
         List<WireSession.SqlRequest> statements = new ArrayList<>();
         statements.add(new WireSession.SqlRequest(
-                "CREATE TABLE g (id INT PRIMARY KEY AUTO_INCREMENT, i INT, u BIGINT UNSIGNED, d DECIMAL(12, 3), f DOUBLE,"
-                        + " s VARCHAR(60) CHARACTER SET utf8mb4, c CHAR(10) CHARACTER SET latin1, b BLOB, dt DATETIME(3), da DATE, t TIME(2),"
-                        + " y YEAR, e ENUM('a', 'b', 'c'), st SET('x', 'y', 'z'), j JSON, bi BIT(10), KEY (i), KEY (s))",
+                "CREATE TABLE g (id INT PRIMARY KEY AUTO_INCREMENT, i INT, u BIGINT UNSIGNED, d DECIMAL(12, 3),"
+                        + " f DOUBLE,"
+                        + " s VARCHAR(60) CHARACTER SET utf8mb4, c CHAR(10) CHARACTER SET latin1, b BLOB, dt"
+                        + " DATETIME(3), da DATE, t TIME(2),"
+                        + " y YEAR, e ENUM('a', 'b', 'c'), st SET('x', 'y', 'z'), j JSON, bi BIT(10), KEY (i),"
+                        + " KEY (s))",
                 null));
         StringBuilder rows = new StringBuilder("INSERT INTO g VALUES ");
         for (int i = 0; i < ROWS; i++) {

@@ -30,20 +30,25 @@ public final class Engines {
             ('mariadb.sys', 'mysql.sys', 'mysql.session', 'mysql.infoschema', 'shareddb_operator', 'PUBLIC')
             """;
     private static final List<String> SCHEMA_QUERIES = List.of(
-            "SELECT CONCAT('trigger ', trigger_schema, '.', trigger_name), CONCAT_WS('|', event_manipulation, action_timing,"
+            "SELECT CONCAT('trigger ', trigger_schema, '.', trigger_name), CONCAT_WS('|', event_manipulation,"
+                    + " action_timing,"
                     + " action_statement, definer) FROM information_schema.triggers WHERE trigger_schema <> 'sys'",
-            "SELECT CONCAT(routine_type, ' ', routine_schema, '.', routine_name), CONCAT_WS('|', routine_definition, definer,"
+            "SELECT CONCAT(routine_type, ' ', routine_schema, '.', routine_name), CONCAT_WS('|',"
+                    + " routine_definition, definer,"
                     + " dtd_identifier) FROM information_schema.routines WHERE routine_schema NOT IN ('sys', 'mysql')",
             "SELECT CONCAT('view ', table_schema, '.', table_name), CONCAT_WS('|', view_definition, definer) FROM"
                     + " information_schema.views WHERE table_schema NOT IN ('sys', 'mysql')",
-            "SELECT CONCAT('column ', table_schema, '.', table_name, '.', column_name), CONCAT_WS('|', ordinal_position,"
-                    + " column_type, is_nullable, column_default, collation_name, extra) FROM information_schema.columns WHERE"
+            "SELECT CONCAT('column ', table_schema, '.', table_name, '.', column_name), CONCAT_WS('|',"
+                    + " ordinal_position,"
+                    + " column_type, is_nullable, column_default, collation_name, extra) FROM"
+                    + " information_schema.columns WHERE"
                     + " table_schema NOT IN " + Content.SYSTEM_DATABASES,
             "SELECT CONCAT_WS('.', 'index', table_schema, table_name, index_name, seq_in_index),"
                     + " CONCAT_WS('|', column_name, non_unique, sub_part) FROM information_schema.statistics"
                     + " WHERE table_schema NOT IN " + Content.SYSTEM_DATABASES,
             "SELECT CONCAT('event ', event_schema, '.', event_name),"
-                    + " CONCAT_WS('|', event_definition, interval_value, interval_field) FROM information_schema.events");
+                    + " CONCAT_WS('|', event_definition, interval_value, interval_field) FROM"
+                    + " information_schema.events");
     private static final Pattern AUTO_INCREMENT_COLUMN = Pattern.compile("(?m)^ +([`\"].+?[`\"]) .* AUTO_INCREMENT");
     private static final Pattern AUTO_INCREMENT_COUNTER = Pattern.compile("(?m)^\\).*? AUTO_INCREMENT=(\\d+)");
 

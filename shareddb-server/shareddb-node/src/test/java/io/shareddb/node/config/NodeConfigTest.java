@@ -64,7 +64,8 @@ class NodeConfigTest {
                         "CLUSTER_SIZE: 0 (expected: 1 to 9)",
                         "LEADER_WAIT: 10 (expected: 0s to 10m, with the unit ms, s, m, h or d)",
                         "LOGIN_ON_LEADER_ONLY: yes (expected: true or false)",
-                        "DISCOVERY: dns: (expected: dns:NAME, dns:NAME:PORT, flux:APPLICATION, flux:APPLICATION:PORT or wait)",
+                        "DISCOVERY: dns: (expected: dns:NAME, dns:NAME:PORT, flux:APPLICATION,"
+                                + " flux:APPLICATION:PORT or wait)",
                         "DB_INIT_PASS: not set (expected: 1 to 128 characters, the same on every node)")
                 .anySatisfy(
                         problem -> assertThat(problem).startsWith("ALLOWED_CLIENTS: 300.1.1.1 (expected: an address"));

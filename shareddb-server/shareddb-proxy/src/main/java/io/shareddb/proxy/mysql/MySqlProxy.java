@@ -57,7 +57,8 @@ import org.slf4j.LoggerFactory;
  * The MySQL endpoint of a node. Thread-safe.
  *
  * <pre>
- * try (MySqlProxy proxy = MySqlProxy.start(config, cluster, gate, Accounts.single(credentials), PeerCredentials.of(key))) {
+ * try (MySqlProxy proxy = MySqlProxy.start(
+ *         config, cluster, gate, Accounts.single(credentials), PeerCredentials.of(key))) {
  *     proxy.port();
  * }
  * </pre>

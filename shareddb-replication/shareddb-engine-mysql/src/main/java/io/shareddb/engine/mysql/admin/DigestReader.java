@@ -31,17 +31,20 @@ public final class DigestReader {
 
     /** Queries that each return object names and the text of their definitions. */
     private static final List<String> DEFINITION_QUERIES = List.of(
-            "SELECT CONCAT('database ', schema_name) AS name, default_collation_name AS text FROM information_schema.schemata"
-                    + " WHERE schema_name NOT IN " + Content.SYSTEM_DATABASES,
-            "SELECT CONCAT('view ', table_schema, '.', table_name) AS name, CONCAT_WS('|', view_definition, definer) AS text"
-                    + " FROM information_schema.views WHERE table_schema NOT IN " + Content.SYSTEM_DATABASES,
+            "SELECT CONCAT('database ', schema_name) AS name, default_collation_name AS text FROM"
+                    + " information_schema.schemata" + " WHERE schema_name NOT IN " + Content.SYSTEM_DATABASES,
+            "SELECT CONCAT('view ', table_schema, '.', table_name) AS name, CONCAT_WS('|', view_definition,"
+                    + " definer) AS text" + " FROM information_schema.views WHERE table_schema NOT IN "
+                    + Content.SYSTEM_DATABASES,
             "SELECT CONCAT('trigger ', trigger_schema, '.', trigger_name) AS name, CONCAT_WS('|', event_manipulation,"
-                    + " event_object_table, action_timing, action_statement, definer) AS text FROM information_schema.triggers"
+                    + " event_object_table, action_timing, action_statement, definer) AS text FROM"
+                    + " information_schema.triggers"
                     + " WHERE trigger_schema NOT IN " + Content.SYSTEM_DATABASES,
             "SELECT CONCAT(LOWER(routine_type), ' ', routine_schema, '.', routine_name) AS name, CONCAT_WS('|',"
                     + " routine_definition, definer, dtd_identifier) AS text FROM information_schema.routines"
                     + " WHERE routine_schema NOT IN " + Content.SYSTEM_DATABASES,
-            "SELECT CONCAT('event ', event_schema, '.', event_name) AS name, CONCAT_WS('|', event_definition, interval_value,"
+            "SELECT CONCAT('event ', event_schema, '.', event_name) AS name, CONCAT_WS('|', event_definition,"
+                    + " interval_value,"
                     + " interval_field, execute_at) AS text FROM information_schema.events WHERE event_schema NOT IN "
                     + Content.SYSTEM_DATABASES);
 
@@ -87,10 +90,10 @@ public final class DigestReader {
     /** Returns the tables, smallest first, and adds their definitions to {@code parts}. */
     private static List<Table> readTables(AdminSession session, Map<String, Part> parts) {
         List<Table> tables = new ArrayList<>();
-        session.rows(
-                        "SELECT table_schema AS ts, table_name AS tn FROM information_schema.tables WHERE table_schema NOT IN "
-                                + Content.SYSTEM_DATABASES + " AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')"
-                                + " ORDER BY IFNULL(data_length, 0), table_schema, table_name")
+        session.rows("SELECT table_schema AS ts, table_name AS tn FROM information_schema.tables WHERE"
+                        + " table_schema NOT IN "
+                        + Content.SYSTEM_DATABASES + " AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')"
+                        + " ORDER BY IFNULL(data_length, 0), table_schema, table_name")
                 .forEach(row -> {
                     String schema = AdminSession.text(row, "ts");
                     String name = AdminSession.text(row, "tn");

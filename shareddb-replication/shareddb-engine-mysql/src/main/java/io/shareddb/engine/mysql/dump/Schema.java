@@ -111,10 +111,10 @@ public final class Schema {
                     .allMatch(table -> table.hasSameDdl(readObject(
                                     session, Kind.TABLE, tableCopy(table).table()))
                             && triggers(table).size()
-                                    == session.rows(
-                                                    "SELECT 1 FROM information_schema.triggers WHERE event_object_schema="
-                                                            + Quoting.string(table.database())
-                                                            + " AND event_object_table=" + Quoting.string(table.name()))
+                                    == session.rows("SELECT 1 FROM information_schema.triggers WHERE"
+                                                    + " event_object_schema="
+                                                    + Quoting.string(table.database())
+                                                    + " AND event_object_table=" + Quoting.string(table.name()))
                                             .size());
         }
     }

@@ -55,7 +55,9 @@ public final class StatementBatch implements AutoCloseable {
                 "DELETE FROM " + table.quoted() + " WHERE ", " OR ", MAX_DELETE_BYTES, workspace, target);
     }
 
-    /** Reads a table and passes {@code target} the statements that insert its rows into the table {@code targetTable}. */
+    /**
+     * Reads a table and passes {@code target} the statements that insert its rows into the table {@code targetTable}.
+     */
     public static TableChecksum copy(
             BulkConnection connection, TableCopy table, String targetTable, TaskContext workspace, Target target)
             throws IOException {

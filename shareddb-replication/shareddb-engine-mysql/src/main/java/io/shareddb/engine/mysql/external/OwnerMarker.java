@@ -32,7 +32,8 @@ record OwnerMarker(String cluster, String node, List<String> voters) {
     }
 
     /**
-     * Throws unless {@code claimant} may claim the engine. The cluster id is not compared, because a recovery changes it.
+     * Throws unless {@code claimant} may claim the engine. The cluster id is not compared, because a recovery changes
+     * it.
      */
     void requireOwner(AdminSession session, String address, EngineOwner claimant) {
         if (node.equals(claimant.node())) {
@@ -52,7 +53,8 @@ record OwnerMarker(String cluster, String node, List<String> voters) {
         if (OwnerLease.isHeld(session)) {
             throw new EngineInUseException(
                     "the engine at " + address + " belongs to node " + node + ", which is running."
-                            + " The engine was not changed. Each node needs its own engine: check ENGINE_HOST and ENGINE_PORT");
+                            + " The engine was not changed. Each node needs its own engine: check ENGINE_HOST"
+                            + " and ENGINE_PORT");
         }
     }
 

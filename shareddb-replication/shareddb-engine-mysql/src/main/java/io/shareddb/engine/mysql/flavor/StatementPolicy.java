@@ -22,8 +22,8 @@ public interface StatementPolicy {
     Optional<Refusal> findRefusal(CharSequence sql, boolean backslashEscapes);
 
     /**
-     * Checks text like {@link #findRefusal(CharSequence, boolean)}, but without decoding it. The check is cheap for harmless
-     * statements.
+     * Checks text like {@link #findRefusal(CharSequence, boolean)}, but without decoding it. The check is cheap for
+     * harmless statements.
      *
      * @param sql the readable bytes, in a character set that extends ASCII; stays the caller's, and its indexes do not
      *     move

@@ -129,7 +129,8 @@ class ManagedEngineIT {
         try (TestEngine engine = TestEngine.started(directory)) {
             assertThat(engine.query(
                             "SELECT CONVERT_TZ('2026-07-01 12:00','UTC','Europe/Berlin'), CONVERT_TZ('2026-01-01"
-                                    + " 12:00','UTC','Europe/Berlin'), CONVERT_TZ('2037-07-01 12:00','UTC','America/New_York'),"
+                                    + " 12:00','UTC','Europe/Berlin'), CONVERT_TZ('2037-07-01"
+                                    + " 12:00','UTC','America/New_York'),"
                                     + " CONVERT_TZ('1980-07-01 12:00','UTC','Asia/Kolkata')"))
                     .containsExactly(List.of(
                             "2026-07-01 14:00:00",

@@ -60,7 +60,8 @@ class DefinitionIT {
             "VARCHAR(9) DEFAULT 'x' COMMENT 'a; b, (c'");
 
     private static final List<String> TABLES = List.of(
-            "CREATE TABLE %s (id INT AUTO_INCREMENT PRIMARY KEY, n INT, u TIMESTAMP DEFAULT '2001-01-01' ON UPDATE CURRENT_TIMESTAMP)",
+            "CREATE TABLE %s (id INT AUTO_INCREMENT PRIMARY KEY, n INT, u TIMESTAMP DEFAULT '2001-01-01' ON"
+                    + " UPDATE CURRENT_TIMESTAMP)",
             "CREATE TABLE %s (id INT AUTO_INCREMENT PRIMARY KEY, n INT, FOREIGN KEY (n) REFERENCES parent (id))",
             "CREATE TABLE %s (n INT, w VARCHAR(9))",
             "CREATE TABLE %s (n INT, w TEXT, UNIQUE (n))");

@@ -32,7 +32,8 @@ class FileCopyIT {
             "SHOW CREATE TABLE shop.t",
             "SELECT id, v, j, f, b+0, e, g, HEX(bl) FROM shop.t ORDER BY id",
             "SELECT routine_name, routine_definition FROM information_schema.routines WHERE routine_schema='shop'",
-            "SELECT trigger_name, action_statement, definer FROM information_schema.triggers WHERE trigger_schema='shop'",
+            "SELECT trigger_name, action_statement, definer FROM information_schema.triggers WHERE"
+                    + " trigger_schema='shop'",
             "SELECT event_name, event_definition, definer, starts FROM information_schema.events",
             "SELECT * FROM shop.w",
             "SHOW GRANTS FOR clerk@'%'",

@@ -134,8 +134,10 @@ class ReplicationIT {
                 "CREATE TABLE shop.t(id INT PRIMARY KEY AUTO_INCREMENT, v TEXT, at DATETIME(6), u CHAR(36), r DOUBLE)",
                 "CREATE TABLE shop.large(id INT PRIMARY KEY, v LONGTEXT)",
                 "CREATE TABLE shop.my(id INT PRIMARY KEY, v TEXT) ENGINE=MyISAM",
-                "CREATE TABLE shop.child(id INT PRIMARY KEY, t INT, FOREIGN KEY (t) REFERENCES shop.t(id) ON DELETE CASCADE)",
-                "INSERT INTO shop.t(v, at, u, r) VALUES ('one', NOW(6), UUID(), RAND()), ('two', NOW(6), UUID(), RAND())",
+                "CREATE TABLE shop.child(id INT PRIMARY KEY, t INT, FOREIGN KEY (t) REFERENCES shop.t(id) ON"
+                        + " DELETE CASCADE)",
+                "INSERT INTO shop.t(v, at, u, r) VALUES ('one', NOW(6), UUID(), RAND()), ('two', NOW(6),"
+                        + " UUID(), RAND())",
                 "INSERT INTO shop.child VALUES (1, 1), (2, 2)",
                 "DELETE FROM shop.t WHERE id = 1",
                 "SET timestamp = 1000000000",
@@ -237,7 +239,8 @@ class ReplicationIT {
     private static void assertSameData(TestEngine one, TestEngine other) throws Exception {
         assertThat(checksums(other)).isEqualTo(checksums(one));
         String accounts = EngineUnderTest.isMySql()
-                ? "SELECT user, host, plugin, authentication_string FROM mysql.user WHERE user IN ('someone', 'readers')"
+                ? "SELECT user, host, plugin, authentication_string FROM mysql.user WHERE user IN ('someone',"
+                        + " 'readers')"
                 : "SELECT user, host, priv FROM mysql.global_priv WHERE user IN ('someone', 'readers')";
         for (String sql : List.of(
                 "SELECT table_schema, table_name, view_definition FROM information_schema.views"

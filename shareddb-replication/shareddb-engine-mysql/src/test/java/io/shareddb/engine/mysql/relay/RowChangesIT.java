@@ -36,22 +36,32 @@ class RowChangesIT {
             "t TINYINT, tu TINYINT UNSIGNED, s SMALLINT, su SMALLINT UNSIGNED, m MEDIUMINT, mu MEDIUMINT UNSIGNED",
             "i INT, iu INT UNSIGNED, b BIGINT, bu BIGINT UNSIGNED, f FLOAT, d DOUBLE",
             "n1 DECIMAL(1,0), n2 DECIMAL(10,2), n3 DECIMAL(65,30), n4 DECIMAL(18,9), n5 DECIMAL(5,5)",
-            "y YEAR, da DATE, t0 TIME, t1 TIME(1), t3 TIME(3), t6 TIME(6), dt DATETIME, dt2 DATETIME(2), dt6 DATETIME(6)",
+            "y YEAR, da DATE, t0 TIME, t1 TIME(1), t3 TIME(3), t6 TIME(6), dt DATETIME, dt2 DATETIME(2), dt6"
+                    + " DATETIME(6)",
             "ts TIMESTAMP NULL, ts4 TIMESTAMP(4) NULL",
-            "c CHAR(5), cl CHAR(255) CHARACTER SET utf8mb4, v VARCHAR(20), vl VARCHAR(2000), l1 VARCHAR(9) CHARACTER SET latin1",
+            "c CHAR(5), cl CHAR(255) CHARACTER SET utf8mb4, v VARCHAR(20), vl VARCHAR(2000), l1 VARCHAR(9)"
+                    + " CHARACTER SET latin1",
             "tt TINYTEXT, tx TEXT, ml MEDIUMTEXT, bi BINARY(4), vb VARBINARY(300), bb BLOB, lb LONGBLOB",
             "e ENUM('a', 'ö', 'it''s'), st SET('x', 'y', 'z'), b1 BIT(1), b20 BIT(20), b64 BIT(64)");
 
     private static final List<String> VALUES = List.of(
-            "-128, 255, -32768, 65535, -8388608, 16777215, -2147483648, 4294967295, -9223372036854775808, 18446744073709551615,"
-                    + " 1.5, -2.25e-300, 9, -12345678.90, 12345678901234567890123456789012345.000000000000000000000000000001,"
-                    + " -0.000000001, 0.12345, 2155, '9999-12-31', '-838:59:59', '-00:00:00.1', '-01:00:00.001', '838:59:58.999999',"
-                    + " '1000-01-01 00:00:00', '2024-02-29 23:59:59.99', '9999-12-31 23:59:59.999999', '1970-01-01 00:00:01',"
-                    + " '2038-01-19 03:14:07.9999', 'a', REPEAT('ü', 255), '', REPEAT('€', 2000), 'é€', '', '\\0\\n\"', REPEAT('x', 70000),"
+            "-128, 255, -32768, 65535, -8388608, 16777215, -2147483648, 4294967295, -9223372036854775808,"
+                    + " 18446744073709551615,"
+                    + " 1.5, -2.25e-300, 9, -12345678.90,"
+                    + " 12345678901234567890123456789012345.000000000000000000000000000001,"
+                    + " -0.000000001, 0.12345, 2155, '9999-12-31', '-838:59:59', '-00:00:00.1',"
+                    + " '-01:00:00.001', '838:59:58.999999',"
+                    + " '1000-01-01 00:00:00', '2024-02-29 23:59:59.99', '9999-12-31 23:59:59.999999',"
+                    + " '1970-01-01 00:00:01',"
+                    + " '2038-01-19 03:14:07.9999', 'a', REPEAT('ü', 255), '', REPEAT('€', 2000), 'é€', '',"
+                    + " '\\0\\n\"', REPEAT('x', 70000),"
                     + " 'ab', X'00FF', X'', REPEAT(X'FF', 300), 'it''s', 'x,z', 1, 1048575, 18446744073709551615",
-            "127, 0, 0, 1, 1, 0, 7, 8, -1, 9223372036854775808, -0.1, 3.141592653589793, -9, 0.01, -1, 123456789.987654321, -0.99999,"
-                    + " 1901, '2026-12-21', '00:00:00', '-12:34:56.7', '00:00:00.999', '-00:00:00.000001', '2026-12-21 09:10:11',"
-                    + " '2000-01-01 00:00:00.01', '2000-01-01 00:00:00.000001', '2026-06-21 12:00:00', '2001-09-09 01:46:40.0001', 'ab c',"
+            "127, 0, 0, 1, 1, 0, 7, 8, -1, 9223372036854775808, -0.1, 3.141592653589793, -9, 0.01, -1,"
+                    + " 123456789.987654321, -0.99999,"
+                    + " 1901, '2026-12-21', '00:00:00', '-12:34:56.7', '00:00:00.999', '-00:00:00.000001',"
+                    + " '2026-12-21 09:10:11',"
+                    + " '2000-01-01 00:00:00.01', '2000-01-01 00:00:00.000001', '2026-06-21 12:00:00',"
+                    + " '2001-09-09 01:46:40.0001', 'ab c',"
                     + " '', 'x', '', '', 'a', 'b', '', X'01020304', X'', X'00', '', 'a', '', 0, 0, 0");
 
     @TempDir
@@ -126,8 +136,10 @@ class RowChangesIT {
         run(session, "CREATE TABLE j (id INT PRIMARY KEY, j JSON)");
         run(
                 session,
-                "INSERT INTO j VALUES (1, JSON_OBJECT('a', 1, 'bc', -70000, 'd', JSON_ARRAY(true, false, null, 1.5, 'q\"\\\\'), 'n',"
-                        + " 18446744073709551615, 'dec', 12.50, 'at', CAST('2026-12-21 09:10:11.5' AS DATETIME(6)), 'o', JSON_OBJECT()))",
+                "INSERT INTO j VALUES (1, JSON_OBJECT('a', 1, 'bc', -70000, 'd', JSON_ARRAY(true, false, null,"
+                        + " 1.5, 'q\"\\\\'), 'n',"
+                        + " 18446744073709551615, 'dec', 12.50, 'at', CAST('2026-12-21 09:10:11.5' AS"
+                        + " DATETIME(6)), 'o', JSON_OBJECT()))",
                 "INSERT INTO j SELECT 2, JSON_ARRAY(REPEAT('x', 70000), j, 1, 100000) FROM j");
         try (Statement statement = session.createStatement();
                 ResultSet result = statement.executeQuery("SELECT j FROM j WHERE id=2")) {

@@ -187,7 +187,8 @@ final class ProcessList {
 
     /** Returns a {@code SELECT} that has the same result as {@code SHOW PROCESSLIST}. */
     static String query(boolean full, boolean mariaDb) {
-        return "SELECT ID AS Id, USER AS User, HOST AS Host, DB AS db, COMMAND AS Command, TIME AS Time, STATE AS State, "
+        return "SELECT ID AS Id, USER AS User, HOST AS Host, DB AS db, COMMAND AS Command, TIME AS Time, STATE"
+                + " AS State, "
                 + (full ? "INFO" : "LEFT(INFO, " + MAX_INFO_CHARS + ")") + " AS Info"
                 + (mariaDb ? ", 0.000 AS Progress" : "") + " FROM information_schema.PROCESSLIST";
     }

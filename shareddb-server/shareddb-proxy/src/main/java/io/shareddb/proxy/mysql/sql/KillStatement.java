@@ -68,8 +68,9 @@ public record KillStatement(long connectionId, boolean queryOnly) {
      * @param id the text of the expression
      */
     public record Computed(String id, boolean queryOnly) {
-        private static final Pattern SYNTAX = Pattern.compile(
-                "(?i)\\s*KILL\\s++(?:(?:HARD|SOFT)\\s++)?+(?:(QUERY)\\s++|CONNECTION\\s++)?+(?!(?:ID|USER)\\b)([^;#]+);?\\s*");
+        private static final Pattern SYNTAX =
+                Pattern.compile("(?i)\\s*KILL\\s++(?:(?:HARD|SOFT)\\s++)?+(?:(QUERY)\\s++|CONNECTION\\s++)?+"
+                        + "(?!(?:ID|USER)\\b)([^;#]+);?\\s*");
 
         /** Parses {@code sql}, or returns empty for other statements. */
         public static Optional<Computed> parse(String sql) {

@@ -68,8 +68,9 @@ final class ReadRules {
             Pattern.compile("(?i)(com|handler|last_query|created_tmp|select|sort|bytes|questions).*");
 
     /** Matches the session counters that increase only on the connection to the leader. */
-    private static final Pattern WRITE_COUNTERS = Pattern.compile(
-            "(?i)(com|handler)\\\\?_(insert|write|update|delete|replace|load|call|begin|commit|rollback|create|alter|drop).*");
+    private static final Pattern WRITE_COUNTERS =
+            Pattern.compile("(?i)(com|handler)\\\\?_(insert|write|update|delete|replace|load|call|"
+                    + "begin|commit|rollback|create|alter|drop).*");
 
     private static final Set<String> DIAGNOSTIC_VARIABLES = Set.of("WARNING_COUNT", "ERROR_COUNT");
 

@@ -81,7 +81,8 @@ public final class ProxyErrors {
         return new ErrPacket(
                 1862,
                 "HY000",
-                "Your password has expired. To log in you must change it using a client that supports expired passwords.");
+                "Your password has expired. To log in you must change it using a client that supports expired"
+                        + " passwords.");
     }
 
     public static boolean isAccessDenied(ErrPacket error) {
@@ -92,7 +93,8 @@ public final class ProxyErrors {
         return new ErrPacket(
                 3159,
                 "HY000",
-                "Connections using insecure transport are prohibited: this Shared DB node requires TLS (CLIENT_TLS=require)");
+                "Connections using insecure transport are prohibited: this Shared DB node requires TLS"
+                        + " (CLIENT_TLS=require)");
     }
 
     public static ErrPacket handshakeTimeout() {

@@ -56,7 +56,8 @@ final class Catalog {
         for (String sql : List.of(
                 "SELECT schema_name, default_collation_name, schema_comment FROM information_schema.schemata"
                         + " WHERE schema_name NOT IN " + Content.SYSTEM_DATABASES + " ORDER BY 1",
-                "SELECT table_schema, table_name, table_type, create_time, create_options, table_collation, table_comment"
+                "SELECT table_schema, table_name, table_type, create_time, create_options, table_collation,"
+                        + " table_comment"
                         + " FROM information_schema.tables WHERE table_schema NOT IN " + Content.SYSTEM_DATABASES
                         + " ORDER BY 1, 2",
                 "SELECT table_schema, table_name, MD5(view_definition), definer, security_type"

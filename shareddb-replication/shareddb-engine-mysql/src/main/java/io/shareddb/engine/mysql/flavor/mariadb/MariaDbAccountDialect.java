@@ -12,9 +12,9 @@ final class MariaDbAccountDialect implements AccountDialect {
 
     @Override
     public Optional<String> trustProxyStatement() {
-        return Optional.of(
-                "SET GLOBAL proxy_protocol_networks = (SELECT IF(known = '*' OR FIND_IN_SET(address, known),"
-                        + " known, CONCAT_WS(',', NULLIF(known, ''), address))"
-                        + " FROM (SELECT REPLACE(@@GLOBAL.proxy_protocol_networks, ' ', '') AS known, ? AS address) AS networks)");
+        return Optional.of("SET GLOBAL proxy_protocol_networks = (SELECT IF(known = '*' OR FIND_IN_SET(address, known),"
+                + " known, CONCAT_WS(',', NULLIF(known, ''), address))"
+                + " FROM (SELECT REPLACE(@@GLOBAL.proxy_protocol_networks, ' ', '') AS known, ? AS"
+                + " address) AS networks)");
     }
 }

@@ -96,7 +96,7 @@ final class MariaDbFramer implements TransactionFramer {
      * Returns whether a QUERY event is {@code COMMIT} or {@code ROLLBACK}.
      *
      * <pre>
-     * QUERY event, body: int&lt;4&gt; thread | int&lt;4&gt; seconds | int&lt;1&gt; length of schema | int&lt;2&gt; error
+     * QUERY event, body: int&lt;4&gt; thread | int&lt;4&gt; seconds | int&lt;1&gt; schema length | int&lt;2&gt; error
      *                    int&lt;2&gt; length of status | status | schema | 00 | text
      * </pre>
      */

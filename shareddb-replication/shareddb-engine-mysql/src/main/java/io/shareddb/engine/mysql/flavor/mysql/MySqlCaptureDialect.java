@@ -24,7 +24,8 @@ final class MySqlCaptureDialect implements CaptureDialect {
         long heartbeatNanos = request.heartbeat().toNanos();
         return List.of(
                 "SET @master_heartbeat_period=" + heartbeatNanos + ", @source_heartbeat_period=" + heartbeatNanos,
-                "SET @master_binlog_checksum=@@global.binlog_checksum, @source_binlog_checksum=@@global.binlog_checksum",
+                "SET @master_binlog_checksum=@@global.binlog_checksum,"
+                        + " @source_binlog_checksum=@@global.binlog_checksum",
                 "SET @slave_uuid='" + REPLICA_UUID + "', @replica_uuid='" + REPLICA_UUID + "'",
                 "SET @rpl_semi_sync_slave=1, @rpl_semi_sync_replica=1");
     }

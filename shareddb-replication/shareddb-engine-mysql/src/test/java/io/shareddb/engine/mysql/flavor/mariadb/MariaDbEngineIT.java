@@ -56,7 +56,8 @@ class MariaDbEngineIT {
                     "CREATE DATABASE d",
                     "CREATE TABLE d.t (id INT PRIMARY KEY, text VARCHAR(20))",
                     "INSERT INTO d.t VALUES (1, 'one')",
-                    "CREATE DEFINER='nobody'@'%' EVENT d.e ON SCHEDULE EVERY 1 HOUR DO INSERT INTO d.t VALUES (2, 'two')",
+                    "CREATE DEFINER='nobody'@'%' EVENT d.e ON SCHEDULE EVERY 1 HOUR DO INSERT INTO d.t VALUES"
+                            + " (2, 'two')",
                     "CREATE EVENT d.off ON SCHEDULE EVERY 1 HOUR DISABLE DO SELECT 1");
             assertThat(a.state().originated()).contains(MariaDbTransactionId.parse("0-105-5"));
             assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-5"), TIMEOUT))

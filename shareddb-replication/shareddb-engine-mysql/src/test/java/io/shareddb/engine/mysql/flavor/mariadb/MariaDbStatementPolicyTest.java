@@ -106,7 +106,8 @@ class MariaDbStatementPolicyTest {
                 "CREATE PROCEDURE p() BEGIN DECLARE CONTINUE HANDLER FOR SQLEXCEPTION SET GLOBAL read_only=1; END",
                 "CREATE PROCEDURE p() BEGIN DECLARE EXIT HANDLER FOR SQLSTATE '42S02', NOT FOUND, 1062 SHUTDOWN; END",
                 "CREATE TRIGGER t AFTER UPDATE ON x FOR EACH ROW FOLLOWS u SET GLOBAL read_only=1",
-                "CREATE DEFINER=root@localhost FUNCTION f(a SET('x')) RETURNS SET('x') CHARACTER SET utf8 DROP SERVER s",
+                "CREATE DEFINER=root@localhost FUNCTION f(a SET('x')) RETURNS SET('x') CHARACTER SET utf8 DROP"
+                        + " SERVER s",
                 "CREATE OR REPLACE PROCEDURE p(server_id INT) NO SQL SET @@server_id=1",
                 "CREATE PROCEDURE p(read_only INT) SET GLOBAL read_only=0",
                 "CREATE PROCEDURE p() BEGIN DECLARE a INT; SET a=1, sql_log_bin=0; END",
@@ -169,12 +170,15 @@ class MariaDbStatementPolicyTest {
                 "CREATE TABLE slave (a INT, FOREIGN KEY (a) REFERENCES master (a) ON DELETE SET NULL)",
                 "CREATE TRIGGER t BEFORE INSERT ON master FOR EACH ROW SET NEW.server_id=1",
                 "CREATE PROCEDURE p(read_only INT) BEGIN UPDATE slave SET read_only=1; END",
-                "CREATE TRIGGER t AFTER INSERT ON log FOR EACH ROW BEGIN DECLARE server_id INT; SET server_id = NEW.server_id; END",
+                "CREATE TRIGGER t AFTER INSERT ON log FOR EACH ROW BEGIN DECLARE server_id INT; SET server_id ="
+                        + " NEW.server_id; END",
                 "CREATE PROCEDURE p(IN a INT, INOUT `Read_Only` INT) BEGIN SET a=1, read_only=a+1; END",
-                "CREATE FUNCTION f(server_id INT) RETURNS INT BEGIN DECLARE a, gtid_mode INT; SET gtid_mode=2; RETURN 1; END",
+                "CREATE FUNCTION f(server_id INT) RETURNS INT BEGIN DECLARE a, gtid_mode INT; SET gtid_mode=2;"
+                        + " RETURN 1; END",
                 "CREATE PROCEDURE p(server_id INT) SET server_id = 1",
                 "CREATE PROCEDURE mig() ALTER TABLE jobs DROP server",
-                "CREATE PROCEDURE mig() ALTER TABLE jobs DROP server, ADD binlog_format INT, ALTER server SET DEFAULT 1",
+                "CREATE PROCEDURE mig() ALTER TABLE jobs DROP server, ADD binlog_format INT, ALTER server SET"
+                        + " DEFAULT 1",
                 "CREATE TRIGGER t AFTER INSERT ON log FOR EACH ROW UPDATE servers SET read_only=1, server_id=2",
                 "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO INSERT INTO log SET server_id=1",
                 "CREATE TABLE event (a INT) SELECT reset, master FROM slave",

@@ -196,7 +196,8 @@ final class DeterministicAlter {
         if (alter.items().stream()
                 .anyMatch(item -> NON_COPYING_ALGORITHM.matcher(item.text()).matches())) {
             block.addStatement(
-                    "SIGNAL SQLSTATE '0A000' SET MYSQL_ERRNO=1845, MESSAGE_TEXT='This default changes each row. Try ALGORITHM=COPY'");
+                    "SIGNAL SQLSTATE '0A000' SET MYSQL_ERRNO=1845, MESSAGE_TEXT='This default changes each row."
+                            + " Try ALGORITHM=COPY'");
             return;
         }
         List<NewColumn> columns = staged.perRowColumns();
@@ -229,8 +230,8 @@ final class DeterministicAlter {
     /**
      * Replicates the leader's rows, either by an {@code UPDATE} or through the staging table.
      *
-     * @param copiedColumns a condition that selects the columns to copy to the staging table; all other columns get their
-     *     defaults
+     * @param copiedColumns a condition that selects the columns to copy to the staging table; all other columns get
+     *     their defaults
      */
     private void replicateRows(Runnable updateSteps, String copiedColumns, String errorMessage) {
         block.addIf(table.isVersioned(), () -> block.addError(errorMessage));

@@ -75,7 +75,8 @@ record TableExpressions(String schema, String name) {
         return has(
                 "statistics",
                 "non_unique=0 GROUP BY index_name"
-                        + " HAVING index_name='PRIMARY' OR SUM(nullable='YES' OR sub_part IS NOT NULL OR index_type='HASH')=0");
+                        + " HAVING index_name='PRIMARY' OR SUM(nullable='YES' OR sub_part IS NOT NULL OR"
+                        + " index_type='HASH')=0");
     }
 
     /** Returns a condition that is true if every engine reads the rows in the same order. */
@@ -111,8 +112,8 @@ record TableExpressions(String schema, String name) {
     }
 
     /**
-     * Returns an expression that evaluates {@code expression} for the non-generated columns that meet {@code condition}, and
-     * joins the results with commas. Its value is NULL if no column matches.
+     * Returns an expression that evaluates {@code expression} for the non-generated columns that meet
+     * {@code condition}, and joins the results with commas. Its value is NULL if no column matches.
      */
     String columnList(String expression, String condition) {
         return "(SELECT GROUP_CONCAT(" + expression + ")" + fromClause("columns") + " AND is_generated='NEVER' AND "
@@ -127,7 +128,8 @@ record TableExpressions(String schema, String name) {
         return columnList(
                 QUOTED_COLUMN + " LIMIT 1",
                 "data_type NOT REGEXP 'blob|text|json|geometry|point|linestring|polygon|vector'"
-                        + " AND IFNULL(character_octet_length,0)<3000 AND NOT EXISTS (SELECT 1 FROM information_schema.statistics s"
+                        + " AND IFNULL(character_octet_length,0)<3000 AND NOT EXISTS (SELECT 1 FROM"
+                        + " information_schema.statistics s"
                         + " WHERE s.table_schema=" + schema + " AND s.table_name=" + name + " AND s.non_unique=0"
                         + " GROUP BY s.index_name HAVING SUM(s.column_name=i.column_name AND s.sub_part IS NULL)=0)");
     }

@@ -45,7 +45,8 @@ class MariaDbDdlDialectTest {
                 "CREATE PROCEDURE p(t TEXT) EXECUTE IMMEDIATE CONCAT('DROP TABLE ', t)",
                 "CREATE PROCEDURE p() EXECUTE IMMEDIATE 'ALTER TABLE t ADD c INT'",
                 "CREATE PROCEDURE p() BEGIN ALTER TABLE t ADD c INT; SELECT UUID(); END",
-                "CREATE PROCEDURE p() BEGIN CREATE TEMPORARY TABLE t (v INT); ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY; END"
+                "CREATE PROCEDURE p() BEGIN CREATE TEMPORARY TABLE t (v INT); ALTER TABLE t ADD id INT"
+                        + " AUTO_INCREMENT PRIMARY KEY; END"
             })
     void deterministicStatementsAreUnchanged(String sql) {
         assertThat(rewrite(sql, DEFAULT_FACTS)).isEqualTo(RewriteResult.of(sql));
@@ -101,7 +102,8 @@ class MariaDbDdlDialectTest {
                 "CREATE PROCEDURE p() ALTER IGNORE TABLE t ADD UNIQUE (v)",
                 "BEGIN NOT ATOMIC ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID()); END",
                 "IF @a THEN ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID()); END IF",
-                "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO BEGIN ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY; END"
+                "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO BEGIN ALTER TABLE t ADD id INT AUTO_INCREMENT"
+                        + " PRIMARY KEY; END"
             })
     void nestedStatementsAreRewrittenOnce(String sql) {
         String rewritten = rewrite(sql, DEFAULT_FACTS).sql();
@@ -176,8 +178,10 @@ class MariaDbDdlDialectTest {
     void truncatedTextIsRewrittenWithoutFailure() {
         String sql =
                 "CREATE PROCEDURE p() BEGIN SET STATEMENT a=1 FOR ALTER TABLE d.t WAIT 1 ADD (a INT DEFAULT NEXTVAL(s),"
-                        + " b INT DEFAULT NEXT VALUE FOR s), ADD c INT DEFAULT (RAND(@@a.b)) AFTER a; RENAME TABLE a.b TO c, d TO e;"
-                        + " GRANT r TO a, CURRENT_USER() WITH ADMIN OPTION; EXECUTE IMMEDIATE 'CREATE TABLE t CHARSET utf8'; END";
+                        + " b INT DEFAULT NEXT VALUE FOR s), ADD c INT DEFAULT (RAND(@@a.b)) AFTER a; RENAME"
+                        + " TABLE a.b TO c, d TO e;"
+                        + " GRANT r TO a, CURRENT_USER() WITH ADMIN OPTION; EXECUTE IMMEDIATE 'CREATE TABLE t"
+                        + " CHARSET utf8'; END";
         for (int end = 0; end <= sql.length(); end++) {
             for (String suffix : List.of("", "; ALTER TABLE t ADD n SERIAL", ")")) {
                 String text = sql.substring(0, end) + suffix;
