@@ -72,13 +72,18 @@ class SizeLimitsTest {
         for (JavaClass type : Project.CLASSES) {
             for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
                 JavaClass target = dependency.getTargetClass().getBaseComponentType();
-                if (target.getPackageName().equals(type.getPackageName())) {
+                if (target.getPackageName().equals(type.getPackageName()) && !permits(type, target)) {
                     uses.computeIfAbsent(topLevelName(type), name -> new HashSet<>())
                             .add(topLevelName(target));
                 }
             }
         }
         return uses;
+    }
+
+    /** A sealed type and its subtypes are one concept, so the type may name them. */
+    private static boolean permits(JavaClass type, JavaClass subtype) {
+        return subtype.isAssignableTo(type.getName()) && type.reflect().isSealed();
     }
 
     private static String topLevelName(JavaClass type) {

@@ -1,4 +1,4 @@
-/** The MariaDB implementation of the SPI in {@link io.shareddb.replication.engine}. Start at {@link MariaDbFlavor}. */
+/** The MariaDB implementation of the SPI in {@link io.shareddb.engine.mysql.flavor}. Start at {@link MariaDbFlavor}. */
 @NullMarked
 package io.shareddb.engine.mysql.flavor.mariadb;
 

@@ -1,5 +1,5 @@
 /**
- * The MySQL implementation of the SPI in {@link io.shareddb.replication.engine}. Start at {@link OracleMySqlFlavor}.
+ * The MySQL implementation of the SPI in {@link io.shareddb.engine.mysql.flavor}. Start at {@link OracleMySqlFlavor}.
  */
 @NullMarked
 package io.shareddb.engine.mysql.flavor.mysql;
