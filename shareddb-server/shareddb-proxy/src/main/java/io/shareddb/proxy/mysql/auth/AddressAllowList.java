@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.auth;
 
 import io.netty.util.NetUtil;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ import java.util.List;
 public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
     /** Allows every address. */
     public static final AddressAllowList ALL = parse("0.0.0.0/0,::/0");
+
+    /** The number of bits that precede the IPv4 address in an IPv4-mapped IPv6 address. */
+    private static final int MAPPED_PREFIX_BITS = 96;
 
     public AddressAllowList {
         blocks = List.copyOf(blocks);
@@ -97,7 +101,15 @@ public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
             bits = Integer.parseInt(prefix);
         }
         try {
-            return new Block(InetAddress.getByAddress(bytes), bits);
+            InetAddress network = InetAddress.getByAddress(bytes);
+            if (network instanceof Inet4Address && bits > 32) { // The JDK converted an IPv4-mapped address to IPv4.
+                if (bits < MAPPED_PREFIX_BITS) {
+                    throw new IllegalArgumentException(
+                            "'" + entry + "' is IPv4-mapped and needs a prefix of 96 to 128");
+                }
+                bits -= MAPPED_PREFIX_BITS;
+            }
+            return new Block(network, bits);
         } catch (UnknownHostException e) {
             throw new IllegalStateException("address of " + bytes.length + " bytes", e);
         }

@@ -22,6 +22,10 @@ class AddressAllowListTest {
                     0.0.0.0/0                  | 8.8.8.8         | true
                     0.0.0.0/0                  | ::1             | false
                     10.1.1.1/32                | 10.1.1.1        | true
+                    ::ffff:10.0.0.1            | 10.0.0.1        | true
+                    ::ffff:10.0.0.1            | 10.0.0.2        | false
+                    ::ffff:10.0.0.0/104        | 10.255.0.1      | true
+                    ::ffff:10.0.0.0/104        | 11.0.0.0        | false
                     fd00::/8                   | fdff::1         | true
                     fd00::/8                   | fe00::1         | false
                     ::1, 10.0.0.1 ,10.0.0.2    | 10.0.0.2        | true
@@ -46,5 +50,10 @@ class AddressAllowListTest {
     @Test
     void emptyListIsRejected() {
         assertThatThrownBy(() -> AddressAllowList.parse(" , ")).hasMessageContaining("no client could connect");
+    }
+
+    @Test
+    void mappedBlockThatExceedsTheIpv4RangeIsRejected() {
+        assertThatThrownBy(() -> AddressAllowList.parse("::ffff:10.0.0.0/95")).hasMessageContaining("96 to 128");
     }
 }
