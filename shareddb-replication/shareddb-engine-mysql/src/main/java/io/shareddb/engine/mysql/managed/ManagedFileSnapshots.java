@@ -107,8 +107,11 @@ final class ManagedFileSnapshots implements FileSnapshots {
         } catch (UncheckedIOException e) {
             throw e.getCause() == null ? new IOException(e) : e.getCause();
         } finally {
-            Folders.delete(outgoing);
-            sendLock.unlock();
+            try {
+                Folders.delete(outgoing);
+            } finally {
+                sendLock.unlock();
+            }
         }
     }
 
@@ -153,10 +156,13 @@ final class ManagedFileSnapshots implements FileSnapshots {
             complete = true;
             return flavor.parsePosition(header.position());
         } finally {
-            if (!complete) {
-                Folders.deleteBuilt(incoming);
+            try {
+                if (!complete) {
+                    Folders.deleteBuilt(incoming);
+                }
+            } finally {
+                receiveLock.unlock();
             }
-            receiveLock.unlock();
         }
     }
 

@@ -1,0 +1,56 @@
+package io.shareddb.engine.mysql.managed;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class ManagedFileSnapshotsTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void failedCleanupReleasesTheSendLock() throws IOException {
+        ManagedFileSnapshots snapshots = snapshotsThatCannotDelete();
+        assertCleanupFailsOnTwoThreads(
+                () -> snapshots.source().writeTo(OutputStream.nullOutputStream(), progress -> {}));
+    }
+
+    @Test
+    void failedCleanupReleasesTheReceiveLock() throws IOException {
+        ManagedFileSnapshots snapshots = snapshotsThatCannotDelete();
+        assertCleanupFailsOnTwoThreads(() -> snapshots.receive(InputStream.nullInputStream(), progress -> {}));
+    }
+
+    /** Uses a regular file as the engine's directory, so every deletion below it fails. */
+    private ManagedFileSnapshots snapshotsThatCannotDelete() throws IOException {
+        Path file = Files.createFile(directory.resolve("engine"));
+        return new ManagedFileSnapshots(
+                file,
+                file.resolve("data"),
+                new MariaDbFlavor(),
+                "11.4.0",
+                () -> {
+                    throw new EngineException("the engine is stopped");
+                },
+                received -> {});
+    }
+
+    /** The locks are reentrant, so only a second thread can detect a lock that is still held. */
+    private static void assertCleanupFailsOnTwoThreads(Executable transfer) {
+        Executable attempt = () -> assertThatThrownBy(transfer::execute).isInstanceOf(FileSystemException.class);
+        assertTimeoutPreemptively(Duration.ofSeconds(30), attempt);
+        assertTimeoutPreemptively(Duration.ofSeconds(30), attempt);
+    }
+}
