@@ -53,18 +53,35 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             if (localInfileDisabled) {
                 session.execute("SET GLOBAL local_infile=1"); // Rows are sent as local files.
             }
-            FrameApplier applier = new FrameApplier(session, tables, meter, reader, progress);
-            applier.header(header);
-            while (!applier.done) {
-                reader.read().accept(applier);
+            EnginePosition position;
+            try {
+                FrameApplier applier = new FrameApplier(session, tables, meter, reader, progress);
+                applier.header(header);
+                while (!applier.done) {
+                    reader.read().accept(applier);
+                }
+                position = applier.finish();
+            } catch (IOException | SQLException | RuntimeException e) {
+                if (localInfileDisabled) {
+                    disableLocalInfileAfter(e, session);
+                }
+                throw e;
             }
-            EnginePosition position = applier.finish();
             if (localInfileDisabled) {
                 session.execute("SET GLOBAL local_infile=0");
             }
             return position;
         } catch (SQLException e) {
             throw new EngineException("cannot load the copy: error " + e.getErrorCode() + " " + e.getMessage(), e);
+        }
+    }
+
+    /** Restores the setting after a failed load, without hiding the original failure. */
+    private static void disableLocalInfileAfter(Exception failure, AdminSession session) {
+        try {
+            session.execute("SET GLOBAL local_infile=0");
+        } catch (EngineException e) {
+            failure.addSuppressed(e);
         }
     }
 
