@@ -389,9 +389,15 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 tokens.advance();
             }
             returnTo(mark);
-            return text.length() == 0 || nesting >= MAX_NESTING
-                    ? Optional.empty()
-                    : refuse(text.toString(), backslashEscapes, nesting + 1);
+            if (text.length() == 0) {
+                return Optional.empty();
+            }
+            if (nesting >= MAX_NESTING) {
+                return Optional.of(new Refusal(
+                        "PREPARE or EXECUTE IMMEDIATE nested more than " + MAX_NESTING + " levels deep",
+                        "the text is too deeply nested to be checked; send it as a separate statement"));
+            }
+            return refuse(text.toString(), backslashEscapes, nesting + 1);
         }
 
         /**

@@ -213,6 +213,17 @@ class MariaDbStatementPolicyTest {
     }
 
     @Test
+    void dynamicSqlThatIsTooDeepToCheckIsRefused() {
+        assertThat(refuse(nest("SELECT 'RESET MASTER'", 4))).isEmpty();
+        assertThat(refuse(nest("RESET MASTER", 4))).isPresent();
+        assertThat(refuse(nest("RESET MASTER", 5))).isPresent();
+    }
+
+    private static String nest(String sql, int levels) {
+        return levels == 0 ? sql : nest("EXECUTE IMMEDIATE '" + sql.replace("'", "''") + "'", levels - 1);
+    }
+
+    @Test
     void refusalNamesStatementAndReason() {
         Refusal refusal =
                 refuse("SET @@GLOBAL.Rpl_Semi_Sync_Master_Timeout = 10").orElseThrow();
