@@ -69,9 +69,9 @@ record ChangeView(
     }
 
     /** Converts a value to the JSON form that table rows use. Numbers that JavaScript would round become strings. */
-    private static @Nullable Object toJsonValue(@Nullable Object value) {
+    static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Long number) {
-            return Math.abs(number) <= MAX_EXACT_INTEGER ? (Object) number : number.toString();
+            return number >= -MAX_EXACT_INTEGER && number <= MAX_EXACT_INTEGER ? (Object) number : number.toString();
         }
         if (value instanceof BigInteger number) {
             return number.toString();
