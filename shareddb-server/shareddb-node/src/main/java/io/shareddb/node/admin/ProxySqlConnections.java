@@ -117,7 +117,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         }
         try {
             Connection connection = connect(server, caller, options.database(), attributes);
-            LargeRowGuard guard = LargeRowGuard.install(connection, largeRowPermit);
+            LargeRowGuard guard = installGuard(connection);
             Callable<Connection> controlConnections =
                     () -> connect(server, caller, "", login.attributes(caller.address(), false));
             return new ProxySqlSession(connection, nodeNames, options, timer, controlConnections, () -> {
@@ -126,6 +126,20 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
             });
         } catch (SQLException | RuntimeException e) {
             sessionPermits.release();
+            throw e;
+        }
+    }
+
+    /** Installs the guard on {@code connection}, and closes the connection if that fails. */
+    private LargeRowGuard installGuard(Connection connection) throws SQLException {
+        try {
+            return LargeRowGuard.install(connection, largeRowPermit);
+        } catch (SQLException | RuntimeException e) {
+            try {
+                connection.close();
+            } catch (SQLException closeFailure) {
+                e.addSuppressed(closeFailure);
+            }
             throw e;
         }
     }
