@@ -10,8 +10,10 @@ import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,7 +63,7 @@ public final class TransactionSummary {
 
     /** Reads the complete events in the buffer and ignores a trailing partial event. */
     private static void read(ByteBuf events, Set<String> parts) {
-        String table = "";
+        Map<Long, String> tables = new HashMap<>();
         while (events.readableBytes() >= EventHeader.BYTES && parts.size() < MAX_PARTS) {
             long length = EventHeader.length(events);
             if (length < EventHeader.BYTES || length > events.readableBytes()) {
@@ -69,15 +71,25 @@ public final class TransactionSummary {
             }
             ByteBuf event = events.readSlice((int) length);
             switch (EventHeader.type(event)) {
-                case EventType.TABLE_MAP -> table = readTableName(event);
-                case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> parts.add("INSERT " + table);
+                case EventType.TABLE_MAP -> tables.put(tableId(event), readTableName(event));
+                case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> parts.add("INSERT " + tableOf(event, tables));
                 case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_V1, EventType.PARTIAL_UPDATE_ROWS ->
-                    parts.add("UPDATE " + table);
-                case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 -> parts.add("DELETE " + table);
+                    parts.add("UPDATE " + tableOf(event, tables));
+                case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 -> parts.add("DELETE " + tableOf(event, tables));
                 case EventType.QUERY -> addStatement(QueryEvent.read(event, Checksum.NONE), parts);
                 default -> {}
             }
         }
+    }
+
+    private static String tableOf(ByteBuf rowsEvent, Map<Long, String> tables) {
+        return tables.getOrDefault(tableId(rowsEvent), "");
+    }
+
+    /** Returns the six-byte table ID that begins the body of a table map event or a rows event. */
+    private static long tableId(ByteBuf event) {
+        return event.getUnsignedIntLE(EventHeader.BYTES)
+                | ((long) event.getUnsignedShortLE(EventHeader.BYTES + 4) << 32);
     }
 
     private static String readTableName(ByteBuf event) {
