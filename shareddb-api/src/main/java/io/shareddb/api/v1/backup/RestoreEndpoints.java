@@ -19,7 +19,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -108,7 +107,7 @@ record RestoreEndpoints(
                                 timeline.host(), Optional.of(progress), job -> restores.preview(point, only, job));
                         response.complete(Response.json(preview));
                         return preview.withoutExamples();
-                    } catch (ProblemException e) {
+                    } catch (RuntimeException | InterruptedException e) {
                         response.completeExceptionally(e);
                         throw e;
                     }
@@ -118,7 +117,10 @@ record RestoreEndpoints(
         } catch (TimeoutException e) {
             return started;
         } catch (ExecutionException e) {
-            throw (ProblemException) Objects.requireNonNull(e.getCause());
+            if (e.getCause() instanceof ProblemException problem) {
+                throw problem;
+            }
+            return started; // The operation reports any other failure.
         }
     }
 
