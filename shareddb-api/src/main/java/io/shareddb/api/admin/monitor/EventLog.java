@@ -5,6 +5,7 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -45,6 +46,7 @@ final class EventLog {
     private long lastMillis; // guarded by this
     private int fileLineCount; // guarded by this
     private boolean writable = true; // guarded by this
+    private boolean mayEndInPartialLine; // guarded by this
 
     /**
      * Creates a log and loads the events from its file.
@@ -61,7 +63,10 @@ final class EventLog {
 
     private synchronized void read(Path path) {
         try {
-            for (String line : Files.readAllLines(path)) {
+            // Unlike Files.readString, this tolerates a last line that ends within a character.
+            String text = new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
+            mayEndInPartialLine = !text.isEmpty() && !text.endsWith("\n");
+            for (String line : text.lines().toList()) {
                 fileLineCount++;
                 parse(line).ifPresent(this::retain);
             }
@@ -119,15 +124,18 @@ final class EventLog {
                         events.stream().map(retained -> toJson(retained) + "\n").collect(Collectors.joining()));
                 fileLineCount = events.size();
             } else {
-                Files.write(path, List.of(toJson(event)), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                String line = (mayEndInPartialLine ? "\n" : "") + toJson(event);
+                Files.write(path, List.of(line), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                 fileLineCount++;
             }
             writable = true;
+            mayEndInPartialLine = false;
         } catch (IOException e) {
             if (writable) {
                 log.warn("cannot save events to disk, keeping them in memory: {}", FailureText.of(e));
             }
             writable = false;
+            mayEndInPartialLine = true;
         }
     }
 

@@ -46,6 +46,15 @@ class EventLogTest {
     }
 
     @Test
+    void eventAfterAHalfWrittenLineSurvivesARestart() throws Exception {
+        addEvent(open("a"), "first");
+        byte[] endsWithinACharacter = {'{', '"', (byte) 0xc3};
+        Files.write(directory.resolve("a"), endsWithinACharacter, StandardOpenOption.APPEND);
+        addEvent(new EventLog(Optional.of(directory.resolve("a")), NOON, "b"), "second");
+        assertThat(texts(open("a").after(""))).containsExactly("first", "second");
+    }
+
+    @Test
     void fileStaysBoundedAndKeepsTheNewest() throws Exception {
         EventLog log = open("a");
         for (int i = 0; i < 2500; i++) {
