@@ -82,7 +82,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         Disk disk;
         try {
             disk = DirectoryDisk.open(directory);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             transport.close();
             throw e;
         }
