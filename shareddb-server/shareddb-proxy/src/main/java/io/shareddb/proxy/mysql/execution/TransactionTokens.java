@@ -89,6 +89,9 @@ public final class TransactionTokens {
     }
 
     private CompletionStage<Runnable> resolve(ProxyStatement.ShowOutcome query) {
+        if (!supportsTokens()) {
+            return CompletableFuture.completedFuture(() -> active.fail(ProxyErrors.tokensUnsupported()));
+        }
         Optional<TransactionToken> token = TransactionToken.parse(query.token());
         if (token.isEmpty()) {
             return CompletableFuture.completedFuture(() -> active.fail(ProxyErrors.malformedToken()));
@@ -103,8 +106,12 @@ public final class TransactionTokens {
                 outcome.state().label(), outcome.seq() == 0 ? null : Long.toString(outcome.seq()), outcome.reason());
     }
 
+    /** Returns false for a proxy in front of a single engine. The leader of a cluster always has a history. */
+    private boolean supportsTokens() {
+        return session.context().cluster().nodeHistory().isPresent();
+    }
+
     private CommitOutcomes outcomes() {
-        // A leader is always a member, so it has a history.
         return session.context().cluster().nodeHistory().orElseThrow().outcomes();
     }
 
@@ -144,6 +151,10 @@ public final class TransactionTokens {
     }
 
     private void issueToken(String column, Backend backend) {
+        if (!supportsTokens()) {
+            active.fail(ProxyErrors.tokensUnsupported());
+            return;
+        }
         if (!session.state().inTransaction()) {
             active.fail(ProxyErrors.noToken("no transaction is open; read it directly before COMMIT"));
             return;

@@ -234,6 +234,10 @@ public final class ProxyErrors {
                         + " @@shareddb_transaction directly before COMMIT"));
     }
 
+    public static ErrPacket tokensUnsupported() {
+        return new ErrPacket(1235, "42000", "commit tokens are not supported: this proxy has no replicated log");
+    }
+
     public static ErrPacket malformedToken() {
         return new ErrPacket(
                 1210,
