@@ -72,7 +72,9 @@ final class AuditCommands {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
             try (BufferedReader lines = new BufferedReader(openExport(cluster))) {
-                lines.lines().forEach(output.terminal()::print);
+                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    output.terminal().print(line);
+                }
             }
             return ExitCodes.OK;
         }
