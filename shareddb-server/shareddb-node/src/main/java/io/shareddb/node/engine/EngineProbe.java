@@ -81,8 +81,8 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
     /**
      * Starts polling on a dedicated thread until the probe is closed.
      *
-     * @param inspector inspects the engine; blocks, and throws {@link EngineException} while the engine is unreachable or
-     *     unusable
+     * @param inspector inspects the engine; blocks, and throws {@link EngineException} while the engine is unreachable
+     *     or unusable
      * @param digestFunction computes the digest; blocks, and fails in the same way
      */
     public static EngineProbe pollContinuously(
@@ -138,7 +138,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
                     && System.nanoTime() - lastFailureNanos < RECONNECT_GRACE.toNanos()) {
                 lastResult = new PollResult(
                         Optional.empty(),
-                        "the engine's owner has disconnected; this node takes over unless it returns within  "
+                        "the engine's owner has disconnected; this node takes over unless it returns within "
                                 + RECONNECT_GRACE.toSeconds() + " s");
                 return;
             }

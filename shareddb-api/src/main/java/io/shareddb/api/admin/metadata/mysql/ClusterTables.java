@@ -106,7 +106,7 @@ final class ClusterTables implements AutoCloseable {
             try {
                 write(work);
             } catch (ProblemException e) {
-                log.debug("cannot record the time of last use: {}", e.getMessage());
+                log.debug("a background write to the cluster tables failed: {}", e.getMessage());
             }
         });
     }

@@ -172,7 +172,7 @@ final class ManagedFileSnapshots implements FileSnapshots {
             throw new EngineException("no copy was received");
         }
         install.accept(incoming);
-        log.info("the received copy is already the engine's data");
+        log.info("the received copy is now the engine's data");
     }
 
     private void requireFreeSpace(long bytes) throws IOException {
