@@ -115,7 +115,7 @@ final class DdlRewriter {
 
     /** Returns whether the statement may be DDL. {@code PREPARE} is classified as maintenance. */
     private static boolean mayBeDdl(Statement statement) {
-        return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.UPKEEP;
+        return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.MAINTENANCE;
     }
 
     private void applyRewriting(Request request, SessionState state, String sql, RewriteResult rewriting) {

@@ -137,7 +137,7 @@ public final class Request {
         return mayNeedDiskSpace()
                 || (command >= 0
                         && responseType != null
-                        && statement.kind() == Statement.Kind.UPKEEP
+                        && statement.kind() == Statement.Kind.MAINTENANCE
                         && statement.removesPins().isEmpty()
                         && statement.settings().isEmpty());
     }
@@ -303,7 +303,7 @@ public final class Request {
         boolean common =
                 switch (statement.kind()) {
                     case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, USE, KILL -> true;
-                    case READ, CHANGE, LOAD, SET, UPKEEP, OTHER -> false;
+                    case READ, DML, LOAD, SET, MAINTENANCE, OTHER -> false;
                 };
         if (common || buffer == null || command < 0 || responseType == null) {
             return OptionalLong.empty();

@@ -100,7 +100,7 @@ public final class ClassificationCache {
 
     /** Caches a classification, unless it could differ for another statement with the same normalized SQL. */
     public void put(String normalizedSql, Statement statement) {
-        boolean plain = statement.kind() == Kind.READ || statement.kind() == Kind.CHANGE;
+        boolean plain = statement.kind() == Kind.READ || statement.kind() == Kind.DML;
         if (!plain || statement.mayPin() || !statement.removesPins().isEmpty()) {
             return;
         }

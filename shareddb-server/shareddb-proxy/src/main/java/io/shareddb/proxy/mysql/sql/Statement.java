@@ -25,9 +25,9 @@ public record Statement(
          * An {@code INSERT}, {@code UPDATE}, {@code DELETE} or {@code REPLACE}, which commits only outside a
          * transaction.
          */
-        CHANGE,
+        DML,
         /**
-         * A {@code LOAD DATA}. It behaves like {@link #CHANGE}, but its response does not contain the new
+         * A {@code LOAD DATA}. It behaves like {@link #DML}, but its response does not contain the new
          * {@code LAST_INSERT_ID()}.
          */
         LOAD,
@@ -47,7 +47,7 @@ public record Statement(
          * Frees disk space or changes no data, like {@code DROP}, {@code TRUNCATE}, {@code UNLOCK} and some forms of
          * {@code SET}. It may commit at any time.
          */
-        UPKEEP,
+        MAINTENANCE,
         /** Any other statement. It may commit at any time. */
         OTHER
     }
@@ -103,7 +103,7 @@ public record Statement(
 
     /** Returns a copy that is known to need no disk space. */
     Statement asMaintenance() {
-        return new Statement(Kind.UPKEEP, target, addsPins, removesPins, detail);
+        return new Statement(Kind.MAINTENANCE, target, addsPins, removesPins, detail);
     }
 
     /** Returns a copy that removes {@code pin} if it succeeds. */
@@ -154,7 +154,7 @@ public record Statement(
 
     /** Returns whether the statement changes rows, and may therefore fire triggers. */
     public boolean changesRows() {
-        return kind == Kind.CHANGE || kind == Kind.LOAD;
+        return kind == Kind.DML || kind == Kind.LOAD;
     }
 
     /** Returns whether the statement calls a procedure or an unknown function. */
@@ -189,9 +189,9 @@ public record Statement(
     public boolean mayCommit(boolean inTransaction) {
         return switch (kind) {
             case READ, ROLLBACK, SAVEPOINT, USE, KILL -> false;
-            case CHANGE, LOAD -> !inTransaction;
+            case DML, LOAD -> !inTransaction;
             case BEGIN, SET -> inTransaction;
-            case COMMIT, UPKEEP, OTHER -> true;
+            case COMMIT, MAINTENANCE, OTHER -> true;
         };
     }
 }

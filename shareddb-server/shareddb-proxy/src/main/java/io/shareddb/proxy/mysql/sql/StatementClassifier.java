@@ -61,7 +61,7 @@ public final class StatementClassifier {
         tokens.advance();
         boolean dml = tokens.is("INSERT") || tokens.is("UPDATE") || tokens.is("DELETE") || tokens.is("REPLACE");
         if (dml && !multiStatements && !tokens.sawExecutableComment()) {
-            return Statement.of(Kind.CHANGE, Target.LEADER).addingPins(SessionPin.Reason.LONG_STATEMENT);
+            return Statement.of(Kind.DML, Target.LEADER).addingPins(SessionPin.Reason.LONG_STATEMENT);
         }
         Set<String> changed = new LinkedHashSet<>();
         while (tokens.advance() != SqlTokens.Kind.END) {
@@ -186,7 +186,7 @@ public final class StatementClassifier {
         return switch (tokens.get(first).text()) {
             case "SELECT", "WITH", "EXPLAIN", "DESCRIBE", "DESC" -> ReadRules.classifyRead(tokens);
             case "SHOW" -> ReadRules.classifyShow(tokens);
-            case "INSERT", "UPDATE", "DELETE", "REPLACE" -> onLeader(Kind.CHANGE, tokens);
+            case "INSERT", "UPDATE", "DELETE", "REPLACE" -> onLeader(Kind.DML, tokens);
             case "LOAD" -> classifyLoad(tokens, second);
             case "DO" -> ReadRules.classifyRead(tokens);
             case "BEGIN" -> Statement.of(Kind.BEGIN, Target.LEADER);

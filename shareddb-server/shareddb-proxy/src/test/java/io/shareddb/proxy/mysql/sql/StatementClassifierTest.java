@@ -160,42 +160,42 @@ class StatementClassifierTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    INSERT INTO t VALUES (1)                     | CHANGE    | false
-                    insert into t values (@a)                    | CHANGE    | false
-                    UPDATE t SET a = LAST_INSERT_ID(a + 1)       | CHANGE    | true
-                    DELETE FROM t                                | CHANGE    | false
-                    REPLACE t VALUES (1)                         | CHANGE    | false
-                    LOAD DATA LOCAL INFILE 'x' INTO TABLE t      | LOAD      | false
-                    LOAD XML INFILE 'x' INTO TABLE t             | OTHER     | false
-                    BEGIN                                        | BEGIN     | false
-                    START TRANSACTION WITH CONSISTENT SNAPSHOT   | BEGIN     | false
-                    START SLAVE                                  | OTHER     | false
-                    BEGIN NOT ATOMIC SELECT 1                    | OTHER     | true
-                    COMMIT WORK                                  | COMMIT    | false
-                    ROLLBACK                                     | ROLLBACK  | false
-                    ROLLBACK TO s                                | SAVEPOINT | false
-                    SAVEPOINT s                                  | SAVEPOINT | false
-                    CREATE TABLE t (a INT)                       | OTHER     | false
-                    CREATE USER 'a'@'localhost'                  | OTHER     | false
-                    CREATE TEMPORARY TABLE t (a INT)             | OTHER     | true
-                    CREATE OR REPLACE TEMPORARY TABLE t (a INT)  | OTHER     | true
-                    CALL p()                                     | OTHER     | true
-                    LOCK TABLES t READ                           | UPKEEP    | true
-                    PREPARE s FROM 'SELECT 1'                    | UPKEEP    | true
-                    SET @x = 1                                   | UPKEEP    | true
-                    SET GLOBAL max_connections = 5               | UPKEEP    | false
-                    SET @@PERSIST.max_connections = 5            | UPKEEP    | false
-                    SET @@persist_only.`max_connections` = 5     | UPKEEP    | false
-                    SET TRANSACTION READ ONLY                    | UPKEEP    | true
-                    SET STATEMENT max_statement_time = 1 FOR DELETE FROM t | CHANGE | false
-                    RESET PERSIST max_connections                | OTHER     | false
-                    XA RECOVER                                   | OTHER     | false
-                    SET PASSWORD = 'x'                           | UPKEEP    | false
-                    SET DEFAULT ROLE r FOR u                     | UPKEEP    | false
-                    SET a = 1, b                                 | UPKEEP    | true
-                    INSERT INTO t VALUES (1); COMMIT             | OTHER     | false
-                    SELECT 1; SET @x = 1                         | OTHER     | true
-                    KILL 5                                       | KILL      | false
+                    INSERT INTO t VALUES (1)                     | DML         | false
+                    insert into t values (@a)                    | DML         | false
+                    UPDATE t SET a = LAST_INSERT_ID(a + 1)       | DML         | true
+                    DELETE FROM t                                | DML         | false
+                    REPLACE t VALUES (1)                         | DML         | false
+                    LOAD DATA LOCAL INFILE 'x' INTO TABLE t      | LOAD        | false
+                    LOAD XML INFILE 'x' INTO TABLE t             | OTHER       | false
+                    BEGIN                                        | BEGIN       | false
+                    START TRANSACTION WITH CONSISTENT SNAPSHOT   | BEGIN       | false
+                    START SLAVE                                  | OTHER       | false
+                    BEGIN NOT ATOMIC SELECT 1                    | OTHER       | true
+                    COMMIT WORK                                  | COMMIT      | false
+                    ROLLBACK                                     | ROLLBACK    | false
+                    ROLLBACK TO s                                | SAVEPOINT   | false
+                    SAVEPOINT s                                  | SAVEPOINT   | false
+                    CREATE TABLE t (a INT)                       | OTHER       | false
+                    CREATE USER 'a'@'localhost'                  | OTHER       | false
+                    CREATE TEMPORARY TABLE t (a INT)             | OTHER       | true
+                    CREATE OR REPLACE TEMPORARY TABLE t (a INT)  | OTHER       | true
+                    CALL p()                                     | OTHER       | true
+                    LOCK TABLES t READ                           | MAINTENANCE | true
+                    PREPARE s FROM 'SELECT 1'                    | MAINTENANCE | true
+                    SET @x = 1                                   | MAINTENANCE | true
+                    SET GLOBAL max_connections = 5               | MAINTENANCE | false
+                    SET @@PERSIST.max_connections = 5            | MAINTENANCE | false
+                    SET @@persist_only.`max_connections` = 5     | MAINTENANCE | false
+                    SET TRANSACTION READ ONLY                    | MAINTENANCE | true
+                    SET STATEMENT max_statement_time = 1 FOR DELETE FROM t | DML         | false
+                    RESET PERSIST max_connections                | OTHER       | false
+                    XA RECOVER                                   | OTHER       | false
+                    SET PASSWORD = 'x'                           | MAINTENANCE | false
+                    SET DEFAULT ROLE r FOR u                     | MAINTENANCE | false
+                    SET a = 1, b                                 | MAINTENANCE | true
+                    INSERT INTO t VALUES (1); COMMIT             | OTHER       | false
+                    SELECT 1; SET @x = 1                         | OTHER       | true
+                    KILL 5                                       | KILL        | false
                     """)
     void classifiesLeaderStatements(String sql, Kind kind, boolean pins) {
         Statement statement = StatementClassifier.classify(sql);
