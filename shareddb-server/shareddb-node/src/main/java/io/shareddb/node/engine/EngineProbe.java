@@ -138,7 +138,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
                     && System.nanoTime() - lastFailureNanos < RECONNECT_GRACE.toNanos()) {
                 lastResult = new PollResult(
                         Optional.empty(),
-                        "the engine's owner has disconnected; this node takes over unless it returns within  "
+                        "the engine's owner has disconnected; this node takes over unless it returns within "
                                 + RECONNECT_GRACE.toSeconds() + " s");
                 return;
             }

@@ -107,8 +107,11 @@ final class ManagedFileSnapshots implements FileSnapshots {
         } catch (UncheckedIOException e) {
             throw e.getCause() == null ? new IOException(e) : e.getCause();
         } finally {
-            Folders.delete(outgoing);
-            sendLock.unlock();
+            try {
+                Folders.delete(outgoing);
+            } finally {
+                sendLock.unlock();
+            }
         }
     }
 
@@ -153,10 +156,13 @@ final class ManagedFileSnapshots implements FileSnapshots {
             complete = true;
             return flavor.parsePosition(header.position());
         } finally {
-            if (!complete) {
-                Folders.deleteBuilt(incoming);
+            try {
+                if (!complete) {
+                    Folders.deleteBuilt(incoming);
+                }
+            } finally {
+                receiveLock.unlock();
             }
-            receiveLock.unlock();
         }
     }
 
@@ -166,7 +172,7 @@ final class ManagedFileSnapshots implements FileSnapshots {
             throw new EngineException("no copy was received");
         }
         install.accept(incoming);
-        log.info("the received copy is already the engine's data");
+        log.info("the received copy is now the engine's data");
     }
 
     private void requireFreeSpace(long bytes) throws IOException {
