@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * POST /v1/remove      RemoveRequest → RemoveRequest; 409 if the node is not removed
  * POST /v1/join        JoinRequest → JoinResult; 409 if the node cannot join now
  * POST /v1/announce    Member → Member; announces the caller's address
- * POST /v1/accounts    AccountQuery → AccountAnswer from the local engine; 409 if it is not running
+ * POST /v1/accounts    AccountQuery → AccountResponse from the local engine; 409 if it is not running
  * POST /v1/password    PasswordRequest → PasswordResult; 409 if this node is not the leader
  * POST /v1/management  ForwardedRequest → ForwardedResponse; a management request for this node
  * GET  /v1/snapshot    an engine snapshot as rows, or as files with ?form=files; 503 if unavailable or busy

@@ -21,7 +21,7 @@ public sealed interface LoginSecret {
     record NativeKey(Bytes passwordHash) implements LoginSecret {
         public NativeKey {
             if (passwordHash.length() != NativePassword.HASH_BYTES) {
-                throw new IllegalArgumentException("once: " + passwordHash.length() + " bytes (expected: 20)");
+                throw new IllegalArgumentException("passwordHash: " + passwordHash.length() + " bytes (expected: 20)");
             }
         }
 

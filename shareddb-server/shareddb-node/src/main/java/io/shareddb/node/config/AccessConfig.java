@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param staleReads whether a node keeps serving reads regardless of how long it has had no leader
  * @param leaderWait how long a statement waits for a leader
  * @param tls the TLS settings for clients
- * @param secretsByAddress whether clients in {@code whitelist} may read application secrets without a login
+ * @param secretsByAddress whether clients in {@code allowedClients} may read application secrets without a login
  * @param metricsLogin whether {@code /metrics} requires a login
  * @param historyStatements whether the transaction history keeps the text of statements
  */

@@ -24,8 +24,8 @@ class CaptureStreamTest {
     };
 
     /**
-     * A listener that has no capacity for the first fragment. With {@code roomAfter}, it simulates another thread that
-     * frees capacity before reading is paused.
+     * A listener that has no capacity for the first fragment. With {@code capacityFreed}, it simulates another thread
+     * that frees capacity before reading is paused.
      */
     private record FullListener(boolean capacityFreed) implements CaptureStream.Listener {
         @Override

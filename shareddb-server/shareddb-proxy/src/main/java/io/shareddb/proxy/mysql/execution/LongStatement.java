@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@code COM_QUERY} or {@code COM_STMT_PREPARE} of more than {@link CommandStream#WHOLE_BYTES}. The session buffers
- * the whole statement off-heap, checks it on another thread, and frees each chunk as soon as it has been forwarded.
- * Event loop only.
+ * A {@code COM_QUERY} or {@code COM_STMT_PREPARE} of more than {@link CommandStream#MAX_BUFFERED_BYTES}. The session
+ * buffers the whole statement off-heap, checks it on another thread, and frees each chunk as soon as it has been
+ * forwarded. Event loop only.
  *
  * <pre>
  * Waiting → Receiving → Checking → Checked → Sending → Released, or Receiving → Discarding → Released

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class LeaderChoiceTest {
+class SuccessorSelectorTest {
     private static final NodeId LOCAL_ID = new NodeId("own");
 
     private static PeerStatus follower(String name, double lagSeconds) {
