@@ -231,11 +231,11 @@ public final class LocalNode {
     /**
      * Records that this node was permanently removed. Repeated calls keep the first reason.
      *
-     * @param why the human-readable reason
+     * @param reason the human-readable reason
      */
-    public synchronized void markRemoved(String why) {
+    public synchronized void markRemoved(String reason) {
         if (membership != null && document.removed() == null) {
-            save(document.withRemoval(why));
+            save(document.withRemoval(reason));
         }
     }
 

@@ -333,9 +333,9 @@ class BootstrapTest {
         node.start();
         Membership first = new Membership("one", "shop", List.of(node.member()));
         Membership second = new Membership("two", "shop", List.of(node.member()));
-        Bootstrap formation = java.util.Objects.requireNonNull(node.formation);
-        assertThat(formation.acceptPlan(first)).isEqualTo(first);
-        assertThat(formation.acceptPlan(second)).isEqualTo(first);
+        Bootstrap bootstrap = java.util.Objects.requireNonNull(node.bootstrap);
+        assertThat(bootstrap.acceptPlan(first)).isEqualTo(first);
+        assertThat(bootstrap.acceptPlan(second)).isEqualTo(first);
     }
 
     @Test
@@ -476,8 +476,8 @@ class BootstrapTest {
         Node node = nodes.nodes.get(0);
         node.content = Optional.of(content("shop", 1));
         node.start();
-        Bootstrap formation = java.util.Objects.requireNonNull(node.formation);
-        assertThatThrownBy(() -> formation.acceptPlan(new Membership("one", "shop", List.of(node.member()))))
+        Bootstrap bootstrap = java.util.Objects.requireNonNull(node.bootstrap);
+        assertThatThrownBy(() -> bootstrap.acceptPlan(new Membership("one", "shop", List.of(node.member()))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the engine holds data (expected: none)");
     }

@@ -59,7 +59,7 @@ final class SimulatedNodes {
         LocalNode local;
 
         @Nullable
-        Bootstrap formation;
+        Bootstrap bootstrap;
 
         Optional<BootstrapStatus> lastStatus = Optional.empty();
 
@@ -73,7 +73,7 @@ final class SimulatedNodes {
         }
 
         boolean isRunning() {
-            return formation != null;
+            return bootstrap != null;
         }
 
         void start() {
@@ -82,7 +82,7 @@ final class SimulatedNodes {
                 local = opened;
                 Set<PeerAddress> addresses = new LinkedHashSet<>();
                 nodes.forEach(node -> addresses.add(node.address()));
-                formation = new Bootstrap(
+                bootstrap = new Bootstrap(
                         opened,
                         member(),
                         new BootstrapConfig(clusterName, clusterSize, Duration.ofMillis(1), adopt),
@@ -126,12 +126,12 @@ final class SimulatedNodes {
 
         void crash() {
             local = null;
-            formation = null;
+            bootstrap = null;
         }
 
         /** Polls the peers once. A node that crashes during the poll stays down. */
         void poll() {
-            Bootstrap current = formation;
+            Bootstrap current = bootstrap;
             if (current == null) {
                 return;
             }
@@ -206,12 +206,12 @@ final class SimulatedNodes {
         @Override
         public CompletionStage<Membership> propose(PeerAddress address, Membership plan) {
             Optional<Node> node = runningNodeAt(address);
-            Bootstrap formation = node.isEmpty() ? null : node.get().formation;
-            if (node.isEmpty() || formation == null) {
+            Bootstrap bootstrap = node.isEmpty() ? null : node.get().bootstrap;
+            if (node.isEmpty() || bootstrap == null) {
                 return unreachable(address);
             }
             try {
-                return CompletableFuture.completedFuture(formation.acceptPlan(plan));
+                return CompletableFuture.completedFuture(bootstrap.acceptPlan(plan));
             } catch (Crash e) {
                 node.get().crash();
                 return unreachable(address);
@@ -228,17 +228,17 @@ final class SimulatedNodes {
     private final class FakeOperationClient implements OperationClient {
         @Override
         public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
-            Optional<Membership> formation = nodes.stream()
+            Optional<Membership> bootstrap = nodes.stream()
                     .filter(node -> node.isRunning() && node.address().equals(address))
                     .findFirst()
                     .flatMap(Node::formed);
-            if (formation.isEmpty() || !admitsNodes) {
+            if (bootstrap.isEmpty() || !admitsNodes) {
                 return CompletableFuture.failedFuture(new OperationException("there is no leader now"));
             }
             joined.add(request.member().id());
-            List<Member> members = new ArrayList<>(formation.get().members());
+            List<Member> members = new ArrayList<>(bootstrap.get().members());
             members.add(request.member());
-            return CompletableFuture.completedFuture(new JoinResult(formation.get(), members, start));
+            return CompletableFuture.completedFuture(new JoinResult(bootstrap.get(), members, start));
         }
 
         @Override

@@ -58,7 +58,7 @@ public final class OneNode {
         StateStore store = new FileStateStore(directory);
         LocalNode local = LocalNode.open(store, "node1"); // The id is generated once, at the first start.
         Member own = new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008);
-        Bootstrap formation = new Bootstrap(
+        Bootstrap bootstrap = new Bootstrap(
                 local,
                 own,
                 new BootstrapConfig("shop", 1, Duration.ofMillis(200), ""),
@@ -70,7 +70,7 @@ public final class OneNode {
                 store,
                 start -> RaftReplicatedLog.reset(
                         directory.resolve("log"), start.position(), start.members(), start.payload()));
-        return formation.form(waits); // Blocks until every member has accepted the plan.
+        return bootstrap.form(waits); // Blocks until every member has accepted the plan.
     }
 
     /**

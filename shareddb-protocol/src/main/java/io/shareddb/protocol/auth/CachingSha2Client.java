@@ -13,14 +13,14 @@ final class CachingSha2Client implements ClientExchange {
     private final String password;
     private final Nonce nonce;
     private final boolean encrypted;
-    private final boolean requestPublicKey;
+    private final boolean mayRequestPublicKey;
     private boolean keyRequested;
 
-    CachingSha2Client(String password, Nonce nonce, boolean encrypted, boolean requestPublicKey) {
+    CachingSha2Client(String password, Nonce nonce, boolean encrypted, boolean mayRequestPublicKey) {
         this.password = password;
         this.nonce = nonce;
         this.encrypted = encrypted;
-        this.requestPublicKey = requestPublicKey;
+        this.mayRequestPublicKey = mayRequestPublicKey;
     }
 
     @Override
@@ -49,7 +49,7 @@ final class CachingSha2Client implements ClientExchange {
         if (encrypted) {
             return Optional.of(Bytes.of(CachingSha2Password.nullTerminated(password)));
         }
-        if (!requestPublicKey) {
+        if (!mayRequestPublicKey) {
             throw new AuthenticationException(CachingSha2Password.NAME
                     + ": the server wants the password itself (expected: TLS, or leave to request its public key)");
         }

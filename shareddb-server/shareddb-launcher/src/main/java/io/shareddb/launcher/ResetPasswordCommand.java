@@ -88,13 +88,13 @@ final class ResetPasswordCommand implements Callable<Integer> {
         PasswordInbox inbox = new PasswordInbox(findRunningNode());
         Optional<String> specified = specifiedPassword();
         String newPassword = specified.orElseGet(PasswordFile::generate);
-        PasswordInbox.ResetResponse answer = submitAndAwait(inbox, new PasswordRequest(name, host, newPassword));
-        if (answer.error() != null) {
-            throw new CommandException(ExitCodes.REFUSED, answer.error());
+        PasswordInbox.ResetResponse response = submitAndAwait(inbox, new PasswordRequest(name, host, newPassword));
+        if (response.error() != null) {
+            throw new CommandException(ExitCodes.REFUSED, response.error());
         }
         Terminal terminal = Terminal.of(spec);
         terminal.print(
-                answer.created()
+                response.created()
                         ? "Created the account " + name + "@" + host + " with all privileges."
                         : "Changed the password of " + name + "@" + host + ".");
         if (specified.isEmpty()) {
@@ -123,9 +123,9 @@ final class ResetPasswordCommand implements Callable<Integer> {
         inbox.submit(request);
         long startNanos = System.nanoTime();
         while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
-            Optional<PasswordInbox.ResetResponse> answer = inbox.pollResponse();
-            if (answer.isPresent()) {
-                return answer.get();
+            Optional<PasswordInbox.ResetResponse> response = inbox.pollResponse();
+            if (response.isPresent()) {
+                return response.get();
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -144,7 +144,7 @@ public final class SharedDbNode implements AutoCloseable {
     private final Set<PeerAddress> announcedPeers = ConcurrentHashMap.newKeySet();
     private final Discovery discovery;
     private final HttpPeerClient peerClient;
-    private final NodeEngineFactory engineChoice;
+    private final NodeEngineFactory engineFactory;
     private final EngineProbe engineProbe;
     private final Bootstrap bootstrap;
     private final ProxyView view;
@@ -184,10 +184,10 @@ public final class SharedDbNode implements AutoCloseable {
                 return all;
             };
             peerClient = closer.register("peer client", new HttpPeerClient(self.id(), trust.tls()));
-            engineChoice = new NodeEngineFactory(config, layout, new AdminPoolFactory());
+            engineFactory = new NodeEngineFactory(config, layout, new AdminPoolFactory());
             engineProbe = closer.register(
                     "examination",
-                    isWitness() ? EngineProbe.fixed(EngineProbeResult.NONE) : engineChoice.startProbe(local));
+                    isWitness() ? EngineProbe.fixed(EngineProbeResult.NONE) : engineFactory.startProbe(local));
             bootstrap = new Bootstrap(
                     local,
                     self,
@@ -470,7 +470,7 @@ public final class SharedDbNode implements AutoCloseable {
         // Closes a partly constructed member, to which no other code has a reference.
         try (Closer unfinished = new Closer()) {
             if (!isWitness()) {
-                engineChoice.checkBinaries();
+                engineFactory.checkBinaries();
             }
             if (local.removalReason().isPresent()) {
                 inactiveReason =
@@ -479,7 +479,7 @@ public final class SharedDbNode implements AutoCloseable {
                 return;
             }
             if (local.acceptedPlan().isEmpty()) {
-                engineChoice.checkNoExistingData();
+                engineFactory.checkNoExistingData();
             }
             if (local.isRejoining()) {
                 new RetiredLog(layout).moveAside(local.formerIdentity().orElseThrow());
@@ -489,7 +489,7 @@ public final class SharedDbNode implements AutoCloseable {
             engineProbe.close();
             Optional<MySqlProcess> engine = isWitness()
                     ? Optional.empty()
-                    : Optional.of(engineChoice.create(membership, local, what -> waitReason = what));
+                    : Optional.of(engineFactory.create(membership, local, reason -> waitReason = reason));
             ClusterMember joined = new ClusterMember(
                     config,
                     membership,

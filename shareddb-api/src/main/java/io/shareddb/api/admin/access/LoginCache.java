@@ -46,7 +46,7 @@ public final class LoginCache {
     private final Map<String, CompletableFuture<Scope>> inFlight = new ConcurrentHashMap<>();
     private final SecretKeySpec hmacKey; // Cache keys are HMACs, so the cache keeps no password in memory.
 
-    private final Map<String, CachedLogin> known = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, CachedLogin> entries = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
@@ -69,8 +69,8 @@ public final class LoginCache {
     }
 
     /**
-     * Verifies a login like {@link DatabaseAccounts#authenticate}, using the cache if possible. Fails with status 429 if too
-     * many other logins are being verified.
+     * Verifies a login like {@link DatabaseAccounts#authenticate}, using the cache if possible. Fails with status 429
+     * if too many other logins are being verified.
      *
      * @param fallback the scope to use if the database is unavailable and the login is not cached; null to fail
      *     instead
@@ -90,8 +90,8 @@ public final class LoginCache {
             return authenticateShared(inFlightKey, login, client);
         } catch (ProblemException e) {
             if (e.problem().status() == 401) {
-                synchronized (known) {
-                    known.remove(cacheKey);
+                synchronized (entries) {
+                    entries.remove(cacheKey);
                 }
                 throw e;
             }
@@ -142,8 +142,8 @@ public final class LoginCache {
             // Read the version first, so that a concurrent change invalidates the result.
             long version = accounts.version();
             Scope scope = accounts.authenticate(login, client);
-            synchronized (known) {
-                known.put(cacheKey(login, client), new CachedLogin(scope, version, nanoClock.getAsLong()));
+            synchronized (entries) {
+                entries.put(cacheKey(login, client), new CachedLogin(scope, version, nanoClock.getAsLong()));
             }
             return scope;
         } finally {
@@ -152,8 +152,8 @@ public final class LoginCache {
     }
 
     private Optional<CachedLogin> findCached(String cacheKey, long maxAgeNanos) {
-        synchronized (known) {
-            return Optional.ofNullable(known.get(cacheKey))
+        synchronized (entries) {
+            return Optional.ofNullable(entries.get(cacheKey))
                     .filter(entry -> nanoClock.getAsLong() - entry.verifiedNanos() < maxAgeNanos);
         }
     }

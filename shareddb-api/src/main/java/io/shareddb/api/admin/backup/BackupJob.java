@@ -73,8 +73,8 @@ public final class BackupJob {
                 : Problem.conflict(detail);
     }
 
-    /** Returns a workspace for work that writes to the scratch directory. */
-    TaskContext workspace() {
+    /** Returns the context for work that writes to the scratch directory. */
+    TaskContext taskContext() {
         return new TaskContext(host.scratchDirectory(), phase -> report(phase, host.scratchDirectory()));
     }
 

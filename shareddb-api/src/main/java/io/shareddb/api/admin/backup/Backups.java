@@ -81,16 +81,16 @@ public final class Backups {
         dumpLock.lockInterruptibly();
         try (PendingFile file = new PendingFile(request)) {
             MySqlProcess engine = host.engine();
-            TaskContext workspace = new TaskContext(host.scratchDirectory(), phase -> {
+            TaskContext taskContext = new TaskContext(host.scratchDirectory(), phase -> {
                 var unused = host.engine(); // Throws if this node is about to become the leader.
                 job.report(phase, catalog.directory().directory());
             });
             Engine engineAdmin = engine.administer();
             EnginePosition committed = host.archive().committed().position();
             while (!host.isLeader() && !hasApplied(engineAdmin, committed)) {
-                workspace.report("Waiting for the engine to catch up");
+                taskContext.report("Waiting for the engine to catch up");
             }
-            DumpWriter.Result dump = DumpWriter.dump(engine, () -> file.begin(true, true), workspace, job::percent);
+            DumpWriter.Result dump = DumpWriter.dump(engine, () -> file.begin(true, true), taskContext, job::percent);
             EngineInfo info = engineAdmin.info();
             Backup.Source source = new Backup.Source(
                     String.valueOf(monitor.view().id()),
@@ -168,7 +168,7 @@ public final class Backups {
         }
         S3Store bucket = catalog.bucket().get();
         try {
-            bucket.add(stored.manifest(), catalog.directory().file(stored.backup()), job.workspace());
+            bucket.add(stored.manifest(), catalog.directory().file(stored.backup()), job.taskContext());
         } catch (IOException e) {
             throw new IOException(
                     stored.backup().id() + " is stored only on "

@@ -59,7 +59,7 @@ final class PointInTimeInstances implements AutoCloseable {
         if (!point.canBeBuilt()) {
             throw RestorePointResolver.notCovered("no backup and transaction history cover " + point.label());
         }
-        job.workspace().report("Starting a scratch engine");
+        job.taskContext().report("Starting a scratch engine");
         ScratchEngine engine = start();
         try {
             if (closed) {
@@ -76,7 +76,7 @@ final class PointInTimeInstances implements AutoCloseable {
                 Account.listAll(host.engine().access().administration()).forEach(engine::addDefiner);
                 replay.replayInto(
                         engine,
-                        job.workspace(),
+                        job.taskContext(),
                         seq -> job.percent(100.0 * (seq - from) / (replay.toSeq() - from + 1)));
             }
             return instance;
@@ -98,14 +98,14 @@ final class PointInTimeInstances implements AutoCloseable {
                             : DumpLoader.ofUpload(engine, new ClusterContext(() -> host.engine()
                                     .access()
                                     .administration())))
-                    .load(sql, backup.database(), job.workspace());
+                    .load(sql, backup.database(), job.taskContext());
         } catch (DumpException e) {
             throw new DumpException((createdByCluster ? backup.file() : backup.name()) + ": " + e.getMessage(), e);
         }
         if (!HexFormat.of().formatHex(digest.digest()).equals(backup.sha256())) {
             throw new DumpException(backup.file() + " does not match its manifest");
         }
-        List<TableChecksum> tables = engine.checksums(job.workspace());
+        List<TableChecksum> tables = engine.checksums(job.taskContext());
         Map<List<String>, TableChecksum> loadedTables = tables.stream()
                 .collect(Collectors.toMap(table -> List.of(table.database(), table.name()), table -> table));
         for (TableChecksum table : backup.tables()) {
@@ -119,13 +119,13 @@ final class PointInTimeInstances implements AutoCloseable {
     }
 
     private ScratchEngine start() throws IOException, InterruptedException {
-        ScratchEngine.LaunchConfig program = host.scratchProgram();
+        ScratchEngine.LaunchConfig launchConfig = host.scratchProgram();
         if (!permits.tryAcquire()) {
             throw new IOException(
                     "this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
         }
         try {
-            ScratchEngine engine = ScratchEngine.start(program, host.scratchDirectory());
+            ScratchEngine engine = ScratchEngine.start(launchConfig, host.scratchDirectory());
             running.add(engine);
             return engine;
         } catch (IOException | InterruptedException | RuntimeException e) {

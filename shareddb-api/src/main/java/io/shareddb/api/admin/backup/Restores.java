@@ -115,7 +115,7 @@ public final class Restores {
                     host.archive(),
                     point.seq().orElseThrow(),
                     new RestoreScope(selection, true),
-                    job.workspace())));
+                    job.taskContext())));
         } catch (NotInvertibleException e) {
             if (!point.canBeBuilt()) {
                 throw RestorePointResolver.notCovered("no backup covers " + point.label()
@@ -266,7 +266,7 @@ public final class Restores {
                 host.restoreTarget(),
                 lease.instance().engine(),
                 new RestoreScope(selection, point.coversAllDatabases()),
-                job.workspace());
+                job.taskContext());
     }
 
     private static <T> List<T> truncate(List<T> all) {

@@ -33,7 +33,7 @@ public final class Values {
     private static final Pattern ZEROFILL = Pattern.compile("^0+(?=\\d)"); // JSON forbids leading zeros.
     private static final int CHUNK_CHARS = 4096;
     private static final BigInteger MAX_JSON_INTEGER = BigInteger.TWO.pow(53);
-    // No column holds more, and formatting a larger number could exhaust the heap.
+    // No column type supports a larger exponent, and formatting such a number could exhaust the heap.
     private static final int MAX_EXPONENT = 400;
 
     private static final JsonMapper EXACT_MAPPER = JsonMapper.builder()
@@ -63,21 +63,21 @@ public final class Values {
     }
 
     /** Returns the JSON that {@link #write} produces for a value. */
-    static JsonNode toJson(ColumnFormat form, byte @Nullable [] value) throws IOException {
+    static JsonNode toJson(ColumnFormat format, byte @Nullable [] value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = EXACT_MAPPER.createGenerator(bytes)) {
-            write(out, form, value);
+            write(out, format, value);
         }
         return EXACT_MAPPER.readTree(bytes.toByteArray());
     }
 
     /** Writes a value from the engine as JSON. Does not copy text or bytes, which may be megabytes long. */
-    static void write(JsonGenerator out, ColumnFormat form, byte @Nullable [] value) throws IOException {
+    static void write(JsonGenerator out, ColumnFormat format, byte @Nullable [] value) throws IOException {
         if (value == null) {
             out.writeNull();
             return;
         }
-        switch (form) {
+        switch (format) {
             case INTEGER -> writeInteger(out, new BigInteger(ascii(value)));
             case BIT -> writeInteger(out, new BigInteger(1, value));
             case FLOAT -> out.writeNumber(ZEROFILL.matcher(ascii(value)).replaceFirst(""));
@@ -129,24 +129,24 @@ public final class Values {
      * Binds a JSON value to a statement parameter.
      *
      * @param name the name of the column or parameter, for error messages
-     * @param form the format of the column; {@link ColumnFormat#TEXT} for query parameters
+     * @param format the format of the column; {@link ColumnFormat#TEXT} for query parameters
      * @throws ProblemException if the value is not valid for the format
      */
-    static void bind(PreparedStatement statement, int index, String name, ColumnFormat form, JsonNode value)
+    static void bind(PreparedStatement statement, int index, String name, ColumnFormat format, JsonNode value)
             throws SQLException {
         if (value.isNull()) {
             statement.setNull(index, Types.NULL);
         } else if (value.isBoolean()) {
             statement.setInt(index, value.booleanValue() ? 1 : 0);
-        } else if (value.isNumber() && form == ColumnFormat.FLOAT) {
+        } else if (value.isNumber() && format == ColumnFormat.FLOAT) {
             statement.setDouble(index, value.doubleValue()); // A decimal literal might have too many digits.
         } else if (value.isNumber()) {
             statement.setBigDecimal(index, checkMagnitude(name, value.decimalValue()));
         } else if (value.isTextual()) {
-            bindText(statement, index, name, form, value.textValue());
+            bindText(statement, index, name, format, value.textValue());
         } else if (value.isObject() && value.size() == 1 && value.path(BASE64).isTextual()) {
             statement.setBytes(index, decodeBase64(name, value.path(BASE64).textValue()));
-        } else if (form == ColumnFormat.JSON || form == ColumnFormat.TEXT) { // MariaDB stores JSON in text columns.
+        } else if (format == ColumnFormat.JSON || format == ColumnFormat.TEXT) { // MariaDB stores JSON in text columns.
             statement.setString(index, value.toString());
         } else {
             throw new ProblemException(Problem.badRequest(name + ": " + value.getNodeType()
@@ -154,9 +154,9 @@ public final class Values {
         }
     }
 
-    private static void bindText(PreparedStatement statement, int index, String name, ColumnFormat form, String text)
+    private static void bindText(PreparedStatement statement, int index, String name, ColumnFormat format, String text)
             throws SQLException {
-        switch (form) {
+        switch (format) {
             case BINARY -> statement.setBytes(index, decodeBase64(name, text));
             case BIT -> statement.setBigDecimal(index, parseBits(name, text));
             default -> statement.setString(index, text);

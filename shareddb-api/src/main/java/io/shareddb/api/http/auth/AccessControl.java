@@ -58,18 +58,18 @@ public final class AccessControl implements Authenticator {
     /**
      * Creates the access control of one node.
      *
-     * @param sealer the cluster's cipher, which encrypts session cookies
+     * @param cipher the cluster's cipher, which encrypts session cookies
      * @param logouts stores the browser sessions that have logged out
      */
     public AccessControl(
             LocalToken localToken,
             ApiTokens tokens,
-            AeadCipher sealer,
+            AeadCipher cipher,
             LogoutRecords logouts,
             DatabaseAccounts accounts) {
         this.localToken = localToken;
         this.tokens = tokens;
-        this.sessions = new BrowserSessions(sealer, logouts, Clock.systemUTC());
+        this.sessions = new BrowserSessions(cipher, logouts, Clock.systemUTC());
         this.logins = new LoginCache(accounts, System::nanoTime);
     }
 

@@ -43,7 +43,7 @@ public final class IdempotencyKeys {
             "Retry later. If the error persists, check whether the change was applied before you" + " use a new key.");
 
     private final IdempotencyRecords records;
-    private final AeadCipher sealer;
+    private final AeadCipher cipher;
     private final Clock clock;
 
     /**
@@ -54,9 +54,9 @@ public final class IdempotencyKeys {
      */
     record Attempt(String fingerprint, @Nullable ForwardedResponse response) {}
 
-    public IdempotencyKeys(IdempotencyRecords records, AeadCipher sealer, Clock clock) {
+    public IdempotencyKeys(IdempotencyRecords records, AeadCipher cipher, Clock clock) {
         this.records = records;
-        this.sealer = sealer;
+        this.cipher = cipher;
         this.clock = clock;
     }
 
@@ -124,7 +124,7 @@ public final class IdempotencyKeys {
     private Response replay(String id, String fingerprint) throws IOException {
         byte[] encrypted = records.find(id).orElse(new byte[0]);
         byte[] json =
-                sealer.decrypt(encrypted, associatedData(id)).orElseThrow(() -> new ProblemException(OUTCOME_UNKNOWN));
+                cipher.decrypt(encrypted, associatedData(id)).orElseThrow(() -> new ProblemException(OUTCOME_UNKNOWN));
         Attempt attempt = ClusterJson.mapper().readValue(json, Attempt.class);
         if (!attempt.fingerprint().equals(fingerprint)) {
             throw new ProblemException(Problem.keyReused());
@@ -137,7 +137,7 @@ public final class IdempotencyKeys {
     }
 
     private byte[] encrypt(String id, Attempt attempt) {
-        return sealer.encrypt(JsonBytes.of(attempt), associatedData(id));
+        return cipher.encrypt(JsonBytes.of(attempt), associatedData(id));
     }
 
     private static String associatedData(String id) {

@@ -6,6 +6,7 @@ import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashMap;
 import java.util.Map;
 
 /** The result of a handler. Immutable. */
@@ -19,9 +20,9 @@ public sealed interface Response {
 
         /** Returns a copy of this response with the given header set. */
         public Buffered withHeader(String name, String value) {
-            Map<String, String> all = new java.util.HashMap<>(headers);
-            all.put(name, value);
-            return new Buffered(status, mediaType, body, all);
+            Map<String, String> newHeaders = new HashMap<>(headers);
+            newHeaders.put(name, value);
+            return new Buffered(status, mediaType, body, newHeaders);
         }
     }
 

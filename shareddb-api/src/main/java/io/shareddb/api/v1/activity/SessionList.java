@@ -49,11 +49,12 @@ public record SessionList(List<SessionView> items, int total, List<String> missi
             }
         }
         List<SessionView> items = new ArrayList<>();
-        for (NodeSession known : all) {
-            if (!known.peer()) {
-                SessionView executing = known.worksAs() == null ? null : peerSessions.get(known.worksAs());
-                SessionView effective = executing == null ? known.session() : executing;
-                items.add(known.session().mergeRemote(effective, clientSessionId(clientIds, effective.blockedBy())));
+        for (NodeSession candidate : all) {
+            if (!candidate.peer()) {
+                SessionView executing = candidate.worksAs() == null ? null : peerSessions.get(candidate.worksAs());
+                SessionView effective = executing == null ? candidate.session() : executing;
+                items.add(
+                        candidate.session().mergeRemote(effective, clientSessionId(clientIds, effective.blockedBy())));
             }
         }
         items.sort(Comparator.comparingLong(session -> Long.parseLong(session.id())));

@@ -43,12 +43,12 @@ public record SlowStatementList(List<SlowStatementView> items, List<String> miss
                 .computeIfAbsent(report.session(), session -> new ArrayList<>())
                 .add(report));
         List<SlowStatementView> items = all.stream()
-                .filter(known -> !known.peer())
+                .filter(candidate -> !candidate.peer())
                 .sorted(Comparator.comparingDouble(
-                        (NodeSlowStatement known) -> -known.statement().millis()))
+                        (NodeSlowStatement candidate) -> -candidate.statement().millis()))
                 .limit(MAX_ITEMS)
-                .sorted(Comparator.comparingLong((NodeSlowStatement known) -> -known.endedMillis()))
-                .map(known -> explain(known, findExecution(known, peerReports)))
+                .sorted(Comparator.comparingLong((NodeSlowStatement candidate) -> -candidate.endedMillis()))
+                .map(candidate -> explain(candidate, findExecution(candidate, peerReports)))
                 .toList();
         return new SlowStatementList(items, missing);
     }

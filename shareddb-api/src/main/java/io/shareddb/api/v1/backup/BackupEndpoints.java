@@ -51,7 +51,7 @@ final class BackupEndpoints implements EndpointGroup {
 
     private final BackupHost host;
     private final BackupCatalog catalog;
-    private final RestorePointResolver timeline;
+    private final RestorePointResolver restorePoints;
     private final Backups backups;
     private final BackupStarter starter;
     private final OperationEndpoints operations;
@@ -70,14 +70,14 @@ final class BackupEndpoints implements EndpointGroup {
             List<String> warnings) {}
 
     BackupEndpoints(
-            RestorePointResolver timeline,
+            RestorePointResolver restorePoints,
             Backups backups,
             BackupStarter starter,
             OperationEndpoints operations,
             Endpoint changeSettings) {
-        this.host = timeline.host();
-        this.catalog = timeline.catalog();
-        this.timeline = timeline;
+        this.host = restorePoints.host();
+        this.catalog = restorePoints.catalog();
+        this.restorePoints = restorePoints;
         this.backups = backups;
         this.starter = starter;
         this.operations = operations;
@@ -134,7 +134,7 @@ final class BackupEndpoints implements EndpointGroup {
                                 .mapToLong(item -> item.backup().bytes())
                                 .sum(),
                         catalog.directory().freeBytes()),
-                timeline.coverage(listing).orElse(null),
+                restorePoints.coverage(listing).orElse(null),
                 listing.warnings()));
     }
 

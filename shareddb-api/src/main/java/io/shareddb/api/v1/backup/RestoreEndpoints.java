@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 
 /** The endpoints for restores and branches. Thread-safe. */
 record RestoreEndpoints(
-        RestorePointResolver timeline, Restores restores, Branches branches, OperationEndpoints operations)
+        RestorePointResolver restorePoints, Restores restores, Branches branches, OperationEndpoints operations)
         implements EndpointGroup {
     /** The time to wait for a preview. It is shorter than the timeout of a forwarded request. */
     private static final int PREVIEW_TIMEOUT_SECONDS = 10;
@@ -62,15 +62,15 @@ record RestoreEndpoints(
             throw new ProblemException(Problem.badRequest("the request body must contain either toSeq or toTime"));
         }
         RestorePoint point = body.hasNonNull("toSeq")
-                ? timeline.atSeq(body.path("toSeq").asText())
-                : timeline.atTime(body.path("toTime").asText());
+                ? restorePoints.atSeq(body.path("toSeq").asText())
+                : restorePoints.atTime(body.path("toTime").asText());
         return restore(request, point, body.path("only"));
     }
 
     private Response restoreBackup(Request request) throws InterruptedException {
         return restore(
                 request,
-                timeline.ofBackup(timeline.catalog().find(request.path("id"))),
+                restorePoints.ofBackup(restorePoints.catalog().find(request.path("id"))),
                 request.json().path("only"));
     }
 
@@ -88,7 +88,7 @@ record RestoreEndpoints(
                         "Restore " + point.label(),
                         null,
                         BackupJob.task(
-                                timeline.host(),
+                                restorePoints.host(),
                                 job -> restores.apply(
                                         point, only, request.caller().name(), job))));
     }
@@ -105,7 +105,7 @@ record RestoreEndpoints(
                 operations.start(withoutIdempotencyKey, "preview", "Preview " + point.label(), null, progress -> {
                     try {
                         Restores.PreviewResponse preview = BackupJob.run(
-                                timeline.host(), Optional.of(progress), job -> restores.preview(point, only, job));
+                                restorePoints.host(), Optional.of(progress), job -> restores.preview(point, only, job));
                         response.complete(Response.json(preview));
                         return preview.withoutExamples();
                     } catch (ProblemException e) {
@@ -136,8 +136,8 @@ record RestoreEndpoints(
                     Problem.badRequest("seconds: " + seconds + " (expected: 1 to " + MAX_BRANCH_SECONDS + ")"));
         }
         RestorePoint point =
-                body.hasNonNull("at") ? timeline.resolve(body.path("at").asText()) : timeline.latest();
-        var unused = timeline.host().scratchProgram();
+                body.hasNonNull("at") ? restorePoints.resolve(body.path("at").asText()) : restorePoints.latest();
+        var unused = restorePoints.host().scratchProgram();
         if (request.dryRun()) {
             return Response.preview("A scratch engine will be loaded with the state of " + point.label() + ".");
         }
@@ -149,7 +149,7 @@ record RestoreEndpoints(
                         "Branch at " + point.label(),
                         null,
                         BackupJob.task(
-                                timeline.host(),
+                                restorePoints.host(),
                                 job -> Map.of("id", branches.create(point, Duration.ofSeconds(seconds), job)))));
     }
 

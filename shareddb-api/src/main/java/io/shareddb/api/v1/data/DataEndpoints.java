@@ -261,11 +261,11 @@ public final class DataEndpoints implements EndpointGroup {
         QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0);
         SqlSession session = open(connectionsFor(query), query.options(), request);
         try {
-            QueryExecution.PendingResult executed =
+            QueryExecution.PendingResult pendingResult =
                     cancelOnDisconnect(request, session, () -> new QueryExecution(session, query).execute());
             return new Response.Streamed(mediaType, Map.of(), out -> {
                 try (session) {
-                    executed.writeTo(format.writer(out));
+                    pendingResult.writeTo(format.writer(out));
                 } catch (SQLException e) {
                     throw new IOException(e.getMessage(), e);
                 }

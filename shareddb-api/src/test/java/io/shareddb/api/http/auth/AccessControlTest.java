@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code right}.
  */
 class AccessControlTest {
-    private final AeadCipher sealer = new AeadCipher(List.of(new byte[32]));
+    private final AeadCipher cipher = new AeadCipher(List.of(new byte[32]));
     private final MetadataStore metadata = new MySqlMetadataStore((caller, options) -> {
         throw new SQLException("there is no such database", "42000", 1049);
     });
@@ -81,7 +81,7 @@ class AccessControlTest {
             int port = freePort();
             LocalToken token = LocalToken.create(directory.resolve(number + " token"), port);
             AccessControl access =
-                    new AccessControl(token, tokens, sealer, metadata.logouts(), AccessControlTest.this::checkLogin);
+                    new AccessControl(token, tokens, cipher, metadata.logouts(), AccessControlTest.this::checkLogin);
             List<Endpoint> endpoints = new ArrayList<>(new LoginEndpoints(access, this).endpoints());
             endpoints.add(Endpoint.of(
                     "GET",

@@ -65,8 +65,9 @@ final class PositionCheck {
         PositionResolution resolution = archive.resolve(applied);
         long nextSeq = resolution.nextSeq();
         if (resolution.diverged()) {
-            String what = "the engine's position, " + applied.text() + ", is not in the Raft log";
-            return reconcileExtraTransactions(what, continuesLastEpoch(family, state, appending), settled, isLeader);
+            String mismatch = "the engine's position, " + applied.text() + ", is not in the Raft log";
+            return reconcileExtraTransactions(
+                    mismatch, continuesLastEpoch(family, state, appending), settled, isLeader);
         }
         if (originatedSeq.isPresent() && (resolution.dropped() || originatedSeq.getAsLong() >= nextSeq)) {
             return new Reconciliation.Follow(archive.positionAt(originatedSeq.getAsLong()));

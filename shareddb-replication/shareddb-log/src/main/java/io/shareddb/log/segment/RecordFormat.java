@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * 16 int&lt;8&gt; index
  * 24 int&lt;8&gt; term
  * 32 int&lt;8&gt; last durable index at the time of writing; damage up to that index is not a torn write
- * 40 int&lt;4&gt; checksum of the previous record, so that remains of a truncated tail cannot follow a new one
+ * 40 int&lt;4&gt; checksum of the previous record; detects stale records left over from a truncation
  * 44 int&lt;4&gt; zero
  * 48 payload, padded with zeros to a multiple of 8
  * </pre>

@@ -66,7 +66,7 @@ final class QueryCommand extends ApiCommand {
             names = "--at",
             paramLabel = "SEQ|TIME|BACKUP",
             description = "Read the data as it was at this transaction, time or backup.")
-    private @Nullable String atSeq;
+    private @Nullable String pointInTime;
 
     @Option(
             names = "--consistency",
@@ -100,7 +100,7 @@ final class QueryCommand extends ApiCommand {
         body.put("write", write);
         body.put("consistency", consistency);
         body.put("limit", limit);
-        body.put("atSeq", atSeq);
+        body.put("atSeq", pointInTime);
         body.put("timeoutSeconds", timeoutSeconds);
         ApiRequest request = ApiRequest.change("POST", "/v1/query", body)
                 .accepting("application/x-ndjson")

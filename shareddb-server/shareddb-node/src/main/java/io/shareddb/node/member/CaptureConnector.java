@@ -55,13 +55,13 @@ final class CaptureConnector implements CaptureSessionFactory {
     @Override
     public CaptureSession connect(long epoch, Consumer<Throwable> onLost) {
         MySqlFlavor flavor = process.family();
-        EngineAccess engine = process.access();
+        EngineAccess access = process.access();
         CommitPoint committed = archive.committed();
         // The engine's initial data was validated before this node could become the leader.
         EnginePosition basePosition =
-                committed.epoch() == 0 ? flavor.administer(engine).state().applied() : committed.position();
+                committed.epoch() == 0 ? flavor.administer(access).state().applied() : committed.position();
         AtomicBoolean connected = new AtomicBoolean();
-        Capture capture = new Capture(CaptureConfig.of(flavor, engine), eventLoops, log, archive, cause -> {
+        Capture capture = new Capture(CaptureConfig.of(flavor, access), eventLoops, log, archive, cause -> {
             if (connected.get()) {
                 onLost.accept(cause);
             }

@@ -101,9 +101,9 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
     }
 
     @Override
-    public long prepareForDdl(long known) {
+    public long prepareForDdl(long lastChange) {
         engine.beforeDdl();
-        return engine.administer().prepareForDdl(known);
+        return engine.administer().prepareForDdl(lastChange);
     }
 
     @Override

@@ -27,8 +27,8 @@ class RouterTest {
         "UNREADABLE, ANY_ENGINE, engine reader, WAIT"
     })
     void routeDependsOnRoleAndSessionState(
-            Router.Role role, Router.EngineRequirement need, String facts, Router.Route expected) {
-        assertThat(Router.route(role, need, new FakeFacts(List.of(facts.split(" ")))))
+            Router.Role role, Router.EngineRequirement requirement, String facts, Router.Route expected) {
+        assertThat(Router.route(role, requirement, new FakeFacts(List.of(facts.split(" ")))))
                 .isEqualTo(expected);
     }
 

@@ -69,7 +69,7 @@ public final class S3Store implements BackupStore {
     }
 
     /** Uploads the file, then its manifest. */
-    public void add(Backup backup, Path file, TaskContext workspace) throws IOException {
+    public void add(Backup backup, Path file, TaskContext taskContext) throws IOException {
         long partBytes = Math.max(MIN_PART_BYTES, backup.bytes() / MAX_PARTS + 1);
         if (partBytes > MAX_PART_BYTES) {
             throw new IOException(
@@ -84,7 +84,7 @@ public final class S3Store implements BackupStore {
         try (InputStream in = Files.newInputStream(file)) {
             StringBuilder parts = new StringBuilder("<CompleteMultipartUpload>");
             for (long offset = 0; offset < backup.bytes(); offset += partBytes) {
-                workspace.report("Uploading to " + name());
+                taskContext.report("Uploading to " + name());
                 byte[] part = new byte[(int) Math.min(partBytes, backup.bytes() - offset)];
                 new DataInputStream(in).readFully(part);
                 String number = String.valueOf(offset / partBytes + 1);

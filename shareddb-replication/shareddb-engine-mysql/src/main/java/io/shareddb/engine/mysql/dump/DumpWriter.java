@@ -37,7 +37,7 @@ public final class DumpWriter implements SnapshotSink {
 
     private final EngineAccess engine;
     private final Destination destination;
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final DoubleConsumer progress;
     private final List<TableChecksum> tables = new ArrayList<>();
     private final List<SchemaObject> objectsAfterRows = new ArrayList<>();
@@ -55,21 +55,21 @@ public final class DumpWriter implements SnapshotSink {
     /** The position and the table checksums of a completed dump. */
     public record Result(EnginePosition position, List<TableChecksum> tables) {}
 
-    private DumpWriter(EngineAccess engine, Destination destination, TaskContext workspace, DoubleConsumer progress) {
+    private DumpWriter(EngineAccess engine, Destination destination, TaskContext taskContext, DoubleConsumer progress) {
         this.engine = engine;
         this.destination = destination;
-        this.workspace = workspace;
+        this.taskContext = taskContext;
         this.progress = progress;
     }
 
     /** Writes a dump and blocks until it is complete. {@code progress} receives progress estimates from 0 to 100. */
     public static Result dump(
-            MySqlProcess engine, Destination destination, TaskContext workspace, DoubleConsumer progress)
+            MySqlProcess engine, Destination destination, TaskContext taskContext, DoubleConsumer progress)
             throws IOException {
         if (!(engine.administer().snapshotSource() instanceof SqlSnapshotSource source)) {
             throw new EngineException(engine.family().product() + " cannot be read as SQL");
         }
-        DumpWriter writer = new DumpWriter(engine.access(), destination, workspace, progress);
+        DumpWriter writer = new DumpWriter(engine.access(), destination, taskContext, progress);
         EnginePosition position = source.copyTo(writer);
         return new Result(position, List.copyOf(writer.tables));
     }
@@ -113,7 +113,7 @@ public final class DumpWriter implements SnapshotSink {
         }
         writeStatement("USE " + Quoting.identifier(table.database()));
         TableChecksum written =
-                StatementBatch.copy(connection, copy, Quoting.identifier(table.name()), workspace, statement -> {
+                StatementBatch.copy(connection, copy, Quoting.identifier(table.name()), taskContext, statement -> {
                     StatementBatch.Target.script(out).accept(statement);
                     writtenBytes += statement.size();
                     progress.accept(Math.min(99, 100.0 * writtenBytes / Math.max(1, estimatedBytes)));

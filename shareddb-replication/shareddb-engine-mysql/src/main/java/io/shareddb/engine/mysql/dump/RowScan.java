@@ -19,7 +19,7 @@ public final class RowScan implements AutoCloseable {
     private static final String LARGE_RESULT_SETTINGS = "SET net_write_timeout=86400, sort_buffer_size=67108864";
 
     private final TableName table;
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final BulkConnection.@Nullable Cursor cursor; // Null if the table has no values to read.
     private final Row row;
     private final CRC32 lowCrc = new CRC32();
@@ -35,11 +35,11 @@ public final class RowScan implements AutoCloseable {
      * Sends the query. The connection must be {@linkplain #prepare prepared}, and it is busy until the last row is
      * read.
      */
-    public RowScan(BulkConnection connection, TableCopy copy, TaskContext workspace) throws IOException {
+    public RowScan(BulkConnection connection, TableCopy copy, TaskContext taskContext) throws IOException {
         this.table = copy.table();
-        this.workspace = workspace;
+        this.taskContext = taskContext;
         this.cursor = copy.hasValues() ? connection.query(copy.query()) : null;
-        this.row = new Row(copy.columns(), workspace.newSpool());
+        this.row = new Row(copy.columns(), taskContext.newSpool());
     }
 
     /** Configures {@code connection} for reading and writing rows. Closes the connection if that fails. */
@@ -55,9 +55,9 @@ public final class RowScan implements AutoCloseable {
     }
 
     /** Reads an entire table and returns its checksum. */
-    public static TableChecksum checksum(BulkConnection connection, TableCopy copy, TaskContext workspace)
+    public static TableChecksum checksum(BulkConnection connection, TableCopy copy, TaskContext taskContext)
             throws IOException {
-        try (RowScan scan = new RowScan(connection, copy, workspace)) {
+        try (RowScan scan = new RowScan(connection, copy, taskContext)) {
             boolean more = true;
             while (more) {
                 more = scan.next();
@@ -92,7 +92,7 @@ public final class RowScan implements AutoCloseable {
     public boolean next() throws IOException {
         if (bytes >= nextReportBytes) {
             nextReportBytes = bytes + REPORT_INTERVAL_BYTES;
-            workspace.report("reading " + table.database() + "." + table.name());
+            taskContext.report("reading " + table.database() + "." + table.name());
         }
         if (cursor == null || !cursor.next(row)) {
             return false;

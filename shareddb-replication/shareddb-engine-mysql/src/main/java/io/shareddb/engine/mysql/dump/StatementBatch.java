@@ -35,32 +35,34 @@ public final class StatementBatch implements AutoCloseable {
         }
     }
 
-    private StatementBatch(String prefix, String separator, int maxBytes, TaskContext workspace, Target target) {
+    private StatementBatch(String prefix, String separator, int maxBytes, TaskContext taskContext, Target target) {
         this.prefix = prefix;
         this.separator = separator.getBytes(StandardCharsets.UTF_8);
         this.maxBytes = maxBytes;
-        this.statement = workspace.newSpool();
+        this.statement = taskContext.newSpool();
         this.target = target;
     }
 
     /** Creates a batch of rows. {@code command} is, for example, {@code INSERT INTO `t`}. */
-    public static StatementBatch ofRows(String command, Columns columns, TaskContext workspace, Target target) {
+    public static StatementBatch ofRows(String command, Columns columns, TaskContext taskContext, Target target) {
         String prefix = command + " (" + String.join(",", columns.names()) + ") VALUES\n";
-        return new StatementBatch(prefix, ",\n", MAX_INSERT_BYTES, workspace, target);
+        return new StatementBatch(prefix, ",\n", MAX_INSERT_BYTES, taskContext, target);
     }
 
     /** Creates a batch of conditions, each of which selects a row to delete. */
-    public static StatementBatch ofDeletes(TableName table, TaskContext workspace, Target target) {
+    public static StatementBatch ofDeletes(TableName table, TaskContext taskContext, Target target) {
         return new StatementBatch(
-                "DELETE FROM " + table.quoted() + " WHERE ", " OR ", MAX_DELETE_BYTES, workspace, target);
+                "DELETE FROM " + table.quoted() + " WHERE ", " OR ", MAX_DELETE_BYTES, taskContext, target);
     }
 
-    /** Reads a table and passes {@code target} the statements that insert its rows into the table {@code targetTable}. */
+    /**
+     * Reads a table and passes {@code target} the statements that insert its rows into the table {@code targetTable}.
+     */
     public static TableChecksum copy(
-            BulkConnection connection, TableCopy table, String targetTable, TaskContext workspace, Target target)
+            BulkConnection connection, TableCopy table, String targetTable, TaskContext taskContext, Target target)
             throws IOException {
-        try (RowScan scan = new RowScan(connection, table, workspace);
-                StatementBatch inserts = ofRows("INSERT INTO " + targetTable, table.columns(), workspace, target)) {
+        try (RowScan scan = new RowScan(connection, table, taskContext);
+                StatementBatch inserts = ofRows("INSERT INTO " + targetTable, table.columns(), taskContext, target)) {
             while (scan.next()) {
                 scan.row().text().writeTo(inserts.nextItem());
             }

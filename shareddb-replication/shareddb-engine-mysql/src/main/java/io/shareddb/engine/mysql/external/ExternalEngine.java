@@ -212,8 +212,8 @@ public final class ExternalEngine implements MySqlProcess {
      * engine.
      */
     @Override
-    public void setCommittedPositionSource(Supplier<EnginePosition> known) {
-        committedPosition = known;
+    public void setCommittedPositionSource(Supplier<EnginePosition> source) {
+        committedPosition = source;
     }
 
     @Override
@@ -318,11 +318,11 @@ public final class ExternalEngine implements MySqlProcess {
         if (newHistory) {
             resetHistory(session, inherited, existing == ExistingData.KEEP);
         }
-        List<String> known = voters;
-        if (known.isEmpty() && inherited.isEmpty()) {
-            known = marker.map(OwnerMarker::voters).orElse(known);
+        List<String> markerVoters = voters;
+        if (markerVoters.isEmpty() && inherited.isEmpty()) {
+            markerVoters = marker.map(OwnerMarker::voters).orElse(markerVoters);
         }
-        OwnerMarker current = new OwnerMarker(owner.cluster(), owner.node(), known);
+        OwnerMarker current = new OwnerMarker(owner.cluster(), owner.node(), markerVoters);
         if (!marker.equals(Optional.of(current))) {
             current.write(session);
             session.execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");

@@ -22,19 +22,19 @@ public interface StatementPolicy {
     Optional<Refusal> findRefusal(CharSequence sql, boolean backslashEscapes);
 
     /**
-     * Checks text like {@link #findRefusal(CharSequence, boolean)}, but without decoding it. The check is cheap for harmless
-     * statements.
+     * Checks text like {@link #findRefusal(CharSequence, boolean)}, but without decoding it. The check is cheap for
+     * harmless statements.
      *
-     * @param sql the readable bytes, in a character set that extends ASCII; stays the caller's, and its indexes do not
-     *     move
+     * @param sql the readable bytes, in a character set that extends ASCII; the caller retains ownership, and the
+     *     buffer's indexes are not modified
      */
     default Optional<Refusal> findRefusal(ByteBuf sql, boolean backslashEscapes) {
         return findRefusal(new AsciiText(sql, sql.readerIndex(), sql.readableBytes()), backslashEscapes);
     }
 
     /**
-     * Rewrites refused text so that it skips the statements with which a full server dump would overwrite the cluster's
-     * own state. Each such statement is replaced with one that changes nothing and raises a warning.
+     * Rewrites refused text so that a full server dump can be loaded. Such a dump contains statements that would
+     * overwrite the cluster's own state. Each of them is replaced with a no-op that raises a warning.
      *
      * @param database the session's default database; empty if there is none
      * @return the rewritten text, or empty if the text is still refused

@@ -39,7 +39,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
                     + "|CREATE (?:DATABASE IF NOT EXISTS shareddb$|TABLE IF NOT EXISTS shareddb\\.)");
 
     private final RestorePlan plan;
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final CascadeDetector cascades;
     private final Spool images; // i32 slot | i32 length | values
     private final ChangedKeys keys = new ChangedKeys();
@@ -52,11 +52,11 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     private record RestoredTable(
             SchemaObject table, int number, PrimaryKey key, LoggedColumns columns, LongStream.Builder offsets) {}
 
-    LogInverse(RestorePlan plan, TaskContext workspace) {
+    LogInverse(RestorePlan plan, TaskContext taskContext) {
         this.plan = plan;
-        this.workspace = workspace;
+        this.taskContext = taskContext;
         this.cascades = new CascadeDetector(plan.live());
-        this.images = workspace.newSpool();
+        this.images = taskContext.newSpool();
         this.digest = Digests.newSha256();
     }
 
@@ -151,7 +151,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     List<TableChange> addTo(RowPatch patch, BulkConnection live) throws IOException {
         List<TableChange> changes = new ArrayList<>();
         for (RestoredTable table : restoredTables()) {
-            workspace.report("undoing the changes to the " + table.table().label());
+            taskContext.report("undoing the changes to the " + table.table().label());
             try (RowPatch.TablePatch rows = patch.add(table.key());
                     Row first = newRow(table);
                     Row current = newRow(table)) {
@@ -172,7 +172,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     }
 
     private Row newRow(RestoredTable table) {
-        return new Row(table.key().table().columns(), workspace.newSpool());
+        return new Row(table.key().table().columns(), taskContext.newSpool());
     }
 
     private static boolean lookUp(BulkConnection live, PrimaryKey key, Row keyRow, Row into) throws IOException {

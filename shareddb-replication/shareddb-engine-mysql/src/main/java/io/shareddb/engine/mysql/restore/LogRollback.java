@@ -30,17 +30,17 @@ public final class LogRollback {
 
     private final RestoreTarget target;
     private final TransactionArchive archive;
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final RestorePlan plan;
     private long readSeq;
     private long readBytes;
 
     /** Creates a rollback to the state after transaction {@code seq}. */
     public LogRollback(
-            RestoreTarget target, TransactionArchive archive, long seq, RestoreScope scope, TaskContext workspace) {
+            RestoreTarget target, TransactionArchive archive, long seq, RestoreScope scope, TaskContext taskContext) {
         this.target = target;
         this.archive = archive;
-        this.workspace = workspace;
+        this.taskContext = taskContext;
         this.readSeq = seq;
         Schema schema = Schema.read(target.engine().administration(), scope::includesDatabase);
         this.plan = new RestorePlan(schema, schema, scope);
@@ -48,8 +48,8 @@ public final class LogRollback {
 
     /** Returns the changes that the rollback would make; see {@link Restore#preview}. */
     public RestorePreview preview() throws IOException {
-        try (LogInverse inverse = new LogInverse(plan, workspace);
-                RowPatch patch = new RowPatch(workspace, false);
+        try (LogInverse inverse = new LogInverse(plan, taskContext);
+                RowPatch patch = new RowPatch(taskContext, false);
                 BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()))) {
             readToEnd(inverse);
             return new RestorePreview(
@@ -59,11 +59,11 @@ public final class LogRollback {
 
     /** Performs the rollback; see {@link Restore#apply}. */
     public RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException {
-        try (LogInverse inverse = new LogInverse(plan, workspace);
-                RowPatch patch = new RowPatch(workspace, true)) {
+        try (LogInverse inverse = new LogInverse(plan, taskContext);
+                RowPatch patch = new RowPatch(taskContext, true)) {
             readToEnd(inverse); // reads most of the log while clients can still write
             return RestoreTransaction.run(
-                    target, workspace, beforeCommit, transaction -> applyIn(transaction, inverse, patch));
+                    target, taskContext, beforeCommit, transaction -> applyIn(transaction, inverse, patch));
         } catch (RestoreException e) {
             if (e.getCause() instanceof NotInvertibleException notInvertible) {
                 throw notInvertible;
@@ -107,7 +107,7 @@ public final class LogRollback {
     private void readToEnd(LogInverse inverse) throws IOException {
         long endSeq = archive.committed().seq();
         while (readSeq < endSeq) {
-            workspace.report("reading the transaction history");
+            taskContext.report("reading the transaction history");
             try {
                 CompletableFuture.runAsync(
                                 () -> readBatch(inverse, endSeq), task -> new Thread(task, "log-inverse").start())

@@ -20,16 +20,16 @@ public final class Restore {
     private final RestoreTarget target;
     private final EngineAccess source;
     private final RestoreScope scope;
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final Schema sourceSchema;
     private final List<Account> accounts;
 
-    public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, TaskContext workspace) {
+    public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, TaskContext taskContext) {
         this.target = target;
         this.source = source.access();
         this.scope = scope;
         this.accounts = Account.listAll(target.engine().administration());
-        this.workspace = workspace;
+        this.taskContext = taskContext;
         this.sourceSchema = Schema.read(this.source.administration(), scope::includesDatabase);
     }
 
@@ -39,8 +39,8 @@ public final class Restore {
         boolean onlyRows = plan.changesOnlyRows();
         try (BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()));
                 BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
-                RowPatch patch = new RowPatch(workspace, false)) {
-            plan.compareRows(live, sourceRows, patch, workspace);
+                RowPatch patch = new RowPatch(taskContext, false)) {
+            plan.compareRows(live, sourceRows, patch, taskContext);
         }
         return new RestorePreview(plan.tables(), plan.schemaChanges(), onlyRows, checks(plan));
     }
@@ -51,15 +51,15 @@ public final class Restore {
      * @param beforeCommit called before the commit point; the restore cannot be cancelled after that
      */
     public RestoreResult apply(TaskContext.Listener beforeCommit) throws RestoreException {
-        return RestoreTransaction.run(target, workspace, beforeCommit, transaction -> {
+        return RestoreTransaction.run(target, taskContext, beforeCommit, transaction -> {
             try (BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
-                    RowPatch patch = new RowPatch(workspace, true)) {
+                    RowPatch patch = new RowPatch(taskContext, true)) {
                 RestorePlan plan = validate(plan());
                 if (!plan.changesOnlyRows()) {
                     return applySteps(plan, transaction, sourceRows, patch);
                 }
                 transaction.lock(plan);
-                plan.compareRows(transaction.session(), sourceRows, patch, workspace);
+                plan.compareRows(transaction.session(), sourceRows, patch, taskContext);
                 patch.apply(transaction.session());
                 return transaction.commit(List.of(), plan.tables(), List.of());
             }
@@ -70,12 +70,12 @@ public final class Restore {
             RestorePlan initialPlan, RestoreTransaction transaction, BulkConnection sourceRows, RowPatch patch)
             throws IOException {
         try (BulkConnection stagingSession = target.openStagingSession()) {
-            Staging staging = new Staging(stagingSession, sourceRows, transaction.beginJournal(), workspace);
+            Staging staging = new Staging(stagingSession, sourceRows, transaction.beginJournal(), taskContext);
             staging.stage(initialPlan); // the longest phase, so it runs while clients can still write
             transaction.closeFence();
             RestorePlan plan = plan();
             transaction.lock(plan);
-            plan.compareRows(transaction.session(), sourceRows, patch, workspace);
+            plan.compareRows(transaction.session(), sourceRows, patch, taskContext);
             staging.stage(validate(plan));
             transaction.dropTriggers(plan.triggersToDrop());
             patch.apply(transaction.session());

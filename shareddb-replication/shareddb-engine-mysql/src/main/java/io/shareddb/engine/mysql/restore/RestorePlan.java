@@ -140,7 +140,7 @@ final class RestorePlan {
     }
 
     /** Reads both sides, and adds the differences that can be repaired row by row to {@code patch}. */
-    void compareRows(BulkConnection liveRows, BulkConnection sourceRows, RowPatch patch, TaskContext workspace)
+    void compareRows(BulkConnection liveRows, BulkConnection sourceRows, RowPatch patch, TaskContext taskContext)
             throws IOException {
         for (SchemaObject table : inScope(source, Kind.TABLE)) {
             TableCopy copy = source.tableCopy(table);
@@ -154,8 +154,8 @@ final class RestorePlan {
                     replaceTriggers(table);
                 }
             } else if (created.contains(table.id())
-                    || !RowScan.checksum(liveRows, copy, workspace)
-                            .matches(RowScan.checksum(sourceRows, copy, workspace))) {
+                    || !RowScan.checksum(liveRows, copy, taskContext)
+                            .matches(RowScan.checksum(sourceRows, copy, taskContext))) {
                 tables.add(TableChange.ofWholeTable(
                         table, "reload", countRows(sourceRows, table), countRows(liveRows, table)));
                 replace(table);

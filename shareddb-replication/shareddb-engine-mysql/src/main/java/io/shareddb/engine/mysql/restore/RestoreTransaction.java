@@ -21,7 +21,7 @@ final class RestoreTransaction {
     private static final int MAX_LOCK_ATTEMPTS = 6;
 
     private final RestoreTarget target;
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final TaskContext.Listener beforeCommit;
     private @Nullable BulkConnection session;
     private Outcome outcome = Outcome.NOT_APPLIED;
@@ -33,15 +33,16 @@ final class RestoreTransaction {
         RestoreResult run(RestoreTransaction transaction) throws IOException;
     }
 
-    private RestoreTransaction(RestoreTarget target, TaskContext workspace, TaskContext.Listener beforeCommit) {
+    private RestoreTransaction(RestoreTarget target, TaskContext taskContext, TaskContext.Listener beforeCommit) {
         this.target = target;
-        this.workspace = workspace;
+        this.taskContext = taskContext;
         this.beforeCommit = beforeCommit;
     }
 
-    static RestoreResult run(RestoreTarget target, TaskContext workspace, TaskContext.Listener beforeCommit, Body body)
+    static RestoreResult run(
+            RestoreTarget target, TaskContext taskContext, TaskContext.Listener beforeCommit, Body body)
             throws RestoreException {
-        RestoreTransaction transaction = new RestoreTransaction(target, workspace, beforeCommit);
+        RestoreTransaction transaction = new RestoreTransaction(target, taskContext, beforeCommit);
         try (BulkConnection main = target.openMainSession()) {
             if (RestoreJournal.hasSteps(target.engine())) {
                 throw new EngineException("an earlier restore is not finished yet");
@@ -97,7 +98,7 @@ final class RestoreTransaction {
     private void awaitLocks(byte[] sql) throws IOException {
         session().execute("SET lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
         for (int attempt = 1; ; attempt++) {
-            workspace.report("waiting for open transactions");
+            taskContext.report("waiting for open transactions");
             try {
                 session()
                         .execute(

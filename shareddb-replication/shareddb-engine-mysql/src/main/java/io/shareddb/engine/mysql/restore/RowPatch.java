@@ -32,7 +32,7 @@ final class RowPatch implements AutoCloseable {
     private static final int MAX_EXAMPLE_VALUES = 2000;
     private static final int MAX_EXAMPLE_VALUE_BYTES = 100;
 
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final boolean recordStatements;
     private final Spool deletes;
     private final Spool replacements;
@@ -44,17 +44,17 @@ final class RowPatch implements AutoCloseable {
      *
      * @param recordStatements whether to record the statements; false for a preview, which only counts the changes
      */
-    RowPatch(TaskContext workspace, boolean recordStatements) {
-        this.workspace = workspace;
+    RowPatch(TaskContext taskContext, boolean recordStatements) {
+        this.taskContext = taskContext;
         this.recordStatements = recordStatements;
-        this.deletes = workspace.newSpool();
-        this.replacements = workspace.newSpool();
+        this.deletes = taskContext.newSpool();
+        this.replacements = taskContext.newSpool();
     }
 
     /** Compares one table with its source and adds the differences to this patch. */
     TableChange add(PrimaryKey key, BulkConnection live, BulkConnection source) throws IOException {
-        try (RowScan before = new RowScan(live, key.ordered(), workspace);
-                RowScan after = new RowScan(source, key.ordered(), workspace);
+        try (RowScan before = new RowScan(live, key.ordered(), taskContext);
+                RowScan after = new RowScan(source, key.ordered(), taskContext);
                 TablePatch table = new TablePatch(key)) {
             table.merge(before, after);
             TableChange change = table.finish();
@@ -82,11 +82,11 @@ final class RowPatch implements AutoCloseable {
     long apply(BulkConnection live) throws IOException {
         long warnings = 0;
         live.execute(Row.SETTINGS);
-        try (Spool statement = workspace.newSpool()) {
+        try (Spool statement = taskContext.newSpool()) {
             for (Spool part : List.of(deletes, replacements)) {
                 SqlScript script = new SqlScript(part.read(0));
                 while (script.next(statement)) {
-                    workspace.report("changing rows");
+                    taskContext.report("changing rows");
                     warnings += live.execute(statement.read(0), statement.size(), "a change of rows")
                             .orElseThrow()
                             .warnings();
@@ -94,14 +94,14 @@ final class RowPatch implements AutoCloseable {
             }
         }
         for (Map.Entry<TableCopy, TableChecksum> table : expectedChecksums.entrySet()) {
-            verify(live, table.getKey(), table.getValue(), workspace);
+            verify(live, table.getKey(), table.getValue(), taskContext);
         }
         return warnings;
     }
 
-    static void verify(BulkConnection live, TableCopy table, TableChecksum expected, TaskContext workspace)
+    static void verify(BulkConnection live, TableCopy table, TableChecksum expected, TaskContext taskContext)
             throws IOException {
-        TableChecksum actual = RowScan.checksum(live, table, workspace);
+        TableChecksum actual = RowScan.checksum(live, table, taskContext);
         if (!actual.matches(expected)) {
             throw new EngineException("the restored rows are not exact: " + actual + " (expected: " + expected + ")");
         }
@@ -128,9 +128,9 @@ final class RowPatch implements AutoCloseable {
         private TablePatch(PrimaryKey key) {
             TableName table = key.table().table();
             this.key = key;
-            this.deleteBatch = StatementBatch.ofDeletes(table, workspace, batchTarget(deletes));
+            this.deleteBatch = StatementBatch.ofDeletes(table, taskContext, batchTarget(deletes));
             this.replaceBatch = StatementBatch.ofRows(
-                    "REPLACE INTO " + table.quoted(), key.table().columns(), workspace, batchTarget(replacements));
+                    "REPLACE INTO " + table.quoted(), key.table().columns(), taskContext, batchTarget(replacements));
             this.columns = key.table().columns().names().stream()
                     .map(name -> name.substring(1, name.length() - 1).replace("``", "`"))
                     .toList();

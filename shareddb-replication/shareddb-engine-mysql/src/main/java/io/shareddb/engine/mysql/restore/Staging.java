@@ -34,7 +34,7 @@ final class Staging {
     private final BulkConnection session;
     private final BulkConnection source;
     private final RestoreJournal journal;
-    private final TaskContext workspace;
+    private final TaskContext taskContext;
     private final Map<String, String> stagingDatabases = new LinkedHashMap<>();
     private final Set<String> createdIds = new HashSet<>();
 
@@ -43,11 +43,11 @@ final class Staging {
      *
      * @param session a cluster session in autocommit mode; must not be the session that locks the tables
      */
-    Staging(BulkConnection session, BulkConnection source, RestoreJournal journal, TaskContext workspace) {
+    Staging(BulkConnection session, BulkConnection source, RestoreJournal journal, TaskContext taskContext) {
         this.session = session;
         this.source = source;
         this.journal = journal;
-        this.workspace = workspace;
+        this.taskContext = taskContext;
     }
 
     /** Copies the tables that {@code plan} creates, skipping those that have already been copied. */
@@ -98,13 +98,13 @@ final class Staging {
                 source,
                 rows,
                 copy.quoted(),
-                workspace,
+                taskContext,
                 statement -> session.execute(statement.read(0), statement.size(), "rows of " + table.label()));
         RowPatch.verify(
                 session,
                 new TableCopy(copy, rows.size(), rows.columns(), rows.querySuffix()),
                 sourceChecksum,
-                workspace);
+                taskContext);
     }
 
     RestoreStep renameStep(SchemaObject table) {

@@ -89,17 +89,17 @@ public final class DumpLoader {
      * @return warnings for the administrator, for example about skipped statements
      * @throws DumpException if a statement fails; the message contains its line number
      */
-    public Optional<String> load(InputStream sql, String database, TaskContext workspace) throws IOException {
+    public Optional<String> load(InputStream sql, String database, TaskContext taskContext) throws IOException {
         SqlScript script = new SqlScript(sql);
         List<String> warnings = new ArrayList<>();
         try (BulkConnection connection = connect();
-                Spool statement = workspace.newSpool()) {
+                Spool statement = taskContext.newSpool()) {
             connection.execute("SET NAMES utf8mb4");
             if (cluster.isPresent()) {
                 connection.execute(cluster.get().sessionSettingsSql());
             }
             while (script.next(statement)) {
-                workspace.report("loading the dump into a scratch engine");
+                taskContext.report("loading the dump into a scratch engine");
                 try {
                     if (screenStatement(connection, statement, script.line())) {
                         execute(connection, statement, database)

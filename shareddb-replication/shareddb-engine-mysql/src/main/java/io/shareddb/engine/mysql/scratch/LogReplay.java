@@ -45,7 +45,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
      *
      * @param progress periodically receives the sequence number of the last transaction sent to the engine
      */
-    public void replayInto(ScratchEngine scratch, TaskContext workspace, LongConsumer progress) throws IOException {
+    public void replayInto(ScratchEngine scratch, TaskContext taskContext, LongConsumer progress) throws IOException {
         MySqlFlavor flavor = scratch.flavor();
         Engine engine = flavor.administer(scratch.access());
         BoundedApplier applier = new BoundedApplier(engine, toSeq);
@@ -60,7 +60,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             engine.follow(relay.address(), flavor.parsePosition(from));
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
             while (!engine.awaitApplied(to, POLL_INTERVAL)) {
-                workspace.report("replaying the transaction history up to transaction " + toSeq);
+                taskContext.report("replaying the transaction history up to transaction " + toSeq);
                 progress.accept(relay.lastSentSeq());
                 EngineState state = applier.state();
                 if (!state.following()) {
@@ -117,8 +117,8 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         }
 
         @Override
-        public synchronized long prepareForDdl(long known) {
-            return engine.prepareForDdl(known);
+        public synchronized long prepareForDdl(long lastChange) {
+            return engine.prepareForDdl(lastChange);
         }
 
         /**

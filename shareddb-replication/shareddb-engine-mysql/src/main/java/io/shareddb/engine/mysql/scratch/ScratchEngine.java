@@ -174,12 +174,12 @@ public final class ScratchEngine implements AutoCloseable {
     }
 
     /** Computes the checksums of all tables by reading every row. */
-    public List<TableChecksum> checksums(TaskContext workspace) throws IOException {
+    public List<TableChecksum> checksums(TaskContext taskContext) throws IOException {
         Schema schema = Schema.read(access().administration(), database -> true);
         List<TableChecksum> checksums = new ArrayList<>();
         try (BulkConnection connection = RowScan.prepare(BulkConnection.open(access()))) {
             for (SchemaObject table : schema.objects(SchemaObject.Kind.TABLE)) {
-                checksums.add(RowScan.checksum(connection, schema.tableCopy(table), workspace)
+                checksums.add(RowScan.checksum(connection, schema.tableCopy(table), taskContext)
                         .withEngineDigest(RowScan.engineDigest(connection, schema.tableCopy(table))));
             }
         }

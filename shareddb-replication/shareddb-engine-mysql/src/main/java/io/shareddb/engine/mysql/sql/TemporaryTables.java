@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Tracks which names refer to temporary tables as the statements of a text are read in order. Not thread-safe. */
+/**
+ * Tracks which names refer to temporary tables while the statements of an SQL text are read in order. Not thread-safe.
+ */
 final class TemporaryTables {
     private final StatementTokens tokens;
     private final Predicate<String> isTemporaryInSession;
@@ -20,7 +22,7 @@ final class TemporaryTables {
         this.isTemporaryInSession = isTemporaryInSession;
     }
 
-    /** Starts a separate scope for a body, because the body may run in any session. */
+    /** Starts a separate scope for the body of a stored program, which may run in any session. */
     void enterBody() {
         inBody = true;
         bodyScope.clear();
@@ -32,26 +34,26 @@ final class TemporaryTables {
 
     /** Records the dropped tables if the statement at {@code index} is a {@code DROP TABLE}. */
     void recordDrop(int index) {
-        int table = tokens.is(index + 1, "TEMPORARY") ? index + 2 : index + 1;
-        if (tokens.is(index, "DROP") && tokens.is(table, "TABLE")) {
-            items(table).forEach(name -> setTemporary(name, false));
+        int tableKeywordIndex = tokens.is(index + 1, "TEMPORARY") ? index + 2 : index + 1;
+        if (tokens.is(index, "DROP") && tokens.is(tableKeywordIndex, "TABLE")) {
+            listItemIndexes(tableKeywordIndex).forEach(nameIndex -> setTemporary(nameIndex, false));
         }
     }
 
     /**
-     * Records the DDL at {@code head}, and returns whether it creates a temporary table or alters one that the text has
-     * created.
+     * Records the DDL at {@code head}, and returns whether it creates a temporary table or alters one that an earlier
+     * statement in the same scope created.
      */
     boolean recordDdl(int head) {
-        int table = head;
-        while (!tokens.isEnd(table) && !tokens.is(table, "TABLE")) {
-            table++;
+        int tableKeywordIndex = head;
+        while (!tokens.isEnd(tableKeywordIndex) && !tokens.is(tableKeywordIndex, "TABLE")) {
+            tableKeywordIndex++;
         }
-        if (tokens.is(table - 1, "TEMPORARY")) {
-            setTemporary(firstName(table), true);
+        if (tokens.is(tableKeywordIndex - 1, "TEMPORARY")) {
+            setTemporary(firstNameIndex(tableKeywordIndex), true);
             return true;
         }
-        return tokens.is(head, "ALTER") && currentScope().getOrDefault(key(firstName(table)), false);
+        return tokens.is(head, "ALTER") && currentScope().getOrDefault(key(firstNameIndex(tableKeywordIndex)), false);
     }
 
     /** Records and returns the renames of the {@code RENAME} statement at {@code head}. */
@@ -60,7 +62,7 @@ final class TemporaryTables {
         if (!tokens.is(head + 1, "TABLE") && !tokens.is(head + 1, "TABLES")) {
             return renames;
         }
-        for (int from : items(head + 1)) {
+        for (int from : listItemIndexes(head + 1)) {
             int end = tokens.endOfItem(from);
             int to = tokens.isSymbol(end - 2, '.') ? end - 3 : end - 1;
             boolean temporary = currentScope().getOrDefault(key(from), !inBody && isTemporaryInSession.test(key(from)));
@@ -80,34 +82,36 @@ final class TemporaryTables {
     }
 
     /** Returns the start index of each list item after the keyword {@code TABLE}. */
-    private List<Integer> items(int table) {
-        List<Integer> items = new ArrayList<>(List.of(firstName(table)));
-        for (int index = tokens.endOfItem(items.get(0));
+    private List<Integer> listItemIndexes(int tableKeywordIndex) {
+        List<Integer> indexes = new ArrayList<>(List.of(firstNameIndex(tableKeywordIndex)));
+        for (int index = tokens.endOfItem(indexes.get(0));
                 tokens.isSymbol(index, ',');
                 index = tokens.endOfItem(index + 1)) {
-            items.add(index + 1);
+            indexes.add(index + 1);
         }
-        return items;
+        return indexes;
     }
 
-    private int firstName(int table) {
-        int index = table + 1;
+    private int firstNameIndex(int tableKeywordIndex) {
+        int index = tableKeywordIndex + 1;
         while (tokens.is(index, "IF") || tokens.is(index, "NOT") || tokens.is(index, "EXISTS")) {
             index++;
         }
         return index;
     }
 
-    private void setTemporary(int name, boolean temporary) {
-        currentScope().put(key(name), temporary);
+    private void setTemporary(int nameIndex, boolean temporary) {
+        currentScope().put(key(nameIndex), temporary);
     }
 
     private Map<String, Boolean> currentScope() {
         return inBody ? bodyScope : textScope;
     }
 
-    private String key(int name) {
-        return tokens.get(name).upper()
-                + (tokens.isSymbol(name + 1, '.') ? "." + tokens.get(name + 2).upper() : "");
+    private String key(int nameIndex) {
+        return tokens.get(nameIndex).upper()
+                + (tokens.isSymbol(nameIndex + 1, '.')
+                        ? "." + tokens.get(nameIndex + 2).upper()
+                        : "");
     }
 }

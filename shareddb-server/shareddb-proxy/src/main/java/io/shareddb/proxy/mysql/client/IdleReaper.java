@@ -27,9 +27,10 @@ public final class IdleReaper {
 
     /** Starts the periodic check, which runs until {@code loops} shuts down. */
     public void start(EventLoopGroup loops) {
-        ProxyConfig.Timeouts times = config.timeouts();
-        Duration shortest = times.idle();
-        for (Duration other : new Duration[] {times.interactiveIdle(), times.slowReader(), times.engineIdle()}) {
+        ProxyConfig.Timeouts timeouts = config.timeouts();
+        Duration shortest = timeouts.idle();
+        for (Duration other :
+                new Duration[] {timeouts.interactiveIdle(), timeouts.slowReader(), timeouts.engineIdle()}) {
             shortest = other.compareTo(shortest) < 0 ? other : shortest;
         }
         long periodNanos = Math.max(MIN_PERIOD.toNanos(), Math.min(shortest.toNanos() / 4, MAX_PERIOD.toNanos()));

@@ -118,18 +118,18 @@ final class DdlRewriter {
         return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.UPKEEP;
     }
 
-    private void applyRewriting(Request request, SessionState state, String sql, RewriteResult rewriting) {
-        Optional<Refusal> refusal = rewriting.takesLocks() && state.pins().isPinnedBy(SessionPin.Reason.TABLE_LOCK)
+    private void applyRewriting(Request request, SessionState state, String sql, RewriteResult rewriteResult) {
+        Optional<Refusal> refusal = rewriteResult.takesLocks() && state.pins().isPinnedBy(SessionPin.Reason.TABLE_LOCK)
                 ? Optional.of(UNDER_LOCK_TABLES)
-                : rewriting.refusal();
+                : rewriteResult.refusal();
         if (refusal.isPresent()) {
             onRefused.accept(ProxyErrors.refused(refusal.get()));
             return;
         }
-        request.cleanup(rewriting.cleanup().stream()
+        request.cleanup(rewriteResult.cleanup().stream()
                 .map(ClientCharset::unmarkTrailingBytes)
                 .toList());
-        request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(rewriting.sql()));
+        request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(rewriteResult.sql()));
         onReady.run();
     }
 }

@@ -56,7 +56,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         boolean begin(Dispatcher dispatcher, Execution execution, Backend backend);
     }
 
-    /** The steps for a backend on the leader's proxy, which performs the remaining steps itself. */
+    /** The steps for a backend that connects to the leader's proxy. That proxy performs the other steps. */
     private static final List<Step> PEER_STEPS =
             List.of(Dispatcher::syncSession, Dispatcher::sendInternalQuery, Dispatcher::transferFoundRows);
 
@@ -76,13 +76,13 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
     private final ProxyContext context;
     private final SessionConnections backends;
     private final EventLoop loop;
-    private final BackendSelector router;
+    private final BackendSelector backendSelector;
     private final BackendFactory backendFactory;
 
     private final ReadGate readGate;
     private final SessionSync sessionSync;
     private @Nullable ScheduledFuture<?> retryTimer;
-    private @Nullable Execution preparing; // The command whose step is in progress.
+    private @Nullable Execution stepExecution; // The command whose step is in progress.
     private int connectFailures;
     private @Nullable ErrPacket connectionLimitError; // Set while the server has no free connection.
     private boolean stepPending; // A pending operation will call dispatch again.
@@ -107,7 +107,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         this.context = session.context();
         this.backends = session.backends();
         this.loop = session.channel().eventLoop();
-        this.router = new BackendSelector(session);
+        this.backendSelector = new BackendSelector(session);
         this.backendFactory = new BackendFactory(context, session.channel(), backends, owner, this);
 
         this.readGate = new ReadGate(context, loop, this::onStepCompleted);
@@ -141,7 +141,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             return;
         }
         ConnectionRole role = requiredBackend == null
-                ? router.select(view, request)
+                ? backendSelector.select(view, request)
                 : requiredBackend.route().role();
         Backend backend = role == null ? null : withoutDroppedDatabase(backends.get(role));
         if (role == null) {
@@ -156,8 +156,8 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             fetchReadIndex(view, execution);
             return;
         }
-        Optional<ErrPacket> refusal =
-                checkRefusal(role, view, request); // Evaluate once, because the result can change.
+        // Check only once, because a second call could return a different result.
+        Optional<ErrPacket> refusal = checkRefusal(role, view, request);
         if (refusal.isPresent()) {
             active.fail(refusal.get());
         } else if (backend == null) {
@@ -167,11 +167,11 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             dispatch();
         } else {
             stepPending = true;
-            preparing = execution;
+            stepExecution = execution;
             execution.enterPhase(Execution.Phase.SYNCING);
             if (!beginStep(execution, backend)) {
                 stepPending = false;
-                preparing = null;
+                stepExecution = null;
                 execution.stopTimer();
                 connectFailures = 0;
                 forwarder.send(execution, backend);
@@ -307,7 +307,10 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         return true;
     }
 
-    /** Records the session state that stored programs may create. Returns true if the programs must be loaded first. */
+    /**
+     * Predicts how the stored programs that the request invokes may change the session state. Returns true if their
+     * definitions must be loaded first.
+     */
     private boolean loadStoredPrograms(Execution execution, Backend backend) {
         Request request = execution.request();
         Optional<StoredPrograms> programs = context.cluster().programs();
@@ -324,7 +327,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
                         prepared == null ? request::text : prepared::text,
                         prepared == null ? state.variables().database() : prepared.database(),
                         state.backslashEscapes());
-        loading.ifPresent(read -> read.thenRunAsync(this::onStepCompleted, loop));
+        loading.ifPresent(stage -> stage.thenRunAsync(this::onStepCompleted, loop));
         return loading.isPresent();
     }
 
@@ -332,8 +335,8 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
      * Handles a failed step. A step can outlive its command's timeout, and its error must not fail the next command.
      */
     private void onStepFailed(ErrPacket error) {
-        if (preparing != null && preparing.isWaiting()) {
-            preparing = null;
+        if (stepExecution != null && stepExecution.isWaiting()) {
+            stepExecution = null;
             setupRejected(error);
         } else {
             onStepCompleted();
@@ -342,7 +345,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
 
     private void onStepCompleted() {
         stepPending = false;
-        preparing = null;
+        stepExecution = null;
         dispatch();
     }
 

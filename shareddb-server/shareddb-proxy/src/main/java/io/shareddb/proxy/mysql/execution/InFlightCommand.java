@@ -99,14 +99,14 @@ public final class InFlightCommand implements ResponseStream.Listener {
             Listener listener,
             Request request,
             Backend backend,
-            ResponseStream.ResponseType form) {
+            ResponseStream.ResponseType responseType) {
         this.session = session;
         this.attribution = attribution;
         this.listener = listener;
         this.request = request;
         this.backend = backend;
         this.stream = new ResponseStream(
-                form,
+                responseType,
                 backend.handshake().capabilities(),
                 session.capabilities(),
                 session.state().lastStatus(),

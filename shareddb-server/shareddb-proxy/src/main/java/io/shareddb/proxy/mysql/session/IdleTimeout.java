@@ -114,17 +114,17 @@ final class IdleTimeout {
      * @param underPressure whether other sessions are waiting for engine connections
      */
     void check(long nowNanos, boolean underPressure) {
-        ProxyConfig.Timeouts times = session.context().config().timeouts();
+        ProxyConfig.Timeouts timeouts = session.context().config().timeouts();
         if (session.isClosed()) {
             return;
         }
-        if (stuckNanos(nowNanos) > times.slowReader().toNanos()) {
+        if (stuckNanos(nowNanos) > timeouts.slowReader().toNanos()) {
             session.context().metrics().slowReaders.increment();
             log.debug("session {} is cut: its client does not read", session.id());
             session.channel().close();
             return;
         }
-        if (blocksOtherSessions(times.slowReader(), nowNanos)) {
+        if (blocksOtherSessions(timeouts.slowReader(), nowNanos)) {
             log.debug("session {} is cut: its client does not send the rest of a command", session.id());
             session.channel().close();
             return;
@@ -133,14 +133,14 @@ final class IdleTimeout {
             return;
         }
         long idleNanos = nowNanos - session.client().lastActivityNanos();
-        if (idleNanos > idleTimeout(times).toNanos()) {
+        if (idleNanos > idleTimeout(timeouts).toNanos()) {
             session.context().metrics().idleDisconnects.increment();
             log.debug(
                     "session {} was idle for {} ms",
                     session.id(),
                     Duration.ofNanos(idleNanos).toMillis());
             disconnect();
-        } else if (idleNanos > releaseDelay(times, underPressure).toNanos()) {
+        } else if (idleNanos > releaseDelay(timeouts, underPressure).toNanos()) {
             executor.releaseBackends();
         }
     }
@@ -155,18 +155,18 @@ final class IdleTimeout {
     }
 
     /** Returns the session's own idle timeout if it has one, or else the configured default. */
-    private Duration idleTimeout(ProxyConfig.Timeouts times) {
+    private Duration idleTimeout(ProxyConfig.Timeouts timeouts) {
         boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
-        return waitTimeout().orElse(interactive ? times.interactiveIdle() : times.idle());
+        return waitTimeout().orElse(interactive ? timeouts.interactiveIdle() : timeouts.idle());
     }
 
-    private Duration releaseDelay(ProxyConfig.Timeouts times, boolean underPressure) {
+    private Duration releaseDelay(ProxyConfig.Timeouts timeouts, boolean underPressure) {
         if (session.state().hasDiagnostics()) {
-            return times.engineIdle().multipliedBy(DIAGNOSTICS_FACTOR);
+            return timeouts.engineIdle().multipliedBy(DIAGNOSTICS_FACTOR);
         }
-        return underPressure && times.engineIdle().compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0
+        return underPressure && timeouts.engineIdle().compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0
                 ? RELEASE_DELAY_UNDER_PRESSURE
-                : times.engineIdle();
+                : timeouts.engineIdle();
     }
 
     /** Returns how long the pending output to the client has not decreased, in nanoseconds. */

@@ -50,12 +50,12 @@ public final class ProxyErrors {
                         + "' is not allowed to connect to this Shared DB node; add it to the setting ALLOWED_CLIENTS");
     }
 
-    public static ErrPacket accessDenied(String user, String address, boolean password) {
+    public static ErrPacket accessDenied(String user, String address, boolean usingPassword) {
         return new ErrPacket(
                 1045,
                 "28000",
-                "Access denied for user '" + user + "'@'" + address + "' (using password: " + (password ? "YES" : "NO")
-                        + ")");
+                "Access denied for user '" + user + "'@'" + address + "' (using password: "
+                        + (usingPassword ? "YES" : "NO") + ")");
     }
 
     /**
@@ -190,8 +190,9 @@ public final class ProxyErrors {
     }
 
     /**
-     * Returns the error for a lost engine connection, which is sent only to other nodes. A client receives no packet,
-     * as if the server had crashed, and reports this error itself. libmariadb would treat the packet as malformed.
+     * Returns the error for a lost engine connection, which is sent only to other nodes. For a client, the proxy closes
+     * the connection instead, because libmariadb would treat the packet as malformed. The client then reports this
+     * error itself.
      */
     public static ErrPacket connectionLost() {
         return new ErrPacket(
@@ -202,15 +203,15 @@ public final class ProxyErrors {
     }
 
     /** Returns the error for a statement that is refused because it has crashed engines. */
-    public static ErrPacket poisonQuery(Duration pause) {
+    public static ErrPacket poisonQuery(Duration blockedFor) {
         return new ErrPacket(
                 OPTION_PREVENTS,
                 "HY000",
-                "Shared DB refuses this statement for " + (pause.toSeconds() + 1)
+                "Shared DB refuses this statement for " + (blockedFor.toSeconds() + 1)
                         + " s: engines crashed more than once while executing it; nothing was executed");
     }
 
-    /** Returns whether no response arrived, either at this node or at the node that reports the error. */
+    /** Returns whether the error is {@link #connectionLost()}, raised by this node or by another node. */
     public static boolean isConnectionLost(ErrPacket error) {
         return error.equals(connectionLost());
     }
@@ -258,8 +259,8 @@ public final class ProxyErrors {
         return new ErrPacket(1238, "HY000", "Variable '" + variable + "' is a read only variable");
     }
 
-    public static ErrPacket unknownPrepared(long id, String caller) {
-        return new ErrPacket(1243, "HY000", "Unknown prepared statement handler (" + id + ") given to " + caller);
+    public static ErrPacket unknownPrepared(long id, String commandName) {
+        return new ErrPacket(1243, "HY000", "Unknown prepared statement handler (" + id + ") given to " + commandName);
     }
 
     public static ErrPacket noCursor(long id) {

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * can be loaded again. An instance is used only once.
  *
  * <ul>
- *   <li>A non-deterministic {@code ALTER TABLE} becomes an {@link DeterministicAlter}.
+ *   <li>A non-deterministic {@code ALTER TABLE} becomes a {@link DeterministicAlter}.
  *   <li>MariaDB's binlog records only some session settings, and its appliers ignore {@code SET STATEMENT}. DDL is
  *       therefore executed with the settings that the appliers use.
  *   <li>{@code RENAME TABLE} is written to the binlog even for temporary tables, so they are renamed with {@code ALTER
