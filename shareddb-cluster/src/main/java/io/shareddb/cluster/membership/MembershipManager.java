@@ -90,7 +90,8 @@ public final class MembershipManager {
      * @param logState supplies the state of the Raft log, or empty before the log has started
      * @param peers supplies the last known status of the other members
      * @param engine supplies the kind of this node's engine, or empty before the engine has started
-     * @param removalListener called with the reason when the cluster continues without this node; may be called more than once
+     * @param removalListener called with the reason when the cluster continues without this node; may be called more
+     *     than once
      */
     public MembershipManager(
             Member self,

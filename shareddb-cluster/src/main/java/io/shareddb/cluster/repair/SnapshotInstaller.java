@@ -45,7 +45,8 @@ public final class SnapshotInstaller {
     /**
      * Creates an instance without fetching anything.
      *
-     * @param requiredSeq supplies the last transaction that a snapshot must contain, because this node's log starts after it
+     * @param requiredSeq supplies the last transaction that a snapshot must contain, because this node's log starts
+     *     after it
      */
     public SnapshotInstaller(Supplier<List<PeerStatus>> peers, LongSupplier requiredSeq, SnapshotFetcher fetcher) {
         this.peers = peers;

@@ -1,4 +1,7 @@
-/** Replaces an engine's data with a snapshot from another node. Start at {@link io.shareddb.cluster.repair.SnapshotInstaller}. */
+/**
+ * Replaces an engine's data with a snapshot from another node. Start at {@link
+ * io.shareddb.cluster.repair.SnapshotInstaller}.
+ */
 @NullMarked
 package io.shareddb.cluster.repair;
 

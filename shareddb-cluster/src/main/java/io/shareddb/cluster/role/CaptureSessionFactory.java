@@ -11,7 +11,8 @@ public interface CaptureSessionFactory {
      * established.
      *
      * @param epoch the leader's term
-     * @param onFailure called once, on any thread, with the cause if the session fails before it is closed; must not block
+     * @param onFailure called once, on any thread, with the cause if the session fails before it is closed; must not
+     *     block
      * @throws io.shareddb.engine.EngineException if the engine does not report its position
      */
     CaptureSession connect(long epoch, Consumer<Throwable> onFailure);

@@ -134,8 +134,8 @@ final class DurabilityPolicy {
     }
 
     /**
-     * Calls {@link #syncPending} during a graceful shutdown, so that the machine can be rebooted safely. A failure is only
-     * logged.
+     * Calls {@link #syncPending} during a graceful shutdown, so that the machine can be rebooted safely. A failure is
+     * only logged.
      */
     void trySyncPending() {
         try {

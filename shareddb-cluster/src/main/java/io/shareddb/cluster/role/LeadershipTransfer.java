@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers leadership to another node. Role thread only, except for the stages that it returns.
  *
- * <p>{@link #stepDown} transfers immediately, for a node that cannot lead. {@link #startSwitchover} performs a switchover, during
- * which clients notice only a pause:
+ * <p>{@link #stepDown} transfers immediately, for a node that cannot lead. {@link #startSwitchover} performs a
+ * switchover, during which clients notice only a pause:
  *
  * <pre>
  * NONE → QUIESCING   new client work is held while running work finishes; at most 150 ms
@@ -276,8 +276,8 @@ final class LeadershipTransfer {
      * Starts a switchover, or joins the one in progress.
      *
      * @param target the new leader, or empty for the best candidate
-     * @param completion completed with the new leader, which may differ from {@code target} if an election interferes, or
-     *     failed with an {@link OperationException}
+     * @param completion completed with the new leader, which may differ from {@code target} if an election interferes,
+     *     or failed with an {@link OperationException}
      */
     void startSwitchover(Optional<NodeId> target, Mode requestedMode, CompletableFuture<NodeId> completion) {
         List<NodeId> candidates = candidates();

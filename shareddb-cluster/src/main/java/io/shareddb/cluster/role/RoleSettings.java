@@ -8,21 +8,17 @@ import java.time.Duration;
  * @param pollInterval the interval between engine polls; a longer interval delays the detection of lag and of a stopped
  *     applier
  * @param catchUpTimeout the time allowed to apply all committed transactions after an election; if it is too short, the
- *     node
- *     gives up leadership while its engine is still catching up
+ *     node gives up leadership while its engine is still catching up
  * @param openTimeout the time allowed to become writable after catching up; if it is too long, clients keep waiting for
- *     a node
- *     that cannot become writable
+ *     a node that cannot become writable
  * @param fenceTimeout the time allowed to become read-only after losing leadership; the engine is then killed to abort
- *     pending
- *     commits
+ *     pending commits
  * @param drainTimeout the time allowed to finish pending client requests during a planned stop
  * @param transferTimeout the time allowed for each attempt to transfer leadership
  * @param stopTimeout the time allowed for a graceful engine shutdown
  * @param killTimeout the time without a response after which the engine is killed and restarted
  * @param failoverTimeout the time without a response from the engine after which other nodes take over its reads and,
- *     if
- *     possible, its leadership
+ *     if possible, its leadership
  * @param firstBackOff the delay before the first retry; it doubles with each failure
  * @param maxBackOff the longest delay between two attempts
  * @param failureThreshold the number of consecutive failures after which the node reports that it needs an

@@ -1,5 +1,6 @@
 /**
- * Disk space monitoring and retention of the transaction history. Start at {@link io.shareddb.cluster.storage.StorageManager}.
+ * Disk space monitoring and retention of the transaction history. Start at {@link
+ * io.shareddb.cluster.storage.StorageManager}.
  */
 @NullMarked
 package io.shareddb.cluster.storage;

@@ -7,8 +7,8 @@ import java.util.Optional;
  * The server's next action in an authentication exchange.
  *
  * @param data the bytes to send first as {@code AuthMoreData}; empty to send nothing
- * @param presentedSecret the secret that the server learned from an accepted login; empty if it only learned that the password
- *     was correct
+ * @param presentedSecret the secret that the server learned from an accepted login; empty if it only learned that the
+ *     password was correct
  */
 public record AuthStep(Verdict verdict, Bytes data, Optional<LoginSecret> presentedSecret) {
     /** The outcome of the step. */

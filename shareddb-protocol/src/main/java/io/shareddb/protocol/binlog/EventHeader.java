@@ -119,19 +119,26 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
         return (flags(event) & ARTIFICIAL) != 0;
     }
 
-    /** Sets the server id in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change. */
+    /**
+     * Sets the server id in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last
+     * change.
+     */
     public static void setServerId(ByteBuf event, long serverId) {
         event.setIntLE(event.readerIndex() + SERVER_ID_OFFSET, (int) serverId);
     }
 
     /**
-     * Sets the next position in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change.
+     * Sets the next position in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last
+     * change.
      */
     public static void setNextPosition(ByteBuf event, long nextPosition) {
         event.setIntLE(event.readerIndex() + NEXT_POSITION_OFFSET, (int) nextPosition);
     }
 
-    /** Sets the timestamp in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last change. */
+    /**
+     * Sets the timestamp in place. The buffer must not be shared. Call {@link Checksum#recompute} after the last
+     * change.
+     */
     public static void setTimestamp(ByteBuf event, long timestamp) {
         event.setIntLE(event.readerIndex(), (int) timestamp);
     }

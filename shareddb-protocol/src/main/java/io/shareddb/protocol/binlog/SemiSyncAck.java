@@ -14,7 +14,8 @@ import io.shareddb.protocol.wire.Payload;
  * int&lt;1&gt; EF | int&lt;8&gt; position | rest: file name
  * </pre>
  *
- * @param position the next position of the event that requested the acknowledgement, see {@link EventPacket#readAckRequest}
+ * @param position the next position of the event that requested the acknowledgement, see {@link
+ *     EventPacket#readAckRequest}
  * @param file the file name from the last {@link RotateEvent}
  */
 public record SemiSyncAck(long position, String file) implements Payload {

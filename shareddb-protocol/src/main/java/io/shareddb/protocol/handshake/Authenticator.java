@@ -29,7 +29,8 @@ public interface Authenticator {
      * Completes a login whose password was correct. This is the last chance to reject the client. It is also the place
      * to prepare the session, for example to select its database, before the client receives the OK.
      *
-     * @param presentedSecret the secret that the client presented; empty if the login only proved that the password was correct
+     * @param presentedSecret the secret that the client presented; empty if the login only proved that the password was
+     *     correct
      * @return the response to the client; fails with {@link io.shareddb.protocol.packet.SqlException} to reject the
      *     login
      */

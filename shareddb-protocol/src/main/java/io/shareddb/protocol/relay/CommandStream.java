@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Splits the bytes from an authenticated client into commands. Event loop only.
  *
  * <p>The stream delivers one command at a time and holds the following one until {@link #next} is called. A command of
- * up to {@value #MAX_BUFFERED_BYTES} bytes is delivered in full. For a larger command, the listener first receives only the
- * head, and the command is then forwarded in chunks.
+ * up to {@value #MAX_BUFFERED_BYTES} bytes is delivered in full. For a larger command, the listener first receives only
+ * the head, and the command is then forwarded in chunks.
  *
  * <pre>
  * Idle → Busy → Idle

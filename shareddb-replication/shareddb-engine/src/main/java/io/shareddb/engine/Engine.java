@@ -32,7 +32,8 @@ public interface Engine {
      * Applies and checks the settings that every role needs. Call this method after each engine start. Afterwards the
      * engine is read-only and does not follow, even if this method fails because of the engine's data.
      *
-     * @throws IncompleteSnapshotException if a snapshot load was interrupted, which only {@link #snapshotLoader} can repair
+     * @throws IncompleteSnapshotException if a snapshot load was interrupted, which only {@link #snapshotLoader} can
+     *     repair
      */
     void prepare();
 

@@ -15,8 +15,8 @@ public interface EngineProcess extends AutoCloseable {
      * transactions beyond that position, provided that the history supplies them again if they turn out to be
      * committed.
      *
-     * @param committedPosition supplies the position that this node knows to be committed, which may lag behind the cluster; it is
-     *     called from any thread and must not block for long
+     * @param committedPosition supplies the position that this node knows to be committed, which may lag behind the
+     *     cluster; it is called from any thread and must not block for long
      */
     void setCommittedPositionSource(Supplier<EnginePosition> committedPosition);
 

@@ -49,8 +49,8 @@ final class PasswordFile {
     }
 
     /**
-     * Returns the password file of the cluster directory that contains the node directory {@code nodeDirectory}, if there is
-     * one.
+     * Returns the password file of the cluster directory that contains the node directory {@code nodeDirectory}, if
+     * there is one.
      */
     static Optional<Path> findForNode(Path nodeDirectory) {
         return Optional.ofNullable(nodeDirectory.toAbsolutePath().normalize().getParent())

@@ -47,8 +47,8 @@ final class RecoverySettings {
     }
 
     /**
-     * Removes the setting {@code file} if the environment sets {@code valueSetting}. An explicit value takes precedence over a
-     * discovered file.
+     * Removes the setting {@code file} if the environment sets {@code valueSetting}. An explicit value takes precedence
+     * over a discovered file.
      */
     private static void removeIfOverridden(
             Map<Setting, String> settings, Setting file, Map<String, String> environment, Setting valueSetting) {

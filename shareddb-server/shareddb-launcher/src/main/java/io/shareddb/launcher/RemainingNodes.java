@@ -30,8 +30,8 @@ final class RemainingNodes implements AutoCloseable {
      * @param member the member's identity and address; null if unknown
      * @param status the status that the member reported; null if it did not respond as a member of this cluster
      * @param problem the reason for a missing status; otherwise empty
-     * @param mayBeRunning whether the member may be running despite the missing status, because it was not contacted or did
-     *     not accept the caller as a node
+     * @param mayBeRunning whether the member may be running despite the missing status, because it was not contacted or
+     *     did not accept the caller as a node
      */
     record ProbeResult(@Nullable Member member, @Nullable NodeStatus status, String problem, boolean mayBeRunning) {}
 

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * Creates {@code INIT_DB_NAME} and runs the files of {@code INIT_SQL_DIR} when this node is the first leader of a new
  * cluster. The statements pass through the node's own proxy, like those of any client. Thread-safe.
  *
- * <p>The database {@value #MARKER_DATABASE} exists while the files run. It is replicated, so every node stays unready until
- * the files have finished, and neither a restart nor a failover can hide a database that was only partly loaded.
+ * <p>The database {@value #MARKER_DATABASE} exists while the files run. It is replicated, so every node stays unready
+ * until the files have finished, and neither a restart nor a failover can hide a database that was only partly loaded.
  */
 final class InitialData implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(InitialData.class);

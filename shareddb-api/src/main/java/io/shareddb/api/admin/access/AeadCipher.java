@@ -40,8 +40,8 @@ public final class AeadCipher {
     /**
      * Encrypts {@code plaintext} with the first key.
      *
-     * @param associatedData identifies the value; decryption requires the same text, so that one encrypted value cannot be
-     *     substituted for another
+     * @param associatedData identifies the value; decryption requires the same text, so that one encrypted value cannot
+     *     be substituted for another
      */
     public byte[] encrypt(byte[] plaintext, String associatedData) {
         byte[] nonce = new byte[NONCE_BYTES];
@@ -57,7 +57,10 @@ public final class AeadCipher {
         }
     }
 
-    /** Decrypts {@code message}. Returns empty if none of the keys encrypted it, or if {@code associatedData} does not match. */
+    /**
+     * Decrypts {@code message}. Returns empty if none of the keys encrypted it, or if {@code associatedData} does not
+     * match.
+     */
     public Optional<byte[]> decrypt(byte[] message, String associatedData) {
         return keys.stream()
                 .map(key -> decrypt(key, message, associatedData))

@@ -32,8 +32,8 @@ public final class BackupStarter {
     }
 
     /**
-     * Returns the node that should create a backup. If {@code requestedNode} is empty, this is the follower with the most free
-     * disk space, which spreads backups over the nodes, or the leader if no follower is available.
+     * Returns the node that should create a backup. If {@code requestedNode} is empty, this is the follower with the
+     * most free disk space, which spreads backups over the nodes, or the leader if no follower is available.
      */
     public NodeView selectDonor(String requestedNode) {
         return resolver.monitor().view().nodes().stream()

@@ -23,8 +23,8 @@ record GatheredItems<T>(List<T> items, List<String> missing) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * Requests {@code /v1/nodes/NODE} followed by {@code pathSuffix} from all peers, and reads the local items while the
-     * requests are in flight.
+     * Requests {@code /v1/nodes/NODE} followed by {@code pathSuffix} from all peers, and reads the local items while
+     * the requests are in flight.
      *
      * @param type the type of a peer's response
      * @param itemsOf extracts the items from a response

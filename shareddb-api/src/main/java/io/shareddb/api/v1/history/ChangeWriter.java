@@ -70,8 +70,8 @@ final class ChangeWriter implements ChangeDecoder.Listener {
     }
 
     /**
-     * Writes and flushes a record of {@code type} which reports that all transactions up to {@code reachedSeq} have been
-     * sent.
+     * Writes and flushes a record of {@code type} which reports that all transactions up to {@code reachedSeq} have
+     * been sent.
      */
     void writeProgress(String type, long reachedSeq) throws IOException {
         seq = reachedSeq;

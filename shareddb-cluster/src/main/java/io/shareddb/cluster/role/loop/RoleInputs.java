@@ -21,7 +21,8 @@ public final class RoleInputs implements LeadershipListener {
      * @param leadingTerm the term in which this node leads and may open an epoch, or 0 for none
      * @param leader the last known leader
      * @param term the term to which {@code leader} refers
-     * @param lastMissingIndex the index of the last log entry that this node requested and that no node retains, or 0 for none
+     * @param lastMissingIndex the index of the last log entry that this node requested and that no node retains, or 0
+     *     for none
      * @param fatalError the failure that stopped the log, or null
      * @param stopping whether a planned stop was requested
      * @param draining whether another node should lead

@@ -87,8 +87,8 @@ public final class RowsEvent {
     }
 
     /**
-     * Decodes only the columns whose index satisfies {@code columnFilter}, and returns the number of rows. All other values
-     * are {@link RowValue#ABSENT}.
+     * Decodes only the columns whose index satisfies {@code columnFilter}, and returns the number of rows. All other
+     * values are {@link RowValue#ABSENT}.
      */
     public static int read(
             ByteBuf event,

@@ -37,8 +37,8 @@ final class CommitWaiters {
     }
 
     /**
-     * Returns a future that completes with true on the next {@link #onCommitted} of this GTID, or with false on the next
-     * {@link #abortAll}.
+     * Returns a future that completes with true on the next {@link #onCommitted} of this GTID, or with false on the
+     * next {@link #abortAll}.
      */
     CompletableFuture<Boolean> whenCommitted(TransactionId gtid) {
         return pending.computeIfAbsent(gtid, key -> new CompletableFuture<>());

@@ -174,7 +174,8 @@ public final class EpochWriter<T> implements AutoCloseable {
      * Queues a fragment. The fragment is sent by the next {@link #flush}, or automatically when a batch is full.
      *
      * @param ticket for the last fragment of a transaction, the value that the listener receives when it commits
-     * @return false if the caller should pause until {@link Listener#onWritable}; a full queue still accepts this fragment
+     * @return false if the caller should pause until {@link Listener#onWritable}; a full queue still accepts this
+     *     fragment
      */
     public boolean add(Fragment fragment, @Nullable T ticket) {
         boolean batchReady;

@@ -17,7 +17,9 @@ final class PartialTransaction {
         this.timestampMillis = timestampMillis;
     }
 
-    /** Restores a transaction from snapshot metadata. Its {@link #entryIndexes} lack the entries before the snapshot. */
+    /**
+     * Restores a transaction from snapshot metadata. Its {@link #entryIndexes} lack the entries before the snapshot.
+     */
     PartialTransaction(TransactionId gtid, long timestampMillis, long eventBytes) {
         this(gtid, timestampMillis);
         this.eventBytes = eventBytes;

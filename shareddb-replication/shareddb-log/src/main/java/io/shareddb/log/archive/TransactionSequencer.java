@@ -158,8 +158,8 @@ final class TransactionSequencer {
     }
 
     /**
-     * Returns the state after the last entry. A reader cannot start from this state if there is an {@link #partialTransaction}
-     * transaction.
+     * Returns the state after the last entry. A reader cannot start from this state if there is a
+     * {@link #partialTransaction}.
      */
     Checkpoint checkpoint() {
         return new Checkpoint(

@@ -48,8 +48,8 @@ public final class FolderCopy {
     }
 
     /**
-     * Returns the total size in bytes of the files in {@code directory}, or 0 if it does not exist. Files may be created,
-     * written and deleted concurrently.
+     * Returns the total size in bytes of the files in {@code directory}, or 0 if it does not exist. Files may be
+     * created, written and deleted concurrently.
      */
     public static long totalBytes(Path directory) throws IOException {
         long[] bytes = new long[1];

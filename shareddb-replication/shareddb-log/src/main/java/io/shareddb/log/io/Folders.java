@@ -130,8 +130,8 @@ public final class Folders {
     }
 
     /**
-     * Replaces {@code directory} with {@code replacement}, which must be on the same file system. A crash leaves the old directory,
-     * the new one or neither, but never a mixture.
+     * Replaces {@code directory} with {@code replacement}, which must be on the same file system. A crash leaves the
+     * old directory, the new one or neither, but never a mixture.
      */
     public static void replace(Path directory, Path replacement) throws IOException {
         deleteAtomically(directory);

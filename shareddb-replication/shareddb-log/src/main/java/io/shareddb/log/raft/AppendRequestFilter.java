@@ -160,8 +160,8 @@ final class AppendRequestFilter {
     }
 
     /**
-     * Returns the entries before the second membership change, not counting changes up to {@code commitIndex}. The leader
-     * resends the rest, because the response reports this node's last index.
+     * Returns the entries before the second membership change, not counting changes up to {@code commitIndex}. The
+     * leader resends the rest, because the response reports this node's last index.
      */
     private static List<LogEntry> entriesBeforeSecondChange(List<LogEntry> entries, long commitIndex) {
         boolean seenChange = false;

@@ -28,8 +28,8 @@ sealed interface InboundMessage {
     record FetchRequest(long requestId, long fromIndex, long toIndex) implements InboundMessage {}
 
     /**
-     * The response to a {@link FetchRequest}. The entries start at the requested index, and are empty if the sender does not
-     * have that entry.
+     * The response to a {@link FetchRequest}. The entries start at the requested index, and are empty if the sender
+     * does not have that entry.
      *
      * @param firstIndex the first entry that the sender can read
      */

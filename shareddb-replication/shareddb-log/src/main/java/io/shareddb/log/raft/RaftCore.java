@@ -65,8 +65,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A re-elected leader accepts delayed responses from an earlier term, and would count entries that a follower
  *       does not have. {@link AppendResponseFilter} drops such responses.
  *   <li>A follower with entries after its latest snapshot cannot verify an append whose previous entry is at or before
- *       that snapshot, so leader and follower retry forever. {@link AppendRequestFilter} trims the append to start after
- *       the snapshot.
+ *       that snapshot, so leader and follower retry forever. {@link AppendRequestFilter} trims the append to start
+ *       after the snapshot.
  *   <li>A follower keeps its entries after an installed snapshot even if they conflict, and votes based on them.
  *       Snapshots are therefore never installed; {@link CatchUp} fetches and appends the missing entries.
  *   <li>A follower whose pre-vote failed because the leader reappeared never starts another one in that term.

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs MicroRaft's tasks in order on the log thread, and scales time so that one MicroRaft second equals one heartbeat.
  *
- * <p>MicroRaft submits every message and call to its executor as a task. {@link #runInline} runs that task immediately, so
- * that conditions checked before the call still hold and the queue is bypassed. Tasks that this task submits are queued
- * as usual, because a leader's flush must run after everything queued before it.
+ * <p>MicroRaft submits every message and call to its executor as a task. {@link #runInline} runs that task immediately,
+ * so that conditions checked before the call still hold and the queue is bypassed. Tasks that this task submits are
+ * queued as usual, because a leader's flush must run after everything queued before it.
  *
  * <p>An election timeout is ignored if the term has changed since it was scheduled. MicroRaft would otherwise apply it
  * to the current candidacy.

@@ -138,7 +138,8 @@ final class History implements AutoCloseable {
     }
 
     /**
-     * Returns the longest period without an acknowledged commit between two instants, both given as {@link #elapsedMillis}.
+     * Returns the longest period without an acknowledged commit between two instants, both given as {@link
+     * #elapsedMillis}.
      */
     synchronized Duration longestOutage(long fromMillis, long toMillis) {
         int first = acknowledged.size();

@@ -13,8 +13,8 @@ enum Outcome {
     /**
      * Returns the outcome of a transaction that failed with {@code e}.
      *
-     * @param commitRequested whether the client had requested the commit; before that, a lost connection rolls the transaction
-     *     back
+     * @param commitRequested whether the client had requested the commit; before that, a lost connection rolls the
+     *     transaction back
      */
     static Outcome of(SQLException e, boolean commitRequested) {
         return commitRequested && isConnectionLost(e) ? UNKNOWN : ROLLED_BACK;

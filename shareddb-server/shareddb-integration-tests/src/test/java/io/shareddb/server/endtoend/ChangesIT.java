@@ -300,7 +300,8 @@ class ChangesIT {
         }
 
         /**
-         * Returns the ids of the rows that are inserted after transaction {@code lastSeq}, read from server-sent events.
+         * Returns the ids of the rows that are inserted after transaction {@code lastSeq}, read from server-sent
+         * events.
          */
         private Stream<String> insertEvents(int node, long lastSeq) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(

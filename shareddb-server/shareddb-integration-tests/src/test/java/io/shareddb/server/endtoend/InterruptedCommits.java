@@ -60,8 +60,8 @@ final class InterruptedCommits {
     }
 
     /**
-     * Runs the clients until {@code interruptions} commits have received no response, and injects {@code faults} evenly spaced
-     * faults. Then verifies each outcome.
+     * Runs the clients until {@code interruptions} commits have received no response, and injects {@code faults} evenly
+     * spaced faults. Then verifies each outcome.
      */
     void run(int interruptions, int faults, Fault fault) throws Exception {
         try {

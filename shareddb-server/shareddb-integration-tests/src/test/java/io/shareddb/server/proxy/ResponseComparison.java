@@ -63,8 +63,8 @@ final class ResponseComparison implements AutoCloseable {
     /**
      * Creates a comparison of {@code servers}.
      *
-     * @param ignoredPatterns patterns of statements whose responses are not compared, in addition to those that the proxy
-     *     changes by design
+     * @param ignoredPatterns patterns of statements whose responses are not compared, in addition to those that the
+     *     proxy changes by design
      * @param servers the servers to compare; the first one is the reference
      */
     ResponseComparison(List<String> ignoredPatterns, List<Server> servers) {

@@ -115,8 +115,8 @@ final class WireSession implements AutoCloseable {
     }
 
     /**
-     * Prepares, executes and closes {@code request}, and returns the responses. Afterwards, {@link #hasWarnings} refers to
-     * the execution.
+     * Prepares, executes and closes {@code request}, and returns the responses. Afterwards, {@link #hasWarnings} refers
+     * to the execution.
      */
     List<String> executePrepared(SqlRequest request) throws Exception {
         List<String> response = new ArrayList<>(request(new ComStmtPrepare(SqlText.of(request.sql()))));

@@ -62,8 +62,8 @@ public final class EngineMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns selected values of {@code SHOW GLOBAL STATUS}, by lower-case name. Blocks for at most {@code timeout}, and
-     * returns the previous values if the engine takes longer.
+     * Returns selected values of {@code SHOW GLOBAL STATUS}, by lower-case name. Blocks for at most {@code timeout},
+     * and returns the previous values if the engine takes longer.
      */
     Map<String, Double> status(Duration timeout) {
         return status.get()

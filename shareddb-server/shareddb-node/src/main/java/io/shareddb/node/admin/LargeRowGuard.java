@@ -42,8 +42,8 @@ final class LargeRowGuard extends InputStream {
     /**
      * Installs a guard on a connection, which must not be executing a statement.
      *
-     * @param largeRowPermit the semaphore shared by all sessions of a node; its permit is held from the first large row until
-     *     {@link #release}
+     * @param largeRowPermit the semaphore shared by all sessions of a node; its permit is held from the first large row
+     *     until {@link #release}
      */
     static LargeRowGuard install(Connection connection, Semaphore largeRowPermit) throws SQLException {
         NativeSession session =

@@ -38,7 +38,8 @@ final class ProxySqlSession implements SqlSession {
     /**
      * Wraps a newly opened connection and starts its timeout.
      *
-     * @param controlConnections opens a second connection with the same account, which may kill this session's statements
+     * @param controlConnections opens a second connection with the same account, which may kill this session's
+     *     statements
      * @param onClose runs once when the session closes
      */
     ProxySqlSession(

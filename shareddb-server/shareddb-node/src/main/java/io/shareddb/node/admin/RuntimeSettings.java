@@ -66,7 +66,9 @@ public final class RuntimeSettings implements SettingsService {
         }
     }
 
-    /** Applies {@code changes} to the startup configuration. Skips settings that are unknown or invalid in this version. */
+    /**
+     * Applies {@code changes} to the startup configuration. Skips settings that are unknown or invalid in this version.
+     */
     private NodeConfig applyChanges(ChangedSettings changes) {
         NodeConfig config = startupConfig;
         for (Map.Entry<String, String> entry : changes.values().entrySet()) {

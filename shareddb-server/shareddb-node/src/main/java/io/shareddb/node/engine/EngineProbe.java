@@ -81,8 +81,8 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
     /**
      * Starts polling on a dedicated thread until the probe is closed.
      *
-     * @param inspector inspects the engine; blocks, and throws {@link EngineException} while the engine is unreachable or
-     *     unusable
+     * @param inspector inspects the engine; blocks, and throws {@link EngineException} while the engine is unreachable
+     *     or unusable
      * @param digestFunction computes the digest; blocks, and fails in the same way
      */
     public static EngineProbe pollContinuously(

@@ -74,7 +74,9 @@ public final class ServerCertificate implements AutoCloseable {
         return new ServerCertificate(files, peers);
     }
 
-    /** Generates the certificate for {@link #selfSigned}, unless {@code files} already hold one that has not expired. */
+    /**
+     * Generates the certificate for {@link #selfSigned}, unless {@code files} already hold one that has not expired.
+     */
     public static void ensureSelfSigned(CertificateFiles files, String name, List<String> hosts) throws IOException {
         if (!files.exist() || isExpired(files.read())) {
             files.generate(name, hosts);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param names the quoted column names; generated columns are omitted, but see {@link #GENERATED}
  * @param selectExpressions the expression that is selected for each column
- * @param loadExpressions the conversion for each column on load: an empty string for none, or an expression in which {@code ?}
- *     stands for the bytes
+ * @param loadExpressions the conversion for each column on load: an empty string for none, or an expression in which
+ *     {@code ?} stands for the bytes
  * @param types the lower-case types from {@code information_schema.columns.data_type}
  */
 public record Columns(

@@ -105,7 +105,9 @@ public final class GlobalVariables {
         lastAppliedChange = applyChanges(session, "TRUE", lastAppliedChange);
     }
 
-    /** Applies the changes after number {@code afterChange} that affect DDL, and returns the number of the newest one. */
+    /**
+     * Applies the changes after number {@code afterChange} that affect DDL, and returns the number of the newest one.
+     */
     long applyChangesForDdl(AdminSession session, long afterChange) {
         return hasTable(session) ? applyChanges(session, AFFECTS_DDL, afterChange) : afterChange;
     }

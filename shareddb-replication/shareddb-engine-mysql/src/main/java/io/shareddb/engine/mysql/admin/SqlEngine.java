@@ -48,7 +48,8 @@ public abstract class SqlEngine implements Engine {
      * @param replicaKeyword {@code SLAVE} or {@code REPLICA}, as in {@code STOP REPLICA}
      * @param applierThreadsVariable the variable for the number of applier threads, excluding the coordinator thread
      * @param serialApplierThreads the value of that variable for serial apply
-     * @param logUpdatesVariable the variable that controls whether applied transactions are also written to the engine's binlog
+     * @param logUpdatesVariable the variable that controls whether applied transactions are also written to the
+     *     engine's binlog
      * @param groupCountVariable the variable for the number of commits that a group commit waits for
      * @param groupMicrosVariable the variable for the longest wait of a group commit
      * @param supportsPersist whether the engine supports {@code SET PERSIST}

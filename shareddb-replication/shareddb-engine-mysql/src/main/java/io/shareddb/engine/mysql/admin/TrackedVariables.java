@@ -22,8 +22,8 @@ public record TrackedVariables(List<String> names) {
     }
 
     /**
-     * Merges {@code clientNames} with these names and returns the list in the engine's syntax, where {@code *} means all
-     * variables.
+     * Merges {@code clientNames} with these names and returns the list in the engine's syntax, where {@code *} means
+     * all variables.
      *
      * <p>If a variable is listed under two names, such as {@code transaction_isolation} and {@code tx_isolation}, the
      * engine reports the first. The client's names therefore come first.

@@ -83,7 +83,8 @@ public final class Capture implements AutoCloseable {
      * Creates a capture that is not connected yet.
      *
      * @param group NIO event loops, of which one is used; preferably the log's own ({@code NettyLogTransport.loop})
-     * @param onTerminated receives the cause if the capture terminates by itself; called on any thread and must not block
+     * @param onTerminated receives the cause if the capture terminates by itself; called on any thread and must not
+     *     block
      */
     public Capture(
             CaptureConfig config,

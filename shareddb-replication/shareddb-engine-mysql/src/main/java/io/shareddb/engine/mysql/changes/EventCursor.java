@@ -125,8 +125,8 @@ public final class EventCursor {
     }
 
     /**
-     * Returns the entire event, which the caller must not modify. Unlike {@link #readFully}, this method copies the event
-     * only if it spans several chunks.
+     * Returns the entire event, which the caller must not modify. Unlike {@link #readFully}, this method copies the
+     * event only if it spans several chunks.
      */
     public ByteBuf view() {
         long offset = chunk.position() - (bytesRead - start);

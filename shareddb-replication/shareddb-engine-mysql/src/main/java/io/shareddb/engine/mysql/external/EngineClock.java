@@ -25,8 +25,8 @@ final class EngineClock {
     }
 
     /**
-     * Describes the skew if it is too large. The engine was queried between {@code beforeMillis} and {@code afterMillis}. All times
-     * are in milliseconds.
+     * Describes the skew if it is too large. The engine was queried between {@code beforeMillis} and {@code
+     * afterMillis}. All times are in milliseconds.
      */
     static Optional<String> checkSkew(long engineMillis, long beforeMillis, long afterMillis) {
         long behindSeconds = (beforeMillis - engineMillis) / 1000;

@@ -32,7 +32,8 @@ record OwnerMarker(String cluster, String node, List<String> voters) {
     }
 
     /**
-     * Throws unless {@code claimant} may claim the engine. The cluster id is not compared, because a recovery changes it.
+     * Throws unless {@code claimant} may claim the engine. The cluster id is not compared, because a recovery changes
+     * it.
      */
     void requireOwner(AdminSession session, String address, EngineOwner claimant) {
         if (node.equals(claimant.node())) {

@@ -54,7 +54,8 @@ final class IndexBlockBuilder {
     }
 
     /**
-     * Adds a transaction, and calls {@code throttle} between its events. The builder must be discarded after an exception.
+     * Adds a transaction, and calls {@code throttle} between its events. The builder must be discarded after an
+     * exception.
      */
     void add(TransactionRecord transaction, Runnable throttle) {
         int limit = postingCount + MAX_KEYS_PER_TRANSACTION;

@@ -17,7 +17,10 @@ import java.util.Optional;
  * @param sql the statement, with one character per byte; may contain passwords
  */
 public record LoggedDdl(long seq, String database, String sql) {
-    /** Returns the statement with which {@code transactionEvents} begins, or empty if the transaction consists of row changes. */
+    /**
+     * Returns the statement with which {@code transactionEvents} begins, or empty if the transaction consists of row
+     * changes.
+     */
     static Optional<LoggedDdl> parse(long seq, ByteBuffer transactionEvents) {
         ByteBuf events = Unpooled.wrappedBuffer(transactionEvents);
         while (events.readableBytes() >= EventHeader.BYTES && EventHeader.type(events) != EventType.TABLE_MAP) {

@@ -197,8 +197,8 @@ public final class TransactionHistory {
     }
 
     /**
-     * Returns the sequence number of the first transaction that was committed at or after {@code timestampMillis} (since 1970),
-     * or {@link #lastSeq} plus one if there is none.
+     * Returns the sequence number of the first transaction that was committed at or after {@code timestampMillis}
+     * (since 1970), or {@link #lastSeq} plus one if there is none.
      */
     public long firstSeqSince(long timestampMillis) throws InterruptedException {
         try (HistoryReader reader = new HistoryReader(archive, index)) {

@@ -16,7 +16,9 @@ final class EngineFiles {
         void run() throws IOException;
     }
 
-    /** Runs {@code step}. An I/O failure becomes an {@link EngineException} whose message starts with {@code message}. */
+    /**
+     * Runs {@code step}. An I/O failure becomes an {@link EngineException} whose message starts with {@code message}.
+     */
     static void run(String message, Step step) {
         call(message, () -> {
             step.run();

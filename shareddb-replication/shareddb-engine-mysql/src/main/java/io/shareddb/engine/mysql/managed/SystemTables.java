@@ -27,7 +27,9 @@ final class SystemTables {
 
     private SystemTables() {}
 
-    /** Initializes {@code data}, which must exist and be empty. Leaves {@code bootstrap.log} in {@code workDirectory}. */
+    /**
+     * Initializes {@code data}, which must exist and be empty. Leaves {@code bootstrap.log} in {@code workDirectory}.
+     */
     static void create(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
         Path sql = workDirectory.resolve("bootstrap.sql");
         Path logFile = workDirectory.resolve("bootstrap.log");

@@ -53,8 +53,8 @@ final class TimeZoneTables {
      * A transition type.
      *
      * @param offsetSeconds the seconds east of UTC
-     * @param daylightSaving whether daylight saving time applies; only determines the type that is used before the first
-     *     transition
+     * @param daylightSaving whether daylight saving time applies; only determines the type that is used before the
+     *     first transition
      */
     private record TransitionType(int offsetSeconds, boolean daylightSaving) {}
 

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * Issues commit tokens on the leader, and resolves the tokens of any leader. Thread-safe and non-blocking.
  *
  * <p>A transaction is committed if the log contains its {@link CommitMarker}. It is rolled back if the marker is
- * missing and can no longer reach the log. This applies to transactions of an earlier {@link EpochGeneration}, transactions
- * ended by their local session, and transactions revoked before {@code COMMIT}. These conditions are evaluated before
- * the log is searched.
+ * missing and can no longer reach the log. This applies to transactions of an earlier {@link EpochGeneration},
+ * transactions ended by their local session, and transactions revoked before {@code COMMIT}. These conditions are
+ * evaluated before the log is searched.
  */
 public final class CommitOutcomes {
     private static final Logger log = LoggerFactory.getLogger(CommitOutcomes.class);

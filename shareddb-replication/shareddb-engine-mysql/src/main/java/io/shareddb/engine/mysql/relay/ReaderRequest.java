@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param follow whether to wait for new transactions at the end of the history
  * @param heartbeat the longest time without events; zero for no limit
  * @param checksum the checksum type of the first event, which precedes the format description
- * @param supportsMariaDbGtids whether the reader supports MariaDB's GTID events; if not, it receives {@code BEGIN} instead
+ * @param supportsMariaDbGtids whether the reader supports MariaDB's GTID events; if not, it receives {@code BEGIN}
+ *     instead
  */
 public record ReaderRequest(
         Optional<String> gtids,

@@ -61,8 +61,8 @@ public record RestoreTarget(
     }
 
     /**
-     * Opens a session that holds the named lock {@code lockName}. The lock excludes other restores, and causes the session
-     * to be closed if the leader changes.
+     * Opens a session that holds the named lock {@code lockName}. The lock excludes other restores, and causes the
+     * session to be closed if the leader changes.
      */
     private BulkConnection open(String lockName, boolean autocommit) throws IOException {
         BulkConnection session = RowScan.prepare(sessions.open());

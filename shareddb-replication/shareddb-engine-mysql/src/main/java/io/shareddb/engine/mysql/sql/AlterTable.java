@@ -42,7 +42,8 @@ public record AlterTable(
      * One change in the statement.
      *
      * @param text the text of the change, without comments
-     * @param autoIncrementColumn the column that the change makes {@code AUTO_INCREMENT}, as written; empty if there is none
+     * @param autoIncrementColumn the column that the change makes {@code AUTO_INCREMENT}, as written; empty if there is
+     *     none
      * @param column the column that the change adds, if any
      */
     public record Item(String text, String autoIncrementColumn, Optional<NewColumn> column) {
@@ -78,7 +79,9 @@ public record AlterTable(
                                 .anyMatch(column -> column.defaultValue().isNondeterministic()));
     }
 
-    /** Parses the statement that begins at token {@code index}, or returns empty if it is not an {@code ALTER TABLE}. */
+    /**
+     * Parses the statement that begins at token {@code index}, or returns empty if it is not an {@code ALTER TABLE}.
+     */
     static Optional<AlterTable> parse(StatementTokens tokens, int index, boolean settingsMayDiffer) {
         int keyword = skipKeywords(tokens, index + 1, "ONLINE", "IGNORE");
         if (!tokens.is(keyword, "TABLE")) {

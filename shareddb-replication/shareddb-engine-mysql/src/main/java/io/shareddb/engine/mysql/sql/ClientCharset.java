@@ -140,8 +140,8 @@ public enum ClientCharset {
     }
 
     /**
-     * Returns the length in bytes of the character at {@code position}, or 1 if the engine would not read it as a multibyte
-     * character.
+     * Returns the length in bytes of the character at {@code position}, or 1 if the engine would not read it as a
+     * multibyte character.
      */
     private int lengthAt(CharSequence sql, int position) {
         char first = sql.charAt(position);

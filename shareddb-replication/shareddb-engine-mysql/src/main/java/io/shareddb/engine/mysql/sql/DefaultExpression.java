@@ -61,8 +61,8 @@ public record DefaultExpression(List<Part> parts) {
     }
 
     /**
-     * Returns a regular expression that finds {@linkplain #isNondeterministic nondeterministic} parts in a text without string
-     * literals.
+     * Returns a regular expression that finds {@linkplain #isNondeterministic nondeterministic} parts in a text without
+     * string literals.
      */
     static String nondeterministicRegex() {
         return "@|\\b(VALUE\\s+FOR|" + String.join("|", new TreeSet<>(NILADIC_FUNCTIONS)) + ")\\b|\\b(RAND|"

@@ -17,8 +17,8 @@ public final class DynamicSql {
             "(?s)(['\"])(?:\\\\.|(?!\\1).)*+\\1|`[^`]*`|/[*](?!M?!).*?[*]/|(?:[#]|--\\s)[^\\n]*";
 
     /**
-     * A regular expression that matches a {@linkplain AlterTable#isNondeterministic nondeterministic} {@code ALTER TABLE}. Each
-     * match of {@link #QUOTED} must first be replaced with a word.
+     * A regular expression that matches a {@linkplain AlterTable#isNondeterministic nondeterministic} {@code ALTER
+     * TABLE}. Each match of {@link #QUOTED} must first be replaced with a word.
      */
     public static final String NONDETERMINISTIC_ALTER = "(?is)ALTER\\s+(ONLINE\\s+)?(IGNORE\\s|.*\\bADD\\b("
             + "(\\s+(COLUMN|IF|NOT|EXISTS)\\b)*+\\s+\\S+\\s+SERIAL\\b(?!\\s*[(])"
@@ -61,8 +61,8 @@ public final class DynamicSql {
     }
 
     /**
-     * Returns the index of the source expression if {@code PREPARE} or {@code EXECUTE IMMEDIATE} begins at {@code index},
-     * otherwise -1.
+     * Returns the index of the source expression if {@code PREPARE} or {@code EXECUTE IMMEDIATE} begins at {@code
+     * index}, otherwise -1.
      */
     static int startOfSource(StatementTokens tokens, int index) {
         boolean immediate = tokens.is(index, "EXECUTE") && tokens.is(index + 1, "IMMEDIATE");

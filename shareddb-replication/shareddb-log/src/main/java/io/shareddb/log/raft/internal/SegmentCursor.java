@@ -22,8 +22,8 @@ public final class SegmentCursor implements LogCursor {
     private final Consumer<LogCorruptException> onCorruption;
 
     /**
-     * Creates a cursor. If an entry is corrupt, {@code onCorruption} is called on the reading thread before the exception
-     * is thrown.
+     * Creates a cursor. If an entry is corrupt, {@code onCorruption} is called on the reading thread before the
+     * exception is thrown.
      */
     public SegmentCursor(
             SegmentLog segments,

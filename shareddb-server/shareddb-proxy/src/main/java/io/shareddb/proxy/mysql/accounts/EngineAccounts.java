@@ -207,7 +207,8 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     /**
-     * Runs {@code lookup} on {@code threads} and completes {@code attempted}. Skips it if {@code result} is already done.
+     * Runs {@code lookup} on {@code threads} and completes {@code attempted}. Skips it if {@code result} is already
+     * done.
      */
     private static <T> void submitLookup(
             CompletableFuture<T> attempted,

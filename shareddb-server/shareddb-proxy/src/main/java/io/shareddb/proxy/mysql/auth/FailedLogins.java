@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Slows down password guessing by delaying the error for a wrong password. The first failure of a user from an address
- * is delayed by {@value #INITIAL_DELAY_MILLIS} ms. Each further failure doubles the delay, up to {@value #MAX_DELAY_MILLIS} ms. A
- * successful login, or {@value #EXPIRY_MINUTES} minutes without a failure, resets the delay. The next attempt waits for
- * any remainder of the delay. Thread-safe.
+ * is delayed by {@value #INITIAL_DELAY_MILLIS} ms. Each further failure doubles the delay, up to {@value
+ * #MAX_DELAY_MILLIS} ms. A successful login, or {@value #EXPIRY_MINUTES} minutes without a failure, resets the delay.
+ * The next attempt waits for any remainder of the delay. Thread-safe.
  */
 public final class FailedLogins {
     static final long INITIAL_DELAY_MILLIS = 100;

@@ -146,7 +146,9 @@ public final class BackendPool implements Backend.Owner {
                 .addLast(new IdleBackend(backend, System.nanoTime()));
     }
 
-    /** Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. Any thread. */
+    /**
+     * Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. Any thread.
+     */
     public void recordLogin(SessionLogin.Principal principal, long seq) {
         if (logins.size() >= MAX_LOGINS) {
             logins.clear();

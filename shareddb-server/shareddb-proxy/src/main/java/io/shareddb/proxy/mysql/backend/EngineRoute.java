@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * name. Immutable.
  *
  * @param header the bytes to send before the handshake; empty for none
- * @param expectedIdentity the account identity to verify with {@code CURRENT_USER()}; empty if no verification is needed
+ * @param expectedIdentity the account identity to verify with {@code CURRENT_USER()}; empty if no verification is
+ *     needed
  */
 record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity) {
     /**

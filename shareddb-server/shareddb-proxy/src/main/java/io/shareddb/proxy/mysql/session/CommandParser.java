@@ -208,7 +208,8 @@ final class CommandParser {
      *
      * @param sql the text to parse
      * @param text the text as it is sent
-     * @param normalizedSql the normalized SQL under which the classification is cached, or empty if it must not be cached
+     * @param normalizedSql the normalized SQL under which the classification is cached, or empty if it must not be
+     *     cached
      */
     private Plan query(String sql, String text, Optional<String> normalizedSql, ByteBuf packet) {
         Optional<KillStatement> kill = KillStatement.parse(sql);

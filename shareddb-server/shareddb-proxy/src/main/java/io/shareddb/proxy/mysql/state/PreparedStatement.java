@@ -233,8 +233,8 @@ public final class PreparedStatement {
     }
 
     /**
-     * Sends the buffered long data to {@code backend}, where this statement has the id {@code serverStatementId}. The data
-     * stays buffered for a retry.
+     * Sends the buffered long data to {@code backend}, where this statement has the id {@code serverStatementId}. The
+     * data stays buffered for a retry.
      */
     public void sendBufferedLongData(Backend backend, long serverStatementId) {
         for (ByteBuf packet : longData) {

@@ -151,7 +151,8 @@ public final class SessionSettings {
     }
 
     /**
-     * Returns the entries that a connection still needs if it has executed all entries up to version {@code appliedVersion}.
+     * Returns the entries that a connection still needs if it has executed all entries up to version {@code
+     * appliedVersion}.
      */
     public List<Entry> entriesAfter(long appliedVersion, boolean leader) {
         if (appliedVersion == version) {

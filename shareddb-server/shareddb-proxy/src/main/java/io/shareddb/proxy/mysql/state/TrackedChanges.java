@@ -52,7 +52,8 @@ public final class TrackedChanges {
      * Records that the client has set a tracking variable.
      *
      * @param value the value that the engine now has
-     * @param proxyNames the names that the proxy added for itself, which remain in the value if the client appended to it
+     * @param proxyNames the names that the proxy added for itself, which remain in the value if the client appended to
+     *     it
      */
     public void set(String variable, String value, Set<String> proxyNames) {
         boolean on = value.equals("1") || value.equalsIgnoreCase("ON");

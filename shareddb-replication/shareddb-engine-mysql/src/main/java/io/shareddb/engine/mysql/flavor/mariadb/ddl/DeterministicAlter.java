@@ -229,8 +229,8 @@ final class DeterministicAlter {
     /**
      * Replicates the leader's rows, either by an {@code UPDATE} or through the staging table.
      *
-     * @param copiedColumns a condition that selects the columns to copy to the staging table; all other columns get their
-     *     defaults
+     * @param copiedColumns a condition that selects the columns to copy to the staging table; all other columns get
+     *     their defaults
      */
     private void replicateRows(Runnable updateSteps, String copiedColumns, String errorMessage) {
         block.addIf(table.isVersioned(), () -> block.addError(errorMessage));

@@ -111,8 +111,8 @@ record TableExpressions(String schema, String name) {
     }
 
     /**
-     * Returns an expression that evaluates {@code expression} for the non-generated columns that meet {@code condition}, and
-     * joins the results with commas. Its value is NULL if no column matches.
+     * Returns an expression that evaluates {@code expression} for the non-generated columns that meet {@code
+     * condition}, and joins the results with commas. Its value is NULL if no column matches.
      */
     String columnList(String expression, String condition) {
         return "(SELECT GROUP_CONCAT(" + expression + ")" + fromClause("columns") + " AND is_generated='NEVER' AND "
