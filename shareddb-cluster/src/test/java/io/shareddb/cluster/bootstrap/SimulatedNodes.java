@@ -228,17 +228,17 @@ final class SimulatedNodes {
     private final class FakeOperationClient implements OperationClient {
         @Override
         public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
-            Optional<Membership> bootstrap = nodes.stream()
+            Optional<Membership> membership = nodes.stream()
                     .filter(node -> node.isRunning() && node.address().equals(address))
                     .findFirst()
                     .flatMap(Node::formed);
-            if (bootstrap.isEmpty() || !admitsNodes) {
+            if (membership.isEmpty() || !admitsNodes) {
                 return CompletableFuture.failedFuture(new OperationException("there is no leader now"));
             }
             joined.add(request.member().id());
-            List<Member> members = new ArrayList<>(bootstrap.get().members());
+            List<Member> members = new ArrayList<>(membership.get().members());
             members.add(request.member());
-            return CompletableFuture.completedFuture(new JoinResult(bootstrap.get(), members, start));
+            return CompletableFuture.completedFuture(new JoinResult(membership.get(), members, start));
         }
 
         @Override
