@@ -21,8 +21,8 @@ import java.time.Duration;
  *     if possible, its leadership
  * @param firstBackOff the delay before the first retry; it doubles with each failure
  * @param maxBackOff the longest delay between two attempts
- * @param failureThreshold the number of consecutive failures after which the node reports that it needs help; the node
- *     keeps retrying
+ * @param failureThreshold the number of consecutive failures after which the node reports that it needs an
+ *     administrator; the node keeps retrying
  * @param replayLimit the number of transactions that an empty engine may replay instead of loading a snapshot
  */
 public record RoleSettings(

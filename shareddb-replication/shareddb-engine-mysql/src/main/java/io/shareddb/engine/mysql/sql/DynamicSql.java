@@ -61,8 +61,8 @@ public final class DynamicSql {
     }
 
     /**
-     * Returns the index of the source expression if {@code PREPARE} or {@code EXECUTE IMMEDIATE} begins at
-     * {@code index}, otherwise -1.
+     * Returns the index of the source expression if {@code PREPARE} or {@code EXECUTE IMMEDIATE} begins at {@code
+     * index}, otherwise -1.
      */
     static int startOfSource(StatementTokens tokens, int index) {
         boolean immediate = tokens.is(index, "EXECUTE") && tokens.is(index + 1, "IMMEDIATE");
