@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.HeldPackets;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.wire.CommandCode;
