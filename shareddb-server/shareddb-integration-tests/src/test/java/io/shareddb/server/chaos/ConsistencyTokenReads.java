@@ -80,6 +80,6 @@ final class ConsistencyTokenReads implements Workload {
 
     @Override
     public void check(Statement statement) {
-        // // Each row was already verified right after its insert.
+        // Each row was already verified right after its insert.
     }
 }

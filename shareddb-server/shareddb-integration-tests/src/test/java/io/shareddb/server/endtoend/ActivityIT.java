@@ -139,7 +139,7 @@ class ActivityIT {
                     leader,
                     "/v1/sessions",
                     item -> item.path("id").equals(waiting.path("id"))
-                            // // The engine is queried for the wait reason of long-running statements.
+                            // The engine is queried for the wait reason of long-running statements.
                             && item.path("seconds").asDouble() > 2.5);
             String path = "/v1/sessions/" + idle.path("id").asText();
             assertThat(send(blocked, "DELETE", path).statusCode()).isEqualTo(204);

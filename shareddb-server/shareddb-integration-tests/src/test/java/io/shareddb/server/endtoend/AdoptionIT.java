@@ -64,7 +64,7 @@ class AdoptionIT {
 
     private final List<ExternalServer> engines = new ArrayList<>();
 
-    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeEach.
+    @SuppressWarnings("NullAway.Init") // Initialized in @BeforeEach.
     private TestCluster cluster;
 
     @BeforeEach
@@ -96,7 +96,7 @@ class AdoptionIT {
             original.assignTo(cluster.node(0));
             cluster.startNodes();
             cluster.awaitReady();
-            payments.awaitAcknowledged(100); // // The clients now write through the nodes.
+            payments.awaitAcknowledged(100); // The clients now write through the nodes.
 
             cluster.node(0).stop();
             original.kill();
@@ -186,7 +186,7 @@ class AdoptionIT {
 
     private ExternalServer createEngine(EngineBinaries binaries, Path data, String name, int port) throws IOException {
         List<String> options = binaries.product() == EngineBinaries.Product.MARIADB
-                ? ExternalServer.MARIADB_OPTIONS.subList(0, 1) // // Only log_bin is required.
+                ? ExternalServer.MARIADB_OPTIONS.subList(0, 1) // Only log_bin is required.
                 : ExternalServer.MYSQL_OPTIONS;
         ExternalServer engine = new ExternalServer(binaries, data, directory.resolve(name), port, options);
         engines.add(engine);

@@ -200,7 +200,7 @@ class ApiAccessIT {
     }
 
     @Test
-    @Order(1) // // Runs first, so that no audit entries of other tests are pending.
+    @Order(1) // Runs first, so that no audit entries of other tests are pending.
     void auditLogRecordsChangesAndDetectsTampering() throws Exception {
         sendForJson(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + SECRET_VALUE + "\"}", ROOT);
         Poll.until("the log has it", Duration.ofSeconds(10), () -> send(leader, "GET", "/v1/audit", "", ROOT)
@@ -320,7 +320,7 @@ class ApiAccessIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // // Runs last, because the audit log stays corrupted.
+    @Order(Integer.MAX_VALUE) // Runs last, because the audit log stays corrupted.
     void newEntryDoesNotHideATruncatedAuditLog() throws Exception {
         sendForJson(leader, "PUT", "/v1/secrets/before", "{\"value\":\"x\"}", ROOT);
         sendForJson(leader, "DELETE", "/v1/secrets/before", "", ROOT);

@@ -52,7 +52,7 @@ enum Attack {
                     byte[] body = randomBytes(random, 40);
                     body[0] = (byte) random.nextInt(2, 34);
                     if (body.length > 5 && random.nextBoolean()) {
-                        ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN).putInt(1, 1); // // The statement id.
+                        ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN).putInt(1, 1); // The statement id.
                     }
                     client.send(0, body);
                 }

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups, restores and branches on three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SuppressWarnings("NullAway.Init") // // Initialized in @BeforeEach.
-@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Restores replay the whole history.
+@SuppressWarnings("NullAway.Init") // Initialized in @BeforeEach.
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Restores replay the whole history.
 class BackupIT {
     /** The number of random states to restore. */
     private static final int STATE_COUNT = Depth.rounds("shareddb.restore.states", 4, 100);
@@ -168,7 +168,7 @@ class BackupIT {
             List<String> before = state("inverted");
             execute(change);
             assertStateOnAllNodes("inverted", state("inverted"));
-            // // REPLACE cascades, so its rollback needs a backup.
+            // REPLACE cascades, so its rollback needs a backup.
             assertRollsBack(seq, before, change.startsWith("UPDATE"));
         }
     }
@@ -235,7 +235,7 @@ class BackupIT {
         try (Connection reader = cluster.leader().connect("odd");
                 Statement idle = reader.createStatement()) {
             idle.execute("BEGIN");
-            idle.execute("SELECT * FROM held"); // // The reader never ends its transaction.
+            idle.execute("SELECT * FROM held"); // The reader never ends its transaction.
             backups.run(restore, "{'only':['odd']}");
         }
         execute("INSERT INTO plain (id) VALUES (2)");

@@ -77,7 +77,7 @@ final class Browser implements AutoCloseable {
             }
         });
         context.onDialog(
-                dialog -> { // // The web UI never opens a native dialog.
+                dialog -> { // The web UI never opens a native dialog.
                     problems.add("dialog: " + dialog.message());
                     dialog.dismiss();
                 });
@@ -119,7 +119,7 @@ final class Browser implements AutoCloseable {
                         .chromium()
                         .launch(new BrowserType.LaunchOptions()
                                 .setExecutablePath(program)
-                                // // The sandbox is not available to root, the usual user in containers.
+                                // The sandbox is not available to root, the usual user in containers.
                                 .setArgs(List.of("--no-sandbox"))));
     }
 
@@ -130,7 +130,7 @@ final class Browser implements AutoCloseable {
     /** Opens {@code url} and waits until the view has loaded completely. */
     void open(String url) {
         page.navigate(url);
-        awaitFrames(); // // Within one document, the previous view is still displayed when navigate returns.
+        awaitFrames(); // Within one document, the previous view is still displayed when navigate returns.
         awaitLoaded();
     }
 

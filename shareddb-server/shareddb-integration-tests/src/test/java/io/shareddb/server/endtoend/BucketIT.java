@@ -96,7 +96,7 @@ class BucketIT {
                 statement.execute("CREATE DATABASE shop");
                 statement.execute("CREATE TABLE shop.t (id INT PRIMARY KEY, content BLOB)");
                 statement.execute(
-                        // // Large enough for an upload in two parts.
+                        // Large enough for an upload in two parts.
                         "INSERT INTO shop.t SELECT seq, RANDOM_BYTES(1000) FROM shop.seq_1_to_6000");
                 backups.run("/v1/backups", "{'scheduled':true,'verify':true}");
                 backups.api().send("PUT", "/v1/backups/schedule", "{'keep':1}");

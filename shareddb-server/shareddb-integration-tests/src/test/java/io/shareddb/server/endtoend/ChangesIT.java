@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the change stream and binlog readers. Each step builds on the history of the previous steps. */
-@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Readers start at the first transaction.
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Readers start at the first transaction.
 class ChangesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -121,7 +121,7 @@ class ChangesIT {
             execute("CREATE TABLE shop.plain (i INT) ENGINE=MyISAM");
             long from = nextSeq();
             String insert = "INSERT INTO shop.kinds (i) VALUES ";
-            String temporary = "CREATE TEMPORARY TABLE shop.scratch (i INT)"; // // Makes the engine log rollbacks.
+            String temporary = "CREATE TEMPORARY TABLE shop.scratch (i INT)"; // Makes the engine log rollbacks.
             execute("BEGIN", insert + "(-1)", temporary, "ROLLBACK");
             execute(
                     "BEGIN",
@@ -140,7 +140,7 @@ class ChangesIT {
                     "COMMIT");
             execute("BEGIN", "SAVEPOINT a", insert + "(-5)", temporary, "ROLLBACK TO a", insert + "(4)", "COMMIT");
             assertThat(values(from)).containsExactly(1, 2, 3, 4);
-            // // MySQL never logs a full rollback, and refuses to mix transactional and non-transactional tables.
+            // MySQL never logs a full rollback, and refuses to mix transactional and non-transactional tables.
             if (!mySql) {
                 assertThat(api().send("POST", "/v1/transactions/" + from + "/undo", "{'onConflict': 'overwrite'}")
                                 .text())
@@ -188,7 +188,7 @@ class ChangesIT {
         void positionsSurviveAChangeOfLeaderAndNode() throws Exception {
             int formerLeader = cluster.leader().index();
             BinlogReader byFile = new BinlogReader(cluster.follower().mysqlPort(), "cdc");
-            // // The reader starts at the position that SHOW MASTER STATUS reports.
+            // The reader starts at the position that SHOW MASTER STATUS reports.
             assertThat(byFile.readRows()).isEmpty();
             execute("INSERT INTO shop.t (id) VALUES (10)");
             byFile = reader("cdc")

@@ -16,7 +16,7 @@ public final class ClassArchive implements TestExecutionListener {
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
         if (System.getProperty("shareddb.launcher") == null) {
-            return; // // Unit tests run before the launcher is packaged.
+            return; // Unit tests run before the launcher is packaged.
         }
         try {
             Launcher.start(Path.of("target", "prepare.out"), Map.of(), List.of("prepare"))

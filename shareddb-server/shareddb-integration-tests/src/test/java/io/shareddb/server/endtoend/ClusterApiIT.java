@@ -130,7 +130,7 @@ class ClusterApiIT {
                 "the preview allows it", TIMEOUT, () -> send(third, "POST", "/v1/cluster/switchover?dryRun=true", body)
                         .body()
                         .path("allowed")
-                        .asBoolean()); // // A node learns of its peers' recovery with a short delay.
+                        .asBoolean()); // A node learns of its peers' recovery with a short delay.
         assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(nodeName(leader));
 
         try (EventCollector listener = new EventCollector(leader, "")) {
@@ -260,7 +260,7 @@ class ClusterApiIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // // Runs last, so that other tests need not wait for the node to restart.
+    @Order(Integer.MAX_VALUE) // Runs last, so that other tests need not wait for the node to restart.
     void apiRespondsWhileANodeIsSuspendedAndTheNodeListsMissedEventsAfterARestart() throws Exception {
         cluster.awaitHealthy();
         int stopped = cluster.follower().index();
@@ -280,7 +280,7 @@ class ClusterApiIT {
                     "/v1/events",
                     "/v1/operations",
                     "/v1/metrics?range=24h")) {
-                get(apiNode, path); // // The request must complete within ten seconds.
+                get(apiNode, path); // The request must complete within ten seconds.
             }
             JsonNode preview = send(apiNode, "POST", "/v1/nodes/" + nodeName(stopped) + "/drain?dryRun=true", "")
                     .body();
@@ -289,7 +289,7 @@ class ClusterApiIT {
                             get(apiNode, "/v1/events").path("items"))
                     .contains(nodeName(stopped) + " is unreachable"));
         } finally {
-            Processes.kill(operator); // // The supervisor restarts the operator.
+            Processes.kill(operator); // The supervisor restarts the operator.
         }
         Poll.until("it is back and knows what happened", TIMEOUT, () -> texts(
                         get(stopped, "/v1/events").path("items"))

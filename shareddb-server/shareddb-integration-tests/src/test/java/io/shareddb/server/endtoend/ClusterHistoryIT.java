@@ -67,7 +67,7 @@ class ClusterHistoryIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // // Runs last, because it kills nodes.
+    @Order(Integer.MAX_VALUE) // Runs last, because it kills nodes.
     @Tag(Tags.RANDOM)
     void outcomeOfAnInterruptedCommitIsCorrectAcrossLeaderChanges() throws Exception {
         int cuts = Depth.rounds("shareddb.cuts", 200, 10_000);

@@ -44,12 +44,12 @@ class CommandLineIT {
     @Test
     void commandsQueryAndManageACluster(TestCluster cluster) throws Exception {
 
-        urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).uiPort(); // // The first URL is unreachable.
+        urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).uiPort(); // The first URL is unreachable.
 
         queriesPrintTheirResults();
         supportBundleHasNoSecrets(cluster);
         nodesAreManaged();
-        cluster.node(2).stop(); // // The node was removed, so it must rejoin with an empty directory.
+        cluster.node(2).stop(); // The node was removed, so it must rejoin with an empty directory.
         FileTrees.delete(cluster.node(2).layout().directory());
     }
 

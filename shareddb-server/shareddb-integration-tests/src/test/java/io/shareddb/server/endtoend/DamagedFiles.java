@@ -14,8 +14,7 @@ import java.util.stream.Stream;
 
 /** Damages a node's files as a failing disk would. The node must not be running. Stateless. */
 public final class DamagedFiles {
-    private static final int FIRST_PAYLOAD_OFFSET =
-            64 + 48; // // Skips the segment header and the first record's header.
+    private static final int FIRST_PAYLOAD_OFFSET = 64 + 48; // Skips the segment header and the first record's header.
 
     private DamagedFiles() {}
 

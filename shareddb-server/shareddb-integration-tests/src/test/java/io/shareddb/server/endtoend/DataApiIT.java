@@ -31,10 +31,10 @@ class DataApiIT {
 
     private static TestCluster cluster;
 
-    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
+    @SuppressWarnings("NullAway.Init") // Initialized in @BeforeAll.
     private static ApiClient leader;
 
-    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
+    @SuppressWarnings("NullAway.Init") // Initialized in @BeforeAll.
     private static ApiClient follower;
 
     @BeforeAll

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node whose disk fills up. */
-@Tag(Tags.SOAK) // // Mounts file systems.
+@Tag(Tags.SOAK) // Mounts file systems.
 @ExpectedLog("stores no writes until space is freed")
 class DiskIT {
 
@@ -55,7 +55,7 @@ class DiskIT {
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM large"))
                         .containsExactly(String.valueOf(rows));
 
-                disk.fill(); // // Another process uses up the remaining space. The node must keep working.
+                disk.fill(); // Another process uses up the remaining space. The node must keep working.
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM large"))
                         .containsExactly(String.valueOf(rows));
                 disk.removeFiller();

@@ -64,7 +64,7 @@ class EmbeddedIT {
                     Statement statement = connection.createStatement()) {
                 statement.execute("CREATE TABLE t (v INT PRIMARY KEY)");
                 statement.execute("INSERT INTO t VALUES (42)");
-                if (!EngineUnderTest.isMySql()) { // // MySQL has no such variable.
+                if (!EngineUnderTest.isMySql()) { // MySQL has no such variable.
                     assertThat(Engines.column(statement, "SELECT @@have_ssl")).containsExactly("YES");
                 }
             }

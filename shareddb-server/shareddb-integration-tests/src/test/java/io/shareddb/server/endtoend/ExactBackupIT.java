@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Compares backups, uploads and undo with the engine's own {@code mariadb} and {@code mariadb-dump} programs. */
-@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // // Changes global variables and replays the whole history.
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Changes global variables and replays the whole history.
 @Tag(Tags.MARIADB)
 class ExactBackupIT {
     private static final int ROUNDS = Depth.rounds("shareddb.backup.rounds", 1, 30);
@@ -136,7 +136,7 @@ class ExactBackupIT {
         VariedTables varied = new VariedTables(random, false);
         db.execute(varied.schemaStatements().toArray(String[]::new));
         db.execute(Stream.generate(varied::randomDml).limit(40).toArray(String[]::new));
-        // // A dump has no defined order for rows without a key.
+        // A dump has no defined order for rows without a key.
         db.execute("DROP TABLE keyless", "CREATE TABLE keyless (n INT)");
         List<String> tables = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -152,7 +152,7 @@ class ExactBackupIT {
                 db.execute("INSERT IGNORE INTO " + table + " VALUES (NULL, " + text + ", " + text + ", FROM_UNIXTIME("
                         + random.nextInt(1, Integer.MAX_VALUE) + "))");
             }
-            // // Leaves the auto-increment counter ahead of the rows.
+            // Leaves the auto-increment counter ahead of the rows.
             db.execute("DELETE FROM " + table + " WHERE id > 4");
             if (engine.equals("InnoDB")) {
                 tables.add(table);

@@ -260,11 +260,11 @@ class ExactValuesIT {
 
     @Test
     void readOnlyQueryIsRefusedIfEscapingExceedsTheProxyParseLimit() throws Exception {
-        String backslashes = "\\\\".repeat(450_000); // // Escaping doubles each backslash.
+        String backslashes = "\\\\".repeat(450_000); // Escaping doubles each backslash.
         ApiClient.Response response = db.backups()
                 .api()
                 .query("{'sql':'SELECT LENGTH(:a), LENGTH(:a)','parameters':{'a':'" + backslashes + "'}}");
-        // // The proxy closes the connection when it refuses the query, possibly before the whole text has been sent.
+        // The proxy closes the connection when it refuses the query, possibly before the whole text has been sent.
         assertThat(response.status()).as(response.text()).isEqualTo(403);
     }
 

@@ -127,7 +127,7 @@ class ExternalClusterIT {
             writers.awaitAcknowledged(50, TIMEOUT);
             int leader = cluster.leader().index();
             List<Connection> connections = exhaustConnections(engines.get(leader));
-            writers.awaitAcknowledged(100, TIMEOUT); // // Existing sessions keep working.
+            writers.awaitAcknowledged(100, TIMEOUT); // Existing sessions keep working.
             assertThat(cluster.node(leader).state()).isEqualTo("LEADING");
             closeAll(connections);
             writers.awaitAcknowledged(50, TIMEOUT);

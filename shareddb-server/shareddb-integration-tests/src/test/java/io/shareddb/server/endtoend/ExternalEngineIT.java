@@ -40,7 +40,7 @@ class ExternalEngineIT {
     @TempDir
     static Path sharedDirectory;
 
-    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
+    @SuppressWarnings("NullAway.Init") // Initialized in @BeforeAll.
     private static Path template;
 
     @TempDir
@@ -85,7 +85,7 @@ class ExternalEngineIT {
                     writers.awaitAcknowledged(50, TIMEOUT);
                     int victim = (leader ? cluster.leader() : cluster.follower()).index();
                     engines.get(victim).kill();
-                    writers.awaitAcknowledged(50, TIMEOUT); // // The other nodes keep accepting writes.
+                    writers.awaitAcknowledged(50, TIMEOUT); // The other nodes keep accepting writes.
                     engines.get(victim).start();
                     cluster.awaitReady();
                 }
@@ -141,7 +141,7 @@ class ExternalEngineIT {
                     assertThat(Engines.column(statement, "SHOW TABLES FROM mysql LIKE 'shareddb_node'"))
                             .isEmpty();
                 }
-                engine.kill(); // // After a restart with the suggested options, the node continues automatically.
+                engine.kill(); // After a restart with the suggested options, the node continues automatically.
                 repaired.start();
                 cluster.awaitHealthy();
             }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a node whose disk no longer accepts writes. The other nodes continue, and the node reports the reason and
  * recovers automatically once it can.
  */
-@Tag(Tags.SOAK) // // Mounts file systems.
+@Tag(Tags.SOAK) // Mounts file systems.
 @ExpectedLog({
     "the disk of",
     "the Raft log of",
@@ -71,7 +71,7 @@ class FailingDiskIT {
                     Poll.until(
                             () -> "another node leads; " + cluster.describe(), TIMEOUT, () -> cluster.leader() != node);
                     writers.awaitAcknowledged(2_000, TIMEOUT);
-                    // // The operator may exit instead, if its log had no space left even to store the new leader's
+                    // The operator may exit instead, if its log had no space left even to store the new leader's
                     // term.
 
                     Poll.until(
@@ -79,7 +79,7 @@ class FailingDiskIT {
                             TIMEOUT,
                             () -> node.lastExitCode().isPresent()
                                     || node.reason().matches(".*its disk is (nearly )?full.*"));
-                    // // The node may have deleted old log segments since, but that does not free enough space.
+                    // The node may have deleted old log segments since, but that does not free enough space.
                     assertThat(disks.get(node.index()).freeBytes()).isLessThan(MIN_FREE_MEGABYTES * (long) MEGABYTE);
                     disks.get(node.index()).removeFiller();
                     assertRecovered(writers);
@@ -110,7 +110,7 @@ class FailingDiskIT {
             try (TestCluster cluster = startOnSmallDisks(home)) {
                 TestNode node = cluster.leader();
                 disks.get(node.index()).fail();
-                // // The failure is detected even though no client writes.
+                // The failure is detected even though no client writes.
                 Poll.until(() -> "another node leads; " + cluster.describe(), TIMEOUT, () -> cluster.leader() != node);
                 try (RowWriters writers = RowWriters.start(cluster, "broken", WRITERS)) {
                     writers.awaitAcknowledged(500, TIMEOUT);

@@ -144,7 +144,7 @@ class FailureIT {
         TestNode follower = cluster.follower();
         try {
             Poll.until(() -> "it does not read there; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
-                // // The pid is read again each time, because the engine may have been restarted.
+                // The pid is read again each time, because the engine may have been restarted.
                 Processes.suspend(follower.enginePid());
                 return follower.httpStatus("/readyz") != 200;
             });
@@ -242,7 +242,7 @@ class FailureIT {
             writers.awaitAcknowledged(200, Duration.ofSeconds(30));
             long operator = follower.operatorPid();
             long engine = follower.enginePid();
-            Processes.suspend(operator); // // Keeps the operator from restarting its engine immediately.
+            Processes.suspend(operator); // Keeps the operator from restarting its engine immediately.
             Processes.kill(engine);
             FileTrees.delete(follower.layout().data());
             Processes.kill(operator);
@@ -265,7 +265,7 @@ class FailureIT {
             statement.execute("GRANT SELECT (id) ON errant.t TO reader@'%'");
         }
         cluster.awaitHealthy();
-        // // This write bypasses the operator: it is not in the Raft log and does not wait for it.
+        // This write bypasses the operator: it is not in the Raft log and does not wait for it.
         try (Connection connection = follower.connectEngine();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET GLOBAL "

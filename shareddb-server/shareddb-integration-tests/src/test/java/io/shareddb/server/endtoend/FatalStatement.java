@@ -16,8 +16,8 @@ public final class FatalStatement implements AutoCloseable {
     /** The marker comment. The statement that contains it must run long enough to be detected. */
     public static final String COMMENT = "/* ends its engine */";
 
-    /** A read with the marker comment that any node may execute. */
-    public static final String READ = "SELECT SLEEP(20) " + COMMENT;
+    /** A read with the marker comment. It outlasts the engine's crash handler, which is slow on a busy machine. */
+    public static final String READ = "SELECT SLEEP(50) " + COMMENT;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final String COUNT_QUERY = "SELECT COUNT(*) FROM information_schema.processlist"
@@ -56,7 +56,7 @@ public final class FatalStatement implements AutoCloseable {
                     }
                 }
             } catch (Exception e) {
-                // // The engine is down. Retry until it has restarted.
+                // The engine is down. Retry until it has restarted.
             }
         }
     }

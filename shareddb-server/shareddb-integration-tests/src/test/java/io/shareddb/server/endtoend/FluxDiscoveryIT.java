@@ -35,7 +35,7 @@ class FluxDiscoveryIT {
     void startFlux() throws IOException {
         flux = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         flux.createContext("/apps/location/shop", exchange -> {
-            // // The first two requests get the error that FluxOS is not ready yet.
+            // The first two requests get the error that FluxOS is not ready yet.
             boolean ready = requestCount.incrementAndGet() > 2;
             String data = instances.stream()
                     .map(ip -> "{\"ip\":\"" + ip + ":16127\",\"staticIp\":false,\"osUptime\":1}")
@@ -94,7 +94,7 @@ class FluxDiscoveryIT {
             assertThat(requestCount.get()).isGreaterThan(2);
 
             cluster.node(0).execute("CREATE DATABASE shop", "CREATE TABLE shop.t (a INT PRIMARY KEY)");
-            for (TestNode node : cluster.nodes()) { // // Followers forward their writes to the leader's outside port.
+            for (TestNode node : cluster.nodes()) { // Followers forward their writes to the leader's outside port.
                 node.execute("INSERT INTO shop.t VALUES (" + node.index() + ")");
             }
             cluster.awaitHealthy();

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests reading and undoing transactions of the history over HTTP. */
-@SharedDbTest(nodes = 1, exclusive = true) // // The test counts the rows of the whole history.
+@SharedDbTest(nodes = 1, exclusive = true) // The test counts the rows of the whole history.
 class HistoryIT {
 
     @Test
@@ -41,7 +41,7 @@ class HistoryIT {
                     .isEqualTo("[1,\"lamp\",\"89.00\",{\"base64\":\"AP8=\"},\"178.00\"]");
 
             Response refused = api.send("POST", "/v1/transactions/" + mistake + "/undo", "{}");
-            assertThat(refused.status()).isEqualTo(409); // // One of the updated rows was deleted.
+            assertThat(refused.status()).isEqualTo(409); // One of the updated rows was deleted.
             assertThat(refused.json().path("code").asText()).isEqualTo("changed-since");
             JsonNode preview = undo(api, deletion, "?dryRun=true");
             assertThat(preview.path("allowed").asBoolean()).isTrue();
@@ -50,7 +50,7 @@ class HistoryIT {
             undo(api, deletion, "");
             undo(api, mistake, "");
             assertThat(rows(statement)).isEqualTo(before);
-            undo(api, latestSeq(api, ""), ""); // // Undoes the previous undo.
+            undo(api, latestSeq(api, ""), ""); // Undoes the previous undo.
             assertThat(rows(statement)).isNotEqualTo(before).hasSize(3);
 
             statement.execute("CREATE TABLE films (id INT PRIMARY KEY, content LONGBLOB)");

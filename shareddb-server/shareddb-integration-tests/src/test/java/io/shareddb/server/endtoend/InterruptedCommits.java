@@ -119,7 +119,7 @@ final class InterruptedCommits {
             acknowledged = true;
         } catch (SQLException | ExecutionException | IOException e) {
             if (token.isEmpty()) {
-                return; // // The node is down.
+                return; // The node is down.
             }
         }
         ReportedOutcome outcome = awaitOutcome(cluster, token, random);

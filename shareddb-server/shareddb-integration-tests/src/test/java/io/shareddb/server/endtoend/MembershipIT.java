@@ -102,7 +102,7 @@ class MembershipIT {
             awaitRemoved(fourth);
             assertThat(runCli("node", "remove", "--yes", "replica1").exitCode()).isZero();
             awaitRemoved(replica);
-            // // The list lags, because the leader polls its peers.
+            // The list lags, because the leader polls its peers.
             Poll.until("three are listed", TIMEOUT, () -> listNodes().size() == 3);
             fourth.stop();
             replica.stop();
@@ -156,7 +156,7 @@ class MembershipIT {
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO survivors (writer, number) VALUES (99, 1)");
             }
-            leader.stop(); // // The node must rejoin with an empty directory.
+            leader.stop(); // The node must rejoin with an empty directory.
             FileTrees.delete(leader.layout().directory());
         }
     }

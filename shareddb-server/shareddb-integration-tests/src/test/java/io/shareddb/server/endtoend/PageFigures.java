@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description = "Measures the pages of a running cluster. Leaves the database page_figures there (1 GB a node).")
-@SuppressWarnings("FieldCanBeFinal") // // Picocli sets the fields.
+@SuppressWarnings("FieldCanBeFinal") // Picocli sets the fields.
 final class PageFigures implements Callable<Integer> {
     private static final int RUNS = 7;
     private static final int ROWS = 10_000_000;
@@ -81,7 +81,7 @@ final class PageFigures implements Callable<Integer> {
                     case MEMORY -> measureMemory(browser);
                 }
             }
-            List<String> problems = browser.problems(); // // A node that crashed also shows up in this list.
+            List<String> problems = browser.problems(); // A node that crashed also shows up in this list.
             problems.forEach(System.err::println);
             return problems.isEmpty() ? 0 : 1;
         }

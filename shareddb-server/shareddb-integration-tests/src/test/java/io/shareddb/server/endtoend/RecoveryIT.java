@@ -117,7 +117,7 @@ class RecoveryIT {
         try (Connection connection = survivor.connect("drill");
                 Statement statement = connection.createStatement()) {
             Set<Integer> kept = rows(connection);
-            // // Only the last rows may be missing: those that the two lost nodes acknowledged without the survivor.
+            // Only the last rows may be missing: those that the two lost nodes acknowledged without the survivor.
             int last = kept.stream().mapToInt(Integer::intValue).max().orElseThrow();
             assertThat(kept).hasSize(last + 1);
             assertThat(acknowledged.size() - kept.size())
@@ -126,7 +126,7 @@ class RecoveryIT {
             statement.executeUpdate("INSERT INTO numbers VALUES (100000)");
         }
 
-        cluster.startNodes(); // // The lost nodes start with empty directories on their former ports.
+        cluster.startNodes(); // The lost nodes start with empty directories on their former ports.
         cluster.awaitHealthy();
         try (Connection connection = lost.get(0).connect("drill");
                 Statement statement = connection.createStatement()) {

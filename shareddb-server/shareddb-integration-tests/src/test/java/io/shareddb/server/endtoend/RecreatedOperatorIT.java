@@ -35,7 +35,7 @@ class RecreatedOperatorIT {
     @TempDir
     static Path sharedDirectory;
 
-    @SuppressWarnings("NullAway.Init") // // Initialized in @BeforeAll.
+    @SuppressWarnings("NullAway.Init") // Initialized in @BeforeAll.
     private static Path template;
 
     private List<ExternalServer> engines = List.of();
@@ -83,7 +83,7 @@ class RecreatedOperatorIT {
                 for (TestNode node : cluster.nodes()) {
                     writers.awaitAcknowledged(20, TIMEOUT);
                     stopAndWipe(node);
-                    node.setPorts(FreePorts.allocate(4)); // // The leader cannot recognize the node by its address.
+                    node.setPorts(FreePorts.allocate(4)); // The leader cannot recognize the node by its address.
                     node.set(Setting.PEERS, peers(cluster));
                     node.start();
                     Poll.until(() -> "/readyz of " + cluster.describe(), TIMEOUT, node::isReady);

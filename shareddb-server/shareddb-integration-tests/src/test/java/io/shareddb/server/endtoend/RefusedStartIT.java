@@ -25,7 +25,7 @@ class RefusedStartIT {
                 directory.resolve("locked"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-xr-xr-x")));
 
-        if (Files.isWritable(locked)) { // // Root can write to any directory, but not to /proc.
+        if (Files.isWritable(locked)) { // Root can write to any directory, but not to /proc.
             locked = Path.of("/proc");
         }
         Launcher.Outcome outcome = Launcher.run(directory, "up", "--dir", locked.toString());

@@ -45,7 +45,7 @@ class ReplicationIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // // Runs last, so that it compares the data of all other tests.
+    @Order(Integer.MAX_VALUE) // Runs last, so that it compares the data of all other tests.
     void selfCheckFindsAndRepairsChangesThatBypassedTheLog() throws Exception {
         new SelfCheckScenario(cluster).run();
     }
@@ -89,9 +89,9 @@ class ReplicationIT {
                 Statement lock = engine.createStatement();
                 Connection connection = follower.connect("");
                 Statement statement = connection.createStatement()) {
-            // // Opens the session's local backend.
+            // Opens the session's local backend.
             assertThat(Engines.column(statement, "SELECT 1")).containsExactly("1");
-            lock.execute("FLUSH TABLES WITH READ LOCK"); // // Blocks the applier.
+            lock.execute("FLUSH TABLES WITH READ LOCK"); // Blocks the applier.
             statement.execute("CREATE DATABASE fresh");
             statement.execute("USE fresh");
             statement.execute("CREATE TABLE t (id INT PRIMARY KEY)");
@@ -250,7 +250,7 @@ class ReplicationIT {
             int from = 1 + (client * 7 + i) % 20;
             int to = 1 + (client * 3 + i * 5 + 1) % 20;
             update.setInt(1, -1);
-            update.setInt(2, Math.min(from, to)); // // All clients lock the rows in the same order, to avoid deadlocks.
+            update.setInt(2, Math.min(from, to)); // All clients lock the rows in the same order, to avoid deadlocks.
             update.executeUpdate();
             update.setInt(1, 1);
             update.setInt(2, Math.max(from, to));
@@ -291,7 +291,7 @@ class ReplicationIT {
                 () -> {
                     List<Integer> now = resourceCounts();
                     for (int i = 0; i < now.size(); i++) {
-                        if (now.get(i) > before.get(i) + 5) { // // Pool sizes fluctuate.
+                        if (now.get(i) > before.get(i) + 5) { // Pool sizes fluctuate.
                             return false;
                         }
                     }
@@ -319,7 +319,7 @@ class ReplicationIT {
 
     private static int countEntries(Path directory) {
         String[] names = directory.toFile().list();
-        return names == null ? 0 : names.length; // // The count is 0 on systems without /proc.
+        return names == null ? 0 : names.length; // The count is 0 on systems without /proc.
     }
 
     /** The work of one of several parallel clients. */

@@ -45,7 +45,7 @@ class RestartOrderIT {
                 List<Integer> order = orders.get(round % orders.size());
                 cluster.node(order.get(0)).start();
                 for (int node : order.subList(1, order.size())) {
-                    TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS)); // // The pause is part of the fault.
+                    TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS)); // The pause is part of the fault.
                     cluster.node(node).start();
                 }
                 writers.awaitAcknowledged(10, TIMEOUT);

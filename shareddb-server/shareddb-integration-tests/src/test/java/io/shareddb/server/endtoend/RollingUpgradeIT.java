@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 class RollingUpgradeIT {
     private static final Logger log = LoggerFactory.getLogger(RollingUpgradeIT.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration SWITCHOVER_RETRY_DELAY = Duration.ofSeconds(10); // // A busy leader may refuse.
+    private static final Duration SWITCHOVER_RETRY_DELAY = Duration.ofSeconds(10); // A busy leader may refuse.
     private static final int ROWS_PER_STEP = 200;
 
     private static Path previousLauncher;

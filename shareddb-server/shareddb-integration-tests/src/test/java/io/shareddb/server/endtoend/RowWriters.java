@@ -43,9 +43,9 @@ final class RowWriters implements AutoCloseable {
     private final TestCluster cluster;
     private final String table;
     private final List<Thread> threads = new ArrayList<>();
-    private final List<Acknowledged> acknowledged = new ArrayList<>(); // // Guarded by itself.
-    private final Map<Row, String> rolledBack = new HashMap<>(); // // Guarded by itself.
-    private final Map<Row, String> unknown = new HashMap<>(); // // Guarded by itself.
+    private final List<Acknowledged> acknowledged = new ArrayList<>(); // Guarded by itself.
+    private final Map<Row, String> rolledBack = new HashMap<>(); // Guarded by itself.
+    private final Map<Row, String> unknown = new HashMap<>(); // Guarded by itself.
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicInteger reconnects = new AtomicInteger();
     private volatile long fullSpeedUntilNanos = System.nanoTime();
@@ -89,7 +89,7 @@ final class RowWriters implements AutoCloseable {
                 }
                 number++;
             } catch (SQLException e) {
-                // // The connection failed before any insert was sent. Try the next node.
+                // The connection failed before any insert was sent. Try the next node.
             }
             reconnects.incrementAndGet();
             node = (node + 1) % cluster.nodes().size();

@@ -94,7 +94,7 @@ class Screenshots {
                     insert.setInt(3, i % 3 == 0 ? 1 : 0);
                     insert.addBatch();
                 }
-                connection.setAutoCommit(false); // // Separate commits would dwarf the rest of the charts.
+                connection.setAutoCommit(false); // Separate commits would dwarf the rest of the charts.
                 insert.executeBatch();
                 connection.commit();
             }

@@ -143,7 +143,7 @@ record SelfCheckScenario(TestCluster cluster) {
                 "INSERT INTO a VALUES (1)",
                 "INSERT INTO b VALUES (1)");
         try (Connection direct =
-                        formerLeader.connectEngine(); // // As in an adopted database, no proxy rewrites the routine.
+                        formerLeader.connectEngine(); // As in an adopted database, no proxy rewrites the routine.
                 Statement statement = direct.createStatement()) {
             statement.execute("USE checked");
             statement.execute("""

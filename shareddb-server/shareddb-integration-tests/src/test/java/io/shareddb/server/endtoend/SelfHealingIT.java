@@ -154,7 +154,7 @@ class SelfHealingIT {
                 Processes.kill(cluster.node(node).operatorPid());
             }
             for (int i = 0; i < nodes.length; i++) {
-                // // The nodes have recorded the damage, so they rejoin one after the other.
+                // The nodes have recorded the damage, so they rejoin one after the other.
                 awaitNewMemberId(nodes[i], former.get(i));
             }
             writers.stopAndVerify();
@@ -201,7 +201,7 @@ class SelfHealingIT {
             // The suspended node still receives what waits in its socket, so a later segment must be deleted too.
             write(connection, 0, 300);
             List<Path> written = DamagedFiles.segments(leader.layout());
-            // // A segment's name is the zero-padded index of its first entry.
+            // A segment's name is the zero-padded index of its first entry.
             Path lastHeld = written.get(written.size() - 1).getFileName();
             write(connection, 300, 1_800);
             for (TestNode node : cluster.nodes()) {
@@ -220,7 +220,7 @@ class SelfHealingIT {
         }
         awaitNewMemberId(suspended.index(), former);
         cluster.assertEnginesEqual();
-        leader.execute("DROP TABLE load_test.large"); // // Keeps the reseeds of later tests small.
+        leader.execute("DROP TABLE load_test.large"); // Keeps the reseeds of later tests small.
     }
 
     private static void write(Connection connection, int from, int to) throws SQLException {
