@@ -20,13 +20,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Tests that nodes recover without an administrator after their files were damaged or lost, or after they were offline
  * for too long.
  */
 @OnFaultCluster
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SelfHealingIT {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;
@@ -87,6 +91,7 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("is damaged at offset")
+    @Order(1)
     void nodeWithADamagedLogRejoinsWithANewId() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "damaged", WRITERS);
         try (writers) {
@@ -102,6 +107,7 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("file 'term' is missing")
+    @Order(2)
     void leaderThatLostItsLogRejoinsWithANewId() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "gone", WRITERS);
         try (writers) {
@@ -117,6 +123,7 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("is damaged at offset")
+    @Order(4)
     void majorityWithDamagedLogsWaitsUntilTheFilesAreRestored() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "majority", WRITERS);
         try (writers) {
@@ -167,6 +174,7 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("the engine failed to start")
+    @Order(5) // An earlier test trims the log, so that the node needs a snapshot instead of a replay.
     void engineWithDamagedFilesIsReseeded() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "engine", WRITERS);
         try (writers) {
@@ -187,6 +195,7 @@ class SelfHealingIT {
     }
 
     @Test
+    @Order(3)
     void nodeThatWasOfflineForTooLongRejoinsWithANewId() throws Exception {
         TestNode leader = cluster.leader();
         TestNode suspended = cluster.follower();
