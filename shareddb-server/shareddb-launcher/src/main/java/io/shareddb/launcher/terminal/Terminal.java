@@ -91,8 +91,8 @@ public final class Terminal {
 
     /** Replaces the screen contents with {@code text}. Without a terminal, appends the text with a timestamp. */
     public synchronized void redraw(String text) {
-        if (isStdoutTerminal()) { // Move the cursor home, erase the rest of each line, and then erase the rest of the
-                                  // screen.
+        if (isStdoutTerminal()) {
+            // Move the cursor home, erase the rest of each line, and then erase the rest of the screen.
             String lines = text.replace(System.lineSeparator(), "\u001b[K" + System.lineSeparator());
             out.print("\u001b[H" + lines + "\u001b[K" + System.lineSeparator() + "\u001b[J");
             out.flush();
