@@ -24,12 +24,16 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Tests the web UI in a browser, against three real nodes. */
 @OnFeatureCluster
 @Tag(Tags.BROWSER)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // The tests share a browser and a cluster.
 class WebUiIT {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     /** Awkward or malicious values that applications and attackers may store. */
@@ -122,6 +126,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(6)
     void everyPageIsAccessibleInBothThemesAndFitsAPhone() throws IOException {
         List<String> problems = new ArrayList<>();
         for (String view : Browser.VIEWS) {
@@ -140,6 +145,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(4)
     void aMistakeAfterABackupIsPreviewedAndRolledBackOnAllNodes() throws Exception {
         execute("CREATE TABLE prices (id INT PRIMARY KEY, cents INT)", "INSERT INTO prices VALUES (1, 700), (2, 80)");
         browser.open(pageUrl(0, "backups"));
@@ -216,6 +222,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(2)
     void clusterDiagramShowsAFailover() throws Exception {
         TestNode leader = cluster.leader();
         openHealthyOverview((leader.index() + 1) % cluster.nodes().size());
@@ -234,6 +241,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(5)
     void pageLinksToOtherNodesWhenItsNodeDies() throws Exception {
         TestNode node = cluster.follower();
         openHealthyOverview(node.index());
@@ -248,6 +256,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(13)
     void editedRowIsReplicatedToAllNodes() throws Exception {
         browser.open(pageUrl(cluster.follower().index(), "data/shop/customers"));
         cell("Lyon").dblclick();
@@ -269,6 +278,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(3)
     void theHistoryOfARowIsReachedFromItsTable() throws Exception {
         execute(
                 "CREATE TABLE shop.visits (id INT PRIMARY KEY, place TEXT)",
@@ -286,6 +296,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(15)
     void valuesAreExactAndNullEmptyAndBytesDiffer() {
         browser.open(pageUrl(0, "data/shop/customers"));
         for (String value :
@@ -295,6 +306,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(8)
     void aResultNamesItsNodeAndTransaction() {
         browser.open(pageUrl(0, "query"));
         browser.runQuery("SELECT ';'; SELECT 6 * 7 AS answer; -- the one at the cursor");
@@ -305,6 +317,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(14)
     void hostileValuesAreEscapedAndKeepTheLayout() throws Exception {
         try (Connection connection = cluster.node(0).connect("shop");
                 Statement statement = connection.createStatement();
@@ -328,6 +341,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(9)
     void hostileNamesErrorsAndStatementsAreEscapedAndKeepTheLayout() throws Exception {
         String name = "`" + HOSTILE_VALUES.get(0) + "\u202e?#" + "W".repeat(20) + "`";
         execute("CREATE DATABASE " + name, "CREATE TABLE " + name + "." + name + " (" + name + " INT PRIMARY KEY)");
@@ -352,6 +366,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(16)
     void aTableIsCreatedFilledAndEmptiedByClicking() {
         browser.open(pageUrl(0, "query"));
         browser.runQuery("CREATE TABLE shop.notes (id INT PRIMARY KEY AUTO_INCREMENT, note TEXT)");
@@ -372,6 +387,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(1)
     void filterSurvivesAReloadAndIsShownAsACommand() {
         browser.open(pageUrl(0, "data/shop/customers"));
         browser.field("Column").selectOption("name");
@@ -386,6 +402,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(12)
     void longValueIsFetchedInFullForEditing() throws SQLException {
         execute(
                 "CREATE TABLE letters (id BINARY(2) PRIMARY KEY, body TEXT)",
@@ -402,6 +419,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(7)
     void queryLinkCarriesSqlDatabaseAndParameters() {
         browser.open(pageUrl(0, "%E0%A")); // A truncated percent-encoding.
         awaitText("Page not found");
@@ -415,6 +433,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(11)
     void aFollowerBecomesLeaderAndIsDrainedAndResumedByClicking() {
         int follower = cluster.follower().index();
         String name = "node" + (follower + 1);
@@ -439,6 +458,7 @@ class WebUiIT {
     }
 
     @Test
+    @Order(10)
     void theFirstPageIsSmall() {
         browser.open(pageUrl(0, "overview"));
         browser.page().context().newCDPSession(browser.page()).send("Network.clearBrowserCache");
