@@ -91,6 +91,11 @@ public record Problem(
         return new Problem(503, "busy", "Busy", detail);
     }
 
+    /** Returns the problem for a feature, such as {@code row history}, that the engine's family does not have. */
+    public static Problem notSupported(String feature) {
+        return new Problem(501, "not-supported", "Not supported", feature + " is not supported for this engine");
+    }
+
     public static Problem unavailable(String detail) {
         return new Problem(503, "unavailable", "Service unavailable", detail);
     }

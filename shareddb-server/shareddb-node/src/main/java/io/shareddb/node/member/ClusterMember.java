@@ -32,6 +32,7 @@ import io.shareddb.cluster.storage.ProbedDisk;
 import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.mysql.MySqlCapabilities;
 import io.shareddb.engine.mysql.capture.CommitTimings;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.history.LoggedStatements;
@@ -43,6 +44,7 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogState;
 import io.shareddb.log.LogTimings;
@@ -564,6 +566,11 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the engine, or empty on a witness. */
     public Optional<MySqlProcess> engine() {
         return replication.map(EngineReplication::engine);
+    }
+
+    /** Returns the family-specific parts of the admin features. A witness has none. */
+    public AdminCapabilities capabilities() {
+        return engine().<AdminCapabilities>map(MySqlCapabilities::new).orElse(AdminCapabilities.NONE);
     }
 
     /** Returns the node's status, including its disk. Does not block. */
