@@ -36,8 +36,8 @@
     <netty.version>4.2.18.Final</netty.version> <!-- event loops, buffers, TLS: the wire of every port but HTTP -->
     <microraft.version>0.7</microraft.version> <!-- Raft consensus core; transport and storage are ours -->
     <jackson.version>2.22.4</jackson.version> <!-- JSON of the HTTP APIs and of the node's state files -->
-    <connector-j.version>9.7.0</connector-j.version> <!-- administers engines over SQL (server only) -->
-    <hikari.version>7.1.0</hikari.version> <!-- pool of administrative engine connections (server only) -->
+    <connector-j.version>9.7.0</connector-j.version> <!-- administers engines over SQL -->
+    <hikari.version>7.1.0</hikari.version> <!-- pool of administrative engine connections -->
     <undertow.version>2.4.4.Final</undertow.version> <!-- HTTP servers on 7071 and 8008 -->
     <picocli.version>4.7.7</picocli.version> <!-- command line: help, options, exit codes -->
     <slf4j.version>2.0.20</slf4j.version> <!-- logging facade of all modules -->

@@ -3,6 +3,7 @@ package io.shareddb.cluster.role;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
+import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.log.archive.CommitPoint;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,7 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;

@@ -9,6 +9,8 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.role.CaptureSession;
+import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;

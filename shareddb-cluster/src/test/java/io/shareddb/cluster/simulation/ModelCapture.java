@@ -1,7 +1,7 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.cluster.role.CaptureSession;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.EpochWriter;

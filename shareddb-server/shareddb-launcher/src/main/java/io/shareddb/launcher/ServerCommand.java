@@ -2,7 +2,7 @@ package io.shareddb.launcher;
 
 import io.netty.util.NetUtil;
 import io.shareddb.cluster.repair.LogReplacedException;
-import io.shareddb.engine.mysql.managed.NoEngineException;
+import io.shareddb.engine.NoEngineException;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;

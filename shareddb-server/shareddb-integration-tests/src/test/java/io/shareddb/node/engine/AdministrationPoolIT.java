@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.AdminPoolFactory;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.junit.SharedDbTest;

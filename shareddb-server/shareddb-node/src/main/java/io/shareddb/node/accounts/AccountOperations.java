@@ -8,6 +8,7 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.AdminPoolFactory;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
@@ -15,7 +16,6 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.NodeId;
-import io.shareddb.node.engine.AdminPoolFactory;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
@@ -125,6 +125,7 @@ public final class AccountOperations {
      */
     public PasswordResult resetPasswordLocally(PasswordRequest request) {
         MySqlProcess running = member.engine()
+                .map(MySqlProcess::of)
                 .filter(process -> member.role().view().writable())
                 .orElseThrow(() -> new OperationException(
                         "this node is not the leader, or does not accept writes now; try again"));

@@ -1,7 +1,7 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.admin.cluster.TimingsSource;
-import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.log.LogTimings;
 import io.shareddb.proxy.config.ProxyMetrics;
 import java.util.LinkedHashMap;

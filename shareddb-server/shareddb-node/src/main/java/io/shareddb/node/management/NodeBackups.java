@@ -9,6 +9,7 @@ import io.shareddb.api.admin.query.SqlConnections;
 import io.shareddb.api.admin.query.SqlSession;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.mysql.AdminPoolFactory;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
@@ -17,7 +18,6 @@ import io.shareddb.engine.mysql.restore.RestoreTarget;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.ProxySqlConnections;
-import io.shareddb.node.engine.AdminPoolFactory;
 import io.shareddb.node.engine.NodeEngineFactory;
 import io.shareddb.node.member.ClusterMember;
 import java.net.InetSocketAddress;
@@ -61,7 +61,11 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
 
     @Override
     public MySqlProcess engine() {
-        return node.member().get().flatMap(ClusterMember::snapshotEngine).orElseThrow(this::notReady);
+        return node.member()
+                .get()
+                .flatMap(ClusterMember::snapshotEngine)
+                .map(MySqlProcess::of)
+                .orElseThrow(this::notReady);
     }
 
     private ProblemException notReady() {

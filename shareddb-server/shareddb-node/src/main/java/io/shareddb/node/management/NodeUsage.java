@@ -1,7 +1,7 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.admin.monitor.NodeCounters;
-import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.proxy.config.ProxyMetrics.Counters;
 import io.shareddb.proxy.mysql.MySqlProxy;

@@ -1,14 +1,14 @@
 package io.shareddb.node.member;
 
 import io.netty.channel.EventLoopGroup;
-import io.shareddb.cluster.role.CaptureSession;
-import io.shareddb.cluster.role.CaptureSessionFactory;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.mysql.capture.Capture;
 import io.shareddb.engine.mysql.capture.CaptureConfig;
-import io.shareddb.engine.mysql.capture.CommitTimings;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.role.CaptureSession;
+import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.CommitPoint;

@@ -30,13 +30,14 @@ import io.shareddb.cluster.role.WitnessRole;
 import io.shareddb.cluster.role.loop.SingleThreadRoleExecutor;
 import io.shareddb.cluster.storage.ProbedDisk;
 import io.shareddb.cluster.storage.StorageManager;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.MachineBoot;
 import io.shareddb.engine.mysql.MySqlCapabilities;
-import io.shareddb.engine.mysql.capture.CommitTimings;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.history.LoggedStatements;
-import io.shareddb.engine.mysql.managed.MachineBoot;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.engine.role.Clients;
@@ -280,7 +281,7 @@ public final class ClusterMember implements AutoCloseable {
         if (logStarted && logLock.isLost()) {
             failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
-        engine().ifPresent(MySqlProcess::killIfDataIsLost);
+        engine().ifPresent(EngineProcess::killIfDataIsLost);
     }
 
     private static ScheduledExecutorService newDaemonScheduler(String name) {
@@ -564,13 +565,15 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns the engine, or empty on a witness. */
-    public Optional<MySqlProcess> engine() {
+    public Optional<EngineProcess> engine() {
         return replication.map(EngineReplication::engine);
     }
 
     /** Returns the family-specific parts of the admin features. A witness has none. */
     public AdminCapabilities capabilities() {
-        return engine().<AdminCapabilities>map(MySqlCapabilities::new).orElse(AdminCapabilities.NONE);
+        return engine().map(MySqlProcess::of)
+                .<AdminCapabilities>map(MySqlCapabilities::new)
+                .orElse(AdminCapabilities.NONE);
     }
 
     /** Returns the node's status, including its disk. Does not block. */
@@ -646,7 +649,7 @@ public final class ClusterMember implements AutoCloseable {
                 }));
     }
 
-    private static Optional<SnapshotSource> snapshotSource(MySqlProcess running, SnapshotFormat format) {
+    private static Optional<SnapshotSource> snapshotSource(EngineProcess running, SnapshotFormat format) {
         return switch (format) {
             case ROWS -> Optional.of(running.administer().snapshotSource());
             case FILES -> running.files().map(FileSnapshots::source);
@@ -654,7 +657,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns the engine if it is readable and a snapshot of it would not delay a promotion. */
-    public Optional<MySqlProcess> snapshotEngine() {
+    public Optional<EngineProcess> snapshotEngine() {
         return engine().filter(running -> role.view().readable() && !isBecomingLeader());
     }
 

@@ -295,7 +295,9 @@ public final class ProxyView implements ClusterAccess, CommitGate {
 
     private Optional<MySqlProcess> runningEngine() {
         ClusterMember currentMember = member;
-        return currentMember == null ? Optional.empty() : currentMember.engine().filter(MySqlProcess::isAlive);
+        return currentMember == null
+                ? Optional.empty()
+                : currentMember.engine().map(MySqlProcess::of).filter(MySqlProcess::isAlive);
     }
 
     private static Optional<EngineAccess> tryAccess(MySqlProcess engine) {

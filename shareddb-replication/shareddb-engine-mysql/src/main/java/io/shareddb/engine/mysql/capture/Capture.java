@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.capture;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.mysql.flavor.CaptureDialect;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.capture;
 
+import io.shareddb.engine.CommitTimings;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;

@@ -4,6 +4,7 @@ import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInUseException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.PreviousOwner;

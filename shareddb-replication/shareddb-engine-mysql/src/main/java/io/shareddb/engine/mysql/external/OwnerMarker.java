@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInUseException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
 import java.util.List;

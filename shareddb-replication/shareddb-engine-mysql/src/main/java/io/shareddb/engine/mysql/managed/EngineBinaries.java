@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.NoEngineException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

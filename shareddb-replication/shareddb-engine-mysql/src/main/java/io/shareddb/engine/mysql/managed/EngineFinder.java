@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.NoEngineException;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.MachineBoot;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;

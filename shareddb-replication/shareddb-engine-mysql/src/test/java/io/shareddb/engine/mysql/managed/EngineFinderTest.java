@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.NoEngineException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.shareddb.node.engine;
+package io.shareddb.engine.mysql;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
 import com.zaxxer.hikari.HikariConfig;

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.managed;
+package io.shareddb.engine;
 
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;

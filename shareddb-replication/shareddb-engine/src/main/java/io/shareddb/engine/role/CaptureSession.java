@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.engine.role;
 
 import java.util.concurrent.CompletionStage;
 

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.capture;
+package io.shareddb.engine;
 
 import org.HdrHistogram.Histogram;
 

@@ -1,10 +1,8 @@
-package io.shareddb.engine.mysql.external;
-
-import io.shareddb.engine.EngineException;
+package io.shareddb.engine;
 
 /** Signals that the running operator of another node owns the engine. */
 public final class EngineInUseException extends EngineException {
-    EngineInUseException(String message) {
+    public EngineInUseException(String message) {
         super(message);
     }
 }

@@ -1,10 +1,8 @@
-package io.shareddb.engine.mysql.managed;
-
-import io.shareddb.engine.EngineException;
+package io.shareddb.engine;
 
 /** Signals that this machine has no usable engine program. The message explains what to install. */
 public final class NoEngineException extends EngineException {
-    NoEngineException(String message) {
+    public NoEngineException(String message) {
         super(message);
     }
 }
