@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.engine.mysql.dump.TableChecksum;
+import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import java.util.List;
 import java.util.Optional;

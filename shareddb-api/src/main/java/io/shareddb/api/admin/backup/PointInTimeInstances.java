@@ -2,9 +2,9 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.engine.backup.DumpException;
+import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.mysql.dump.Account;
-import io.shareddb.engine.mysql.dump.DumpException;
-import io.shareddb.engine.mysql.dump.TableChecksum;
 import io.shareddb.engine.mysql.scratch.ClusterContext;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.LogReplay;

@@ -3,13 +3,13 @@ package io.shareddb.api.admin.backup;
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.engine.backup.RestorePreview;
+import io.shareddb.engine.backup.RestoreResult;
+import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.mysql.restore.LogRollback;
 import io.shareddb.engine.mysql.restore.NotInvertibleException;
 import io.shareddb.engine.mysql.restore.Restore;
-import io.shareddb.engine.mysql.restore.RestorePreview;
-import io.shareddb.engine.mysql.restore.RestoreResult;
 import io.shareddb.engine.mysql.restore.RestoreScope;
-import io.shareddb.engine.mysql.restore.TableChange;
 import java.io.IOException;
 import java.util.Deque;
 import java.util.List;
@@ -159,13 +159,13 @@ public final class Restores {
     }
 
     private Preview checks(RestorePreview changes, Preview.Builder checks) throws InterruptedException {
-        changes.checks().obstacles().forEach(checks::error);
+        changes.obstacles().forEach(checks::error);
         if (Math.max(changes.tables().size(), changes.definitions().size()) > MAX_LISTED) {
             checks.warn(changes.tables().size() + " tables and "
                     + changes.definitions().size() + " definitions will change. The first " + MAX_LISTED
                     + " are listed.");
         }
-        changes.checks().warnings().forEach(checks::warn);
+        changes.warnings().forEach(checks::warn);
 
         if (changes.tables().isEmpty() && changes.definitions().isEmpty()) {
             checks.ok("The data already has this state.");

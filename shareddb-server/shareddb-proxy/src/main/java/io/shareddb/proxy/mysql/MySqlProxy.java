@@ -9,6 +9,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.restore.RestoreTarget;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.auth.AuthWorker;
@@ -250,8 +251,8 @@ public final class MySqlProxy implements AutoCloseable {
             public void beforeWrites(EngineProcess engine) {
                 context.cluster()
                         .restoreFence()
-                        .ifPresent(
-                                fence -> fence.inspect(MySqlProcess.of(engine).access()));
+                        .ifPresent(fence -> fence.setUnfinished(RestoreTarget.hasUnfinishedRestore(
+                                MySqlProcess.of(engine).access())));
             }
 
             @Override

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.backup.store;
 
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.engine.mysql.dump.TableChecksum;
+import io.shareddb.engine.backup.TableChecksum;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.backup.store;
 
-import io.shareddb.engine.mysql.dump.BulkInputStream;
-import io.shareddb.engine.mysql.dump.DumpException;
+import io.shareddb.engine.backup.DumpException;
+import io.shareddb.log.io.BulkInputStream;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;

@@ -5,7 +5,7 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
-import io.shareddb.engine.mysql.dump.TaskContext;
+import io.shareddb.engine.backup.TaskContext;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

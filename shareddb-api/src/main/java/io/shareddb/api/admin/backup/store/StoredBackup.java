@@ -2,8 +2,8 @@ package io.shareddb.api.admin.backup.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.engine.mysql.dump.BulkInputStream;
-import io.shareddb.engine.mysql.dump.DumpException;
+import io.shareddb.engine.backup.DumpException;
+import io.shareddb.log.io.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

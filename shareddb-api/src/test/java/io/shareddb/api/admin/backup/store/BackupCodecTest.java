@@ -3,7 +3,7 @@ package io.shareddb.api.admin.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.engine.mysql.dump.DumpException;
+import io.shareddb.engine.backup.DumpException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.Quoting;

@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.dump;
 
+import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
@@ -39,7 +41,7 @@ public final class RowScan implements AutoCloseable {
         this.table = copy.table();
         this.taskContext = taskContext;
         this.cursor = copy.hasValues() ? connection.query(copy.query()) : null;
-        this.row = new Row(copy.columns(), taskContext.newSpool());
+        this.row = new Row(copy.columns(), new Spool(taskContext.directory()));
     }
 
     /** Configures {@code connection} for reading and writing rows. Closes the connection if that fails. */

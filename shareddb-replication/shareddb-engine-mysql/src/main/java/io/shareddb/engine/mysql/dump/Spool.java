@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.dump;
 
+import io.shareddb.log.io.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.dump;
 
+import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import java.io.IOException;
 import java.io.InputStream;

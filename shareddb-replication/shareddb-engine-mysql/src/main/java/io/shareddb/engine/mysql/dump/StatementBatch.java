@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.dump;
 
+import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -39,7 +41,7 @@ public final class StatementBatch implements AutoCloseable {
         this.prefix = prefix;
         this.separator = separator.getBytes(StandardCharsets.UTF_8);
         this.maxBytes = maxBytes;
-        this.statement = taskContext.newSpool();
+        this.statement = new Spool(taskContext.directory());
         this.target = target;
     }
 

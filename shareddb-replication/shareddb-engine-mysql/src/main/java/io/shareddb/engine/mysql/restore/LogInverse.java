@@ -1,10 +1,11 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.history.TransactionOverview;
 import io.shareddb.protocol.auth.Digests;
@@ -56,7 +57,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
         this.plan = plan;
         this.taskContext = taskContext;
         this.cascades = new CascadeDetector(plan.live());
-        this.images = taskContext.newSpool();
+        this.images = new Spool(taskContext.directory());
         this.digest = Digests.newSha256();
     }
 
@@ -172,7 +173,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     }
 
     private Row newRow(RestoredTable table) {
-        return new Row(table.key().table().columns(), taskContext.newSpool());
+        return new Row(table.key().table().columns(), new Spool(taskContext.directory()));
     }
 
     private static boolean lookUp(BulkConnection live, PrimaryKey key, Row keyRow, Row into) throws IOException {

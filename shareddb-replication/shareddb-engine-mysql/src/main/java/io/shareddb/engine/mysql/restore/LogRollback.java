@@ -1,11 +1,15 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.RestoreException;
+import io.shareddb.engine.backup.RestorePreview;
+import io.shareddb.engine.backup.RestoreResult;
+import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
@@ -52,8 +56,9 @@ public final class LogRollback {
                 RowPatch patch = new RowPatch(taskContext, false);
                 BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()))) {
             readToEnd(inverse);
-            return new RestorePreview(
-                    inverse.addTo(patch, live), List.of(), inverse.triggers().isEmpty(), checks(inverse));
+            List<TableChange> tables = inverse.addTo(patch, live);
+            return checks(inverse)
+                    .toPreview(tables, List.of(), inverse.triggers().isEmpty());
         }
     }
 

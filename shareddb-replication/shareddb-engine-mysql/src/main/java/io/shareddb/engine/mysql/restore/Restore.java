@@ -1,11 +1,14 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.RestoreException;
+import io.shareddb.engine.backup.RestorePreview;
+import io.shareddb.engine.backup.RestoreResult;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
@@ -42,7 +45,7 @@ public final class Restore {
                 RowPatch patch = new RowPatch(taskContext, false)) {
             plan.compareRows(live, sourceRows, patch, taskContext);
         }
-        return new RestorePreview(plan.tables(), plan.schemaChanges(), onlyRows, checks(plan));
+        return checks(plan).toPreview(plan.tables(), plan.schemaChanges(), onlyRows);
     }
 
     /**

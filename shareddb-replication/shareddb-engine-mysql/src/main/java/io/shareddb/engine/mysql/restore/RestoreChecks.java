@@ -1,6 +1,8 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestorePreview;
+import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.SchemaObject;
@@ -22,7 +24,7 @@ import java.util.regex.Pattern;
  * @param obstacles the problems that prevent the restore
  * @param warnings the problems that do not prevent it
  */
-public record RestoreChecks(List<String> obstacles, List<String> warnings) {
+record RestoreChecks(List<String> obstacles, List<String> warnings) {
     private static final Pattern FOREIGN_KEY = Pattern.compile("(?m)^  CONSTRAINT (`.*`) FOREIGN KEY ");
     private static final Pattern ROW_COLUMN = Pattern.compile(
             "(?iU)(?<![\\w.])(?<!FROM |INTO |JOIN |UPDATE |CALL )(?:NEW|OLD)\\.(?:`([^`]+)`|([\\w$]+))");
@@ -69,6 +71,10 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
         return new RestoreChecks(
                 checks.obstacles.stream().distinct().toList(),
                 checks.warnings.stream().distinct().toList());
+    }
+
+    RestorePreview toPreview(List<TableChange> tables, List<String> definitions, boolean onlyRows) {
+        return new RestorePreview(tables, definitions, onlyRows, obstacles, warnings);
     }
 
     void throwIfBlocked() {

@@ -1,12 +1,13 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -146,7 +147,7 @@ final class RestorePlan {
             TableCopy copy = source.tableCopy(table);
             Optional<PrimaryKey> key = PrimaryKey.of(table, copy);
             if (live.find(table).isEmpty()) {
-                tables.add(TableChange.ofWholeTable(table, "create", countRows(sourceRows, table), 0));
+                tables.add(wholeTableChange(table, "create", countRows(sourceRows, table), 0));
             } else if (!created.contains(table.id()) && key.isPresent()) {
                 TableChange change = patch.add(key.get(), liveRows, sourceRows);
                 if (change.rows() > 0) {
@@ -156,15 +157,14 @@ final class RestorePlan {
             } else if (created.contains(table.id())
                     || !RowScan.checksum(liveRows, copy, taskContext)
                             .matches(RowScan.checksum(sourceRows, copy, taskContext))) {
-                tables.add(TableChange.ofWholeTable(
-                        table, "reload", countRows(sourceRows, table), countRows(liveRows, table)));
+                tables.add(wholeTableChange(table, "reload", countRows(sourceRows, table), countRows(liveRows, table)));
                 replace(table);
                 replaceTriggers(table);
             }
         }
         for (SchemaObject table : affectedTables()) {
             if (source.find(table).isEmpty()) {
-                tables.add(TableChange.ofWholeTable(table, "drop", 0, countRows(liveRows, table)));
+                tables.add(wholeTableChange(table, "drop", 0, countRows(liveRows, table)));
             }
         }
     }
@@ -276,5 +276,10 @@ final class RestorePlan {
                 .map(table -> RestoreStep.of(
                         "ALTER TABLE " + table.quoted() + " AUTO_INCREMENT=" + table.nextAutoIncrement()))
                 .toList();
+    }
+
+    private static TableChange wholeTableChange(SchemaObject table, String action, long inserted, long deleted) {
+        return new TableChange(
+                table.database() + "." + table.name(), action, inserted, 0, deleted, List.of(), List.of());
     }
 }

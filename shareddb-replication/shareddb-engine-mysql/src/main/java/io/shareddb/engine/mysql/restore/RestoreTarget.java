@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
@@ -49,6 +50,15 @@ public record RestoreTarget(
                     RestoreJournal.hasSteps(engine) ? new RestoreJournal(session, engine).execute(true) : List.of();
             fence.setUnfinished(false);
             return failures;
+        }
+    }
+
+    /** Returns whether an engine that is about to become the leader may hold an interrupted restore. Blocks. */
+    public static boolean hasUnfinishedRestore(EngineAccess engine) {
+        try {
+            return RestoreJournal.hasSteps(engine);
+        } catch (EngineException e) {
+            return true; // The promotion continues. Recovery retries and reports the error.
         }
     }
 

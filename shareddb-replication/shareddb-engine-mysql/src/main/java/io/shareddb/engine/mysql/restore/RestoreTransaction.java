@@ -1,11 +1,14 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestoreException;
+import io.shareddb.engine.backup.RestoreException.Outcome;
+import io.shareddb.engine.backup.RestoreResult;
+import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.dump.TaskContext;
-import io.shareddb.engine.mysql.restore.RestoreException.Outcome;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

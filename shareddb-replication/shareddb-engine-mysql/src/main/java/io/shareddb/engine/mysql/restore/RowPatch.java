@@ -1,6 +1,9 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
@@ -9,8 +12,6 @@ import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.dump.StatementBatch;
-import io.shareddb.engine.mysql.dump.TableChecksum;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,8 +48,8 @@ final class RowPatch implements AutoCloseable {
     RowPatch(TaskContext taskContext, boolean recordStatements) {
         this.taskContext = taskContext;
         this.recordStatements = recordStatements;
-        this.deletes = taskContext.newSpool();
-        this.replacements = taskContext.newSpool();
+        this.deletes = new Spool(taskContext.directory());
+        this.replacements = new Spool(taskContext.directory());
     }
 
     /** Compares one table with its source and adds the differences to this patch. */
@@ -82,7 +83,7 @@ final class RowPatch implements AutoCloseable {
     long apply(BulkConnection live) throws IOException {
         long warnings = 0;
         live.execute(Row.SETTINGS);
-        try (Spool statement = taskContext.newSpool()) {
+        try (Spool statement = new Spool(taskContext.directory())) {
             for (Spool part : List.of(deletes, replacements)) {
                 SqlScript script = new SqlScript(part.read(0));
                 while (script.next(statement)) {

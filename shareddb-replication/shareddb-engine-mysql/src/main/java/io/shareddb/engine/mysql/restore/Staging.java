@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -8,8 +10,6 @@ import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.dump.StatementBatch;
-import io.shareddb.engine.mysql.dump.TableChecksum;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

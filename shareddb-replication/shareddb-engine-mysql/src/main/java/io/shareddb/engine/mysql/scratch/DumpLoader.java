@@ -2,15 +2,15 @@ package io.shareddb.engine.mysql.scratch;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.DumpException;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.Account;
-import io.shareddb.engine.mysql.dump.DumpException;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.StatusFlag;
@@ -93,7 +93,7 @@ public final class DumpLoader {
         SqlScript script = new SqlScript(sql);
         List<String> warnings = new ArrayList<>();
         try (BulkConnection connection = connect();
-                Spool statement = taskContext.newSpool()) {
+                Spool statement = new Spool(taskContext.directory())) {
             connection.execute("SET NAMES utf8mb4");
             if (cluster.isPresent()) {
                 connection.execute(cluster.get().sessionSettingsSql());

@@ -2,6 +2,8 @@ package io.shareddb.engine.mysql.scratch;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -9,8 +11,6 @@ import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.dump.TableChecksum;
-import io.shareddb.engine.mysql.dump.TaskContext;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;

@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.cluster;
 
-import io.shareddb.engine.mysql.restore.RestoreFence;
+import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.proxy.mysql.history.NodeHistory;

@@ -2,7 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.shareddb.engine.mysql.restore.RestoreFence;
+import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;

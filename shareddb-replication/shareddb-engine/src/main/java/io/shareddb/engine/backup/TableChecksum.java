@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.dump;
+package io.shareddb.engine.backup;
 
 import org.jspecify.annotations.Nullable;
 

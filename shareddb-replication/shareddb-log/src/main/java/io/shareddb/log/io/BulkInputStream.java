@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.dump;
+package io.shareddb.log.io;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.dump;
+package io.shareddb.engine.backup;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,10 +19,5 @@ public record TaskContext(Path directory, Listener listener) {
     /** Reports the current phase of the task. */
     public void report(String phase) throws IOException {
         listener.onProgress(phase);
-    }
-
-    /** Creates an empty buffer, which the caller must close. */
-    public Spool newSpool() {
-        return new Spool(directory);
     }
 }

@@ -1,6 +1,5 @@
-package io.shareddb.engine.mysql.restore;
+package io.shareddb.engine.backup;
 
-import io.shareddb.engine.mysql.dump.SchemaObject;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +26,6 @@ public record TableChange(
     public record Example(
             @Nullable List<@Nullable String> before,
             @Nullable List<@Nullable String> after) {}
-
-    static TableChange ofWholeTable(SchemaObject table, String action, long inserted, long deleted) {
-        return new TableChange(
-                table.database() + "." + table.name(), action, inserted, 0, deleted, List.of(), List.of());
-    }
 
     public long rows() {
         return inserted + updated + deleted;

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.restore;
+package io.shareddb.engine.backup;
 
 import java.util.List;
 

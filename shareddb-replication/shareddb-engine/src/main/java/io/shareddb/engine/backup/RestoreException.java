@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.restore;
+package io.shareddb.engine.backup;
 
 import java.io.IOException;
 
@@ -22,7 +22,7 @@ public final class RestoreException extends IOException {
 
     private final Outcome outcome;
 
-    RestoreException(Outcome outcome, Exception cause) {
+    public RestoreException(Outcome outcome, Exception cause) {
         super(String.valueOf(cause.getMessage()).replaceFirst("\\.?$", ". ") + outcome.sentence, cause);
         this.outcome = outcome;
     }

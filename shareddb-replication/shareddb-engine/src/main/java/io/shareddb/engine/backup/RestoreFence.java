@@ -1,0 +1,27 @@
+package io.shareddb.engine.backup;
+
+/** Makes the leader's proxy reject client writes while a restore has changed the schema only partially. Thread-safe. */
+public final class RestoreFence {
+    private volatile boolean applying;
+    private volatile boolean unfinished;
+
+    /** Returns whether client writes must be rejected. Does not block. */
+    public boolean isClosed() {
+        return applying || unfinished;
+    }
+
+    /** Returns whether an interrupted restore may still have to be completed or undone. */
+    public boolean isUnfinished() {
+        return unfinished;
+    }
+
+    /** Sets whether a running restore needs client writes to be rejected. */
+    public void setApplying(boolean value) {
+        applying = value;
+    }
+
+    /** Sets the result of {@link #isUnfinished}. A new leader must set it before it accepts client writes. */
+    public void setUnfinished(boolean value) {
+        unfinished = value;
+    }
+}

@@ -1,0 +1,18 @@
+package io.shareddb.engine.backup;
+
+import java.util.List;
+
+/**
+ * The changes that a restore would make now.
+ *
+ * @param onlyRows whether the restore is a single transaction, for which clients wait; otherwise their writes are
+ *     rejected during the restore
+ * @param obstacles the problems that prevent the restore, as sentences for the user
+ * @param warnings the problems that do not prevent it
+ */
+public record RestorePreview(
+        List<TableChange> tables,
+        List<String> definitions,
+        boolean onlyRows,
+        List<String> obstacles,
+        List<String> warnings) {}
