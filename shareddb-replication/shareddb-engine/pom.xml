@@ -23,6 +23,10 @@
       <groupId>io.shareddb</groupId>
       <artifactId>shareddb-log</artifactId>
     </dependency>
+    <dependency> <!-- Annotations only: the JSON form of the value types that the API returns. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -1,8 +1,5 @@
 package io.shareddb.api.compat;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
@@ -12,6 +9,9 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.nio.charset.StandardCharsets;

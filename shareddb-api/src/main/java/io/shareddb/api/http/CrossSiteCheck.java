@@ -1,7 +1,7 @@
 package io.shareddb.api.http;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.HeaderValues;

@@ -1,8 +1,8 @@
 package io.shareddb.api.http;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import java.io.IOException;
 
 /** Parses request bodies. Stateless. */

@@ -1,7 +1,7 @@
 package io.shareddb.api.http;
 
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.Problem;
+import io.shareddb.engine.admin.Problem;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.shareddb.api.http;
 
-import io.shareddb.api.admin.Problem;
+import io.shareddb.engine.admin.Problem;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import io.undertow.util.Methods;

@@ -2,8 +2,6 @@ package io.shareddb.api.peer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.Futures;
@@ -22,6 +20,8 @@ import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;

@@ -57,7 +57,7 @@ public interface ClusterService extends OperationService {
     /**
      * Handles a management API request that another node has forwarded. Blocks.
      *
-     * @throws io.shareddb.api.admin.ProblemException if the endpoint rejects the request
+     * @throws io.shareddb.engine.admin.ProblemException if the endpoint rejects the request
      */
     ForwardedResponse handleForwarded(ForwardedRequest request) throws Exception;
 }

@@ -2,8 +2,8 @@ package io.shareddb.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.io.FailureText;
 import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;

@@ -5,14 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.Sha256;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -48,7 +45,7 @@ public final class FileStateStore implements StateStore {
             JsonNode content = document.path("content");
             String text = JSON.writeValueAsString(content);
             if (!content.isObject()
-                    || !checksum(text).equals(document.path("sha256").asText())) {
+                    || !Sha256.hex(text).equals(document.path("sha256").asText())) {
                 throw new StateException(
                         file + ": damaged, its checksum does not match (restore the file, or empty the data"
                                 + " directory so that the node starts as a new one)");
@@ -71,7 +68,7 @@ public final class FileStateStore implements StateStore {
             JsonNode content = JSON.readTree(json);
             ObjectNode document = JSON.createObjectNode();
             document.set("content", content);
-            document.put("sha256", checksum(JSON.writeValueAsString(content)));
+            document.put("sha256", Sha256.hex(JSON.writeValueAsString(content)));
             DurableFiles.write(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(document));
         } catch (IOException e) {
             throw new StateException(file + ": cannot be written", e);
@@ -85,14 +82,5 @@ public final class FileStateStore implements StateStore {
 
     private Path file(String name) {
         return directory.resolve(name + ".json");
-    }
-
-    private static String checksum(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform provides SHA-256", e);
-        }
     }
 }

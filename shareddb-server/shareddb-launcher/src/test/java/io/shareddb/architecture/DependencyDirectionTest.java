@@ -59,7 +59,13 @@ class DependencyDirectionTest {
                         .and(not(resideInAPackage(MYSQL))))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(PROTOCOL, MYSQL, "io.shareddb.proxy.mysql..", "java.sql..", "javax.sql.."));
+                .resideInAnyPackage(PROTOCOL, MYSQL, "io.shareddb.proxy.mysql.."));
+        check(noClasses()
+                .that(resideInAnyPackage(LOG, ENGINE, CLUSTER, "io.shareddb.proxy.core..")
+                        .and(not(resideInAnyPackage(MYSQL, "io.shareddb.engine.sql"))))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("java.sql..", "javax.sql.."));
     }
 
     @Test

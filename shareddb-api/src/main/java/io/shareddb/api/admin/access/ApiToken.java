@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.access;
 
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.Scope;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

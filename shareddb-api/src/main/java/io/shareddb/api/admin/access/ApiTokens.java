@@ -1,11 +1,11 @@
 package io.shareddb.api.admin.access;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
-import io.shareddb.api.admin.metadata.TokenRecords;
-import io.shareddb.api.admin.metadata.TokenRecords.Token;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.metadata.TokenRecords;
+import io.shareddb.engine.metadata.TokenRecords.Token;
+import io.shareddb.log.io.Sha256;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -177,6 +177,6 @@ public final class ApiTokens {
     }
 
     private static String hash(String token) {
-        return Digests.sha256Hex(token);
+        return Sha256.hex(token);
     }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.access;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Scope;
 
 /**
  * The content of a logged-in user's session cookie.

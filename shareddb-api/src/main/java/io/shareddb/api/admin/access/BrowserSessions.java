@@ -1,10 +1,10 @@
 package io.shareddb.api.admin.access;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Scope;
-import io.shareddb.api.admin.metadata.LogoutRecords;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.metadata.LogoutRecords;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;

@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.access;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import java.net.InetAddress;
 
 /** Checks passwords of database accounts. Thread-safe. */

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.access;
 
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.metadata.LogoutRecords;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.metadata.LogoutRecords;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.activity;
 
-import io.shareddb.api.admin.Caller;
+import io.shareddb.engine.admin.Caller;
 import java.util.List;
 
 /** Lists and terminates the sessions of this node. Thread-safe; methods block for at most a few seconds. */
@@ -12,7 +12,7 @@ public interface SessionSource {
      * Terminates a session, or only its running statement if {@code queryOnly} is true.
      *
      * @return false if this node has no such session
-     * @throws io.shareddb.api.admin.ProblemException if {@code caller} lacks the permission, or if the termination
+     * @throws io.shareddb.engine.admin.ProblemException if {@code caller} lacks the permission, or if the termination
      *     fails
      */
     boolean kill(Caller caller, long id, boolean queryOnly);

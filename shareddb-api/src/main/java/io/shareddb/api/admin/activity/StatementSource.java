@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.activity;
 
-import io.shareddb.api.admin.Caller;
+import io.shareddb.engine.admin.Caller;
 import java.time.Duration;
 import java.util.List;
 
@@ -9,7 +9,7 @@ public interface StatementSource {
     /**
      * Returns the totals for each statement digest.
      *
-     * @throws io.shareddb.api.admin.ProblemException if {@code caller} may not see the activity of other users
+     * @throws io.shareddb.engine.admin.ProblemException if {@code caller} may not see the activity of other users
      */
     List<DigestTotals> statements(Caller caller, Duration range);
 

@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.api.admin.metadata.AuditRecords;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.engine.metadata.AuditRecords;
+import io.shareddb.log.io.Sha256;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
@@ -55,7 +55,7 @@ public final class AuditChain {
     }
 
     static String hash(String previousHash, String entry) {
-        return Digests.sha256Hex(previousHash + "\n" + entry);
+        return Sha256.hex(previousHash + "\n" + entry);
     }
 
     /**

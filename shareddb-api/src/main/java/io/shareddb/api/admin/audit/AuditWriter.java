@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.audit;
 
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.ProblemException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

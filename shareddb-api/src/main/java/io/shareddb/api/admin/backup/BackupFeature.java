@@ -1,21 +1,21 @@
 package io.shareddb.api.admin.backup;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.S3Store;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.OperationRegistry;
-import io.shareddb.api.admin.query.SqlConnections;
-import io.shareddb.api.admin.query.SqlSession;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.RepeatedTask;
 import java.io.IOException;

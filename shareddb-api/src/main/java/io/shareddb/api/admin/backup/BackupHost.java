@@ -1,12 +1,15 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.query.SqlConnections;
-import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.restore.RestoreTarget;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

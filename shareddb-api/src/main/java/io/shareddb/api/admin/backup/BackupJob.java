@@ -1,13 +1,16 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.api.admin.operation.Task;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.RestoreException;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.backup.DumpException;
+import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.backup.RestoreException;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,10 +1,6 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.OperationRegistry;
@@ -12,6 +8,10 @@ import io.shareddb.api.admin.operation.Task;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import java.util.Comparator;
 import java.util.Map;

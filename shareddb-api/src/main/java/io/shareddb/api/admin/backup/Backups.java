@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.BackupCodec;
@@ -14,10 +13,12 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.mysql.dump.DumpWriter;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.log.io.Sha256;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.protocol.auth.Digests;
 import java.io.BufferedInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -190,7 +191,7 @@ public final class Backups {
     private final class PendingFile implements AutoCloseable {
         private final BackupRequest request;
         private final Path path;
-        private MessageDigest digest = Digests.newSha256();
+        private MessageDigest digest = Sha256.newDigest();
         private Instant startTime = now();
         private OutputStream disk = OutputStream.nullOutputStream();
         private OutputStream out = disk;
@@ -203,7 +204,7 @@ public final class Backups {
         OutputStream begin(boolean compress, boolean encrypt) throws IOException {
             disk.close();
             startTime = now();
-            digest = Digests.newSha256();
+            digest = Sha256.newDigest();
             disk = new DigestOutputStream(new FileOutputStream(path.toFile()), digest);
             out = encrypt ? host.settings().codec().encrypt(disk) : disk;
             out = compress ? BackupCodec.compress(out) : out;

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.metadata.MetadataStore;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.io.IOException;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.shareddb.engine.mysql.scratch.ClusterContext;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.LogReplay;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -89,7 +89,7 @@ final class PointInTimeInstances implements AutoCloseable {
     private PointInTimeInstance load(StoredBackup stored, ScratchEngine engine, BackupJob job) throws IOException {
         Backup backup = stored.manifest();
         boolean createdByCluster = backup.kind() != Backup.Kind.uploaded;
-        MessageDigest digest = Digests.newSha256();
+        MessageDigest digest = Sha256.newDigest();
         InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));
         Optional<String> warning;
         try (InputStream sql = host.settings().codec().decode(new DigestInputStream(file, digest))) {

@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.engine.sql.SqlSession;
 import java.sql.Connection;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -1,12 +1,12 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.StoredBackup;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.history.TransactionHistory;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.scratch.LogReplay;

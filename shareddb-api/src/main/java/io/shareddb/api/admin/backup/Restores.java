@@ -1,11 +1,11 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.Preview;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.engine.backup.RestorePreview;
 import io.shareddb.engine.backup.RestoreResult;
 import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.restore.LogRollback;
 import io.shareddb.engine.mysql.restore.NotInvertibleException;
 import io.shareddb.engine.mysql.restore.Restore;

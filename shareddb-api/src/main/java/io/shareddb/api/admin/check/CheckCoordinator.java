@@ -1,17 +1,17 @@
 package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;

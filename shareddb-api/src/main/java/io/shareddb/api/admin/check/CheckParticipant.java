@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.check;
 
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.io.FailureText;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

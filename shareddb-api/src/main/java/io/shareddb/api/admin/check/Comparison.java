@@ -1,14 +1,14 @@
 package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.check.CheckCoordinator.NodeException;
 import io.shareddb.api.admin.check.CheckReport.Difference;
 import io.shareddb.api.admin.check.CheckReport.Skipped;
 import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.check.DatabaseObject;
 import io.shareddb.engine.mysql.check.Fingerprint;
 import java.time.Clock;

@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.check;
 
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.ProblemException;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -2,8 +2,6 @@ package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.admin.Preview;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.cluster.ClusterChanges;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.monitor.ClusterEvent;
@@ -15,6 +13,8 @@ import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Clock;

@@ -1,7 +1,5 @@
 package io.shareddb.api.admin.cluster;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
@@ -12,6 +10,8 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.history;
 
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.history.TransactionUndo.Conflict;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.history.LoggedRow;
 import io.shareddb.engine.mysql.history.LosslessRowChange;
 import io.shareddb.engine.mysql.history.RowKeys;

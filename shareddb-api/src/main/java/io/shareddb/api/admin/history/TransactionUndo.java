@@ -1,14 +1,14 @@
 package io.shareddb.api.admin.history;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.metadata.MetadataStore;
-import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.history.LoggedRow;
 import io.shareddb.engine.mysql.history.LosslessRowChange;
 import io.shareddb.engine.mysql.history.TableCounts;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.history.TransactionOverview;
+import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import io.shareddb.protocol.binlog.row.TableMapEvent;

@@ -1,7 +1,5 @@
 package io.shareddb.api.admin.monitor;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
@@ -12,6 +10,8 @@ import io.shareddb.api.admin.settings.ChangedSettings;
 import io.shareddb.api.admin.settings.SettingsService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import java.io.IOException;

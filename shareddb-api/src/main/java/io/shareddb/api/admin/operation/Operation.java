@@ -3,7 +3,7 @@ package io.shareddb.api.admin.operation;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Problem;
+import io.shareddb.engine.admin.Problem;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.shareddb.api.admin.operation;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;

@@ -9,7 +9,7 @@ public interface Task {
      * Performs the work on a dedicated thread, which is interrupted if the operation is cancelled.
      *
      * @return the result, which is serialized as JSON; null if there is none
-     * @throws io.shareddb.api.admin.ProblemException to report the cause of a failure
+     * @throws io.shareddb.engine.admin.ProblemException to report the cause of a failure
      */
     @Nullable
     Object run(Progress progress) throws Exception;

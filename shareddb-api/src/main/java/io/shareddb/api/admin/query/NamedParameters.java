@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

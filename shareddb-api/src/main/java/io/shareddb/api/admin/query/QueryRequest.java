@@ -1,10 +1,11 @@
 package io.shareddb.api.admin.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.sql.SqlConnections;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.sql.SqlSession;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

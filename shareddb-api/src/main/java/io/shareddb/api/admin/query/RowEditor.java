@@ -2,9 +2,10 @@ package io.shareddb.api.admin.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.sql.SqlSession;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

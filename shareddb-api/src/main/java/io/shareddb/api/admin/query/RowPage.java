@@ -2,6 +2,7 @@ package io.shareddb.api.admin.query;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.sql.SqlSession;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.sql.PreparedStatement;

@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.remote;
 
-import io.shareddb.api.admin.Caller;
+import io.shareddb.engine.admin.Caller;
 import java.util.Map;
 
 /**

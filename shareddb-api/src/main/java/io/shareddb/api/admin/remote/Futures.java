@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.remote;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package io.shareddb.api.admin.secret;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.access.AeadCipher;
-import io.shareddb.api.admin.metadata.SecretRecords;
-import io.shareddb.api.admin.metadata.SecretRecords.Content;
-import io.shareddb.api.admin.metadata.SecretRecords.Summary;
-import io.shareddb.api.admin.metadata.SecretRecords.Version;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.metadata.SecretRecords;
+import io.shareddb.engine.metadata.SecretRecords.Content;
+import io.shareddb.engine.metadata.SecretRecords.Summary;
+import io.shareddb.engine.metadata.SecretRecords.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;

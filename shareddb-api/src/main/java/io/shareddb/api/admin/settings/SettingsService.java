@@ -14,7 +14,7 @@ public interface SettingsService {
      * Returns the value that {@link #changed} would have after a change, without applying the change.
      *
      * @param values the new values by name; an empty value resets a setting to each node's startup value
-     * @throws io.shareddb.api.admin.ProblemException if a setting does not exist or cannot be changed, or a value is
+     * @throws io.shareddb.engine.admin.ProblemException if a setting does not exist or cannot be changed, or a value is
      *     invalid
      */
     ChangedSettings prepareChange(Map<String, Optional<String>> values, long epoch);
@@ -30,7 +30,7 @@ public interface SettingsService {
     /**
      * Returns the rule that allows clients to connect from {@code address}, if there is one.
      *
-     * @throws io.shareddb.api.admin.ProblemException if {@code address} is invalid
+     * @throws io.shareddb.engine.admin.ProblemException if {@code address} is invalid
      */
     Optional<String> findRule(String address);
 }

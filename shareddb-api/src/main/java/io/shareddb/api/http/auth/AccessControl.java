@@ -1,9 +1,5 @@
 package io.shareddb.api.http.auth;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.access.ApiToken;
 import io.shareddb.api.admin.access.ApiTokens;
@@ -12,9 +8,13 @@ import io.shareddb.api.admin.access.BrowserSessions;
 import io.shareddb.api.admin.access.DatabaseAccounts;
 import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.access.LoginCache;
-import io.shareddb.api.admin.metadata.LogoutRecords;
 import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.metadata.LogoutRecords;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.handlers.Cookie;
 import io.undertow.util.AttachmentKey;

@@ -1,22 +1,21 @@
 package io.shareddb.api.http.auth;
 
-import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.access.AeadCipher;
-import io.shareddb.api.admin.metadata.IdempotencyRecords;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.metadata.IdempotencyRecords;
+import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +144,6 @@ public final class IdempotencyKeys {
     }
 
     private static String hash(Object... parts) {
-        return HexFormat.of().formatHex(Digests.sha256(JsonBytes.of(parts)));
+        return Sha256.hex(JsonBytes.of(parts));
     }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.api.http.endpoint;
 
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.undertow.server.HttpServerExchange;
 import java.util.concurrent.TimeUnit;
 import org.xnio.IoUtils;

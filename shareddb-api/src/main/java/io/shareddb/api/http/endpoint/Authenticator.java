@@ -1,8 +1,8 @@
 package io.shareddb.api.http.endpoint;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.Scope;
 import io.undertow.server.HttpServerExchange;
 
 /** Identifies the caller of a request. Thread-safe. */
@@ -12,7 +12,8 @@ public interface Authenticator {
      * Returns the caller, with the scope {@link Scope#NONE} if the caller is anonymous. Runs on a thread that may
      * block.
      *
-     * @throws io.shareddb.api.admin.ProblemException if the credentials are invalid or the caller is denied all access
+     * @throws io.shareddb.engine.admin.ProblemException if the credentials are invalid or the caller is denied all
+     *     access
      */
     Caller authenticate(HttpServerExchange exchange);
 

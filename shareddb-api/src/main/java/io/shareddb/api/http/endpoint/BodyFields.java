@@ -8,8 +8,8 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import java.io.IOException;
 
 /**

@@ -1,9 +1,5 @@
 package io.shareddb.api.http.endpoint;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.Futures;
@@ -13,6 +9,10 @@ import io.shareddb.api.http.DisconnectDetector;
 import io.shareddb.api.http.ErrorHandler;
 import io.shareddb.api.http.endpoint.EndpointTable.Match;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import io.undertow.server.HttpHandler;

@@ -1,8 +1,8 @@
 package io.shareddb.api.http.endpoint;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;

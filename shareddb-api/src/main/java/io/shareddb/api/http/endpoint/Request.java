@@ -1,20 +1,19 @@
 package io.shareddb.api.http.endpoint;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.http.JsonRequests;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.log.io.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -186,8 +185,7 @@ public record Request(
      */
     public String fingerprint() {
         byte[] content = body instanceof BufferedBody buffered ? buffered.content() : new byte[0];
-        return HexFormat.of()
-                .formatHex(Digests.sha256(JsonBytes.of(List.of(new TreeMap<>(path), new TreeMap<>(query), content))));
+        return Sha256.hex(JsonBytes.of(List.of(new TreeMap<>(path), new TreeMap<>(query), content)));
     }
 
     private static final class BufferedBody extends ByteArrayInputStream {

@@ -1,8 +1,8 @@
 package io.shareddb.api.http.endpoint;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.http.JsonResponses;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.undertow.io.Receiver;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.RequestTooBigException;

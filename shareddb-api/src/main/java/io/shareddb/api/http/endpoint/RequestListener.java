@@ -1,7 +1,7 @@
 package io.shareddb.api.http.endpoint;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
 import org.jspecify.annotations.Nullable;
 
 /**

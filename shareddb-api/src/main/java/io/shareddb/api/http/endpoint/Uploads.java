@@ -1,7 +1,7 @@
 package io.shareddb.api.http.endpoint;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.handlers.BlockingHandler;

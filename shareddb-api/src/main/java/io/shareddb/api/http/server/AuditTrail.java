@@ -1,16 +1,16 @@
 package io.shareddb.api.http.server;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.audit.AuditEntry;
 import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.http.endpoint.BodyFields;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.RequestListener;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,10 +1,10 @@
 package io.shareddb.api.http.server;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.http.auth.IdempotencyKeys;
 import io.shareddb.api.http.endpoint.Authenticator;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Scope;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Predicate;

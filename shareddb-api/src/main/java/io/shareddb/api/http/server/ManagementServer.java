@@ -2,8 +2,6 @@ package io.shareddb.api.http.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.StageView;
 import io.shareddb.api.admin.cluster.TimingsSource;
@@ -27,6 +25,8 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.NodeState;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;

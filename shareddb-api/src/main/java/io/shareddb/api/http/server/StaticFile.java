@@ -1,9 +1,8 @@
 package io.shareddb.api.http.server;
 
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.HexFormat;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -26,6 +25,6 @@ record StaticFile(String mediaType, byte[] plain, byte[] gzip, String etag) {
     }
 
     private static String etag(byte[] content) {
-        return HexFormat.of().formatHex(Digests.sha256(content), 0, TAG_BYTES);
+        return Sha256.hex(content).substring(0, 2 * TAG_BYTES);
     }
 }

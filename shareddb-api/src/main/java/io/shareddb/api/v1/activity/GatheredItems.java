@@ -1,9 +1,9 @@
 package io.shareddb.api.v1.activity;
 
-import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
+import io.shareddb.engine.admin.Caller;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,10 +1,6 @@
 package io.shareddb.api.v1.activity;
 
-import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Preview;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.activity.NodeSession;
 import io.shareddb.api.admin.activity.SessionSource;
 import io.shareddb.api.admin.activity.SessionView;
@@ -17,6 +13,10 @@ import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;

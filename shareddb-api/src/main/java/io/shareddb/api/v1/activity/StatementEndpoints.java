@@ -1,8 +1,5 @@
 package io.shareddb.api.v1.activity;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.activity.DigestTotals;
 import io.shareddb.api.admin.activity.NodeSlowStatement;
 import io.shareddb.api.admin.activity.StatementSource;
@@ -12,6 +9,9 @@ import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.shareddb.api.v1.activity;
 
 import io.shareddb.api.admin.activity.DigestTotals;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -106,6 +106,6 @@ public record StatementList(List<StatementView> items, List<String> missing) {
     }
 
     private static String digest(String text) {
-        return Digests.sha256Hex(text).substring(0, 16);
+        return Sha256.hex(text).substring(0, 16);
     }
 }

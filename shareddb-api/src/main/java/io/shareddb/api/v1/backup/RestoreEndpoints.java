@@ -1,9 +1,6 @@
 package io.shareddb.api.v1.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.backup.BackupJob;
 import io.shareddb.api.admin.backup.Branches;
 import io.shareddb.api.admin.backup.RestorePoint;
@@ -15,6 +12,9 @@ import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,6 @@
 package io.shareddb.api.v1.cluster;
 
 import io.shareddb.api.admin.Preview;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.check.CheckCoordinator;
 import io.shareddb.api.admin.check.CheckParticipant;
 import io.shareddb.api.admin.check.CheckReport;
@@ -16,6 +13,9 @@ import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.shareddb.api.v1.cluster;
 
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Scope;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,6 @@
 package io.shareddb.api.v1.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.MetricsHistory.Series;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -15,6 +12,9 @@ import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,8 +1,5 @@
 package io.shareddb.api.v1.cluster;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
@@ -15,6 +12,9 @@ import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.shareddb.api.v1.history;
 
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
@@ -9,6 +8,7 @@ import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.mysql.history.TransactionHistory;
 import io.shareddb.engine.mysql.origin.OriginJournal;
 import io.shareddb.log.NodeId;

@@ -1,14 +1,14 @@
 package io.shareddb.api.v1.history;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.mysql.outcome.CommitOutcome;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.engine.mysql.outcome.TransactionToken;

@@ -1,9 +1,5 @@
 package io.shareddb.api.v1.security;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.access.BrowserSession;
 import io.shareddb.api.admin.access.BrowserSessions;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -14,6 +10,10 @@ import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import io.undertow.server.HttpServerExchange;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.admin.ProblemException;
 import org.junit.jupiter.api.Test;
 
 class NamedParametersTest {

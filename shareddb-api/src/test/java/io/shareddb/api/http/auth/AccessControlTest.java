@@ -2,15 +2,10 @@ package io.shareddb.api.http.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalClient;
 import io.shareddb.api.admin.access.LocalToken;
-import io.shareddb.api.admin.metadata.MetadataStore;
 import io.shareddb.api.admin.metadata.mysql.MySqlMetadataStore;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
@@ -20,6 +15,11 @@ import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointHandler;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.v1.security.LoginEndpoints;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.log.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

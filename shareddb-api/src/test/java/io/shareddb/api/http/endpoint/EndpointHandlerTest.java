@@ -2,12 +2,12 @@ package io.shareddb.api.http.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.HttpServer;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.io.InputStream;

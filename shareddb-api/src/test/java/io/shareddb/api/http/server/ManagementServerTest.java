@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.cluster.member.Member;
@@ -20,6 +18,8 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;

@@ -8,7 +8,7 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.Output;
 import io.shareddb.launcher.terminal.ValueFormats;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -236,7 +236,7 @@ final class BackupCommands {
         }
 
         private static String sha256(Path file) throws IOException {
-            try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), Digests.newSha256())) {
+            try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), Sha256.newDigest())) {
                 in.transferTo(OutputStream.nullOutputStream());
                 return HexFormat.of().formatHex(in.getMessageDigest().digest());
             }

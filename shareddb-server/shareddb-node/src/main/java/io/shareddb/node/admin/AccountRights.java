@@ -1,9 +1,9 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

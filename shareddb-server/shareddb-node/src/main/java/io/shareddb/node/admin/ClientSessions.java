@@ -2,12 +2,12 @@ package io.shareddb.node.admin;
 
 import static io.shareddb.node.admin.AccountRights.await;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.activity.NodeSession;
 import io.shareddb.api.admin.activity.SessionSource;
 import io.shareddb.api.admin.activity.SessionView;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.flavor.ConnectionActivity;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.auth.Accounts;

@@ -1,6 +1,6 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.admin.Scope;
+import io.shareddb.engine.admin.Scope;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,8 +1,8 @@
 package io.shareddb.node.admin;
 
 import com.mysql.cj.jdbc.JdbcConnection;
-import io.shareddb.api.admin.query.SqlConnections;
-import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlSession;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

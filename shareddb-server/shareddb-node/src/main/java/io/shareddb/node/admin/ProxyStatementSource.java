@@ -1,13 +1,13 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.activity.DigestTotals;
 import io.shareddb.api.admin.activity.DigestTotals.Latency;
 import io.shareddb.api.admin.activity.NodeSlowStatement;
 import io.shareddb.api.admin.activity.SlowStatementView;
 import io.shareddb.api.admin.activity.StatementSource;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.Latencies;
 import io.shareddb.proxy.stats.SlowStatement;

@@ -2,8 +2,6 @@ package io.shareddb.node.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.netty.util.NetUtil;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.settings.ChangedSettings;
 import io.shareddb.api.admin.settings.ClientAccess;
 import io.shareddb.api.admin.settings.SettingGroup;
@@ -11,6 +9,8 @@ import io.shareddb.api.admin.settings.SettingsService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;

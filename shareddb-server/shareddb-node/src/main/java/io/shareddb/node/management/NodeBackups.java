@@ -1,21 +1,21 @@
 package io.shareddb.node.management;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.backup.BackupHost;
 import io.shareddb.api.admin.backup.BackupSettings;
-import io.shareddb.api.admin.query.SqlConnections;
-import io.shareddb.api.admin.query.SqlSession;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.mysql.AdminPoolFactory;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.restore.RestoreTarget;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.ProxySqlConnections;
 import io.shareddb.node.engine.NodeEngineFactory;

@@ -3,9 +3,9 @@ package io.shareddb.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.settings.ChangedSettings;
 import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
 import java.nio.file.Path;

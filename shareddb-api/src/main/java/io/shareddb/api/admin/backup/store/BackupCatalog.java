@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.backup.store;
 
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;

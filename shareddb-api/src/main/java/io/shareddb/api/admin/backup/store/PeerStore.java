@@ -1,11 +1,11 @@
 package io.shareddb.api.admin.backup.store;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.List;

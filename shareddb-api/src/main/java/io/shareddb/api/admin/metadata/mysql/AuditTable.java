@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.metadata.mysql;
 
-import io.shareddb.api.admin.metadata.AuditRecords;
+import io.shareddb.engine.metadata.AuditRecords;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.shareddb.api.admin.metadata.mysql;
 
-import io.shareddb.api.admin.Caller;
-import io.shareddb.api.admin.Problem;
-import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.Scope;
-import io.shareddb.api.admin.query.SqlConnections;
-import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlSession;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

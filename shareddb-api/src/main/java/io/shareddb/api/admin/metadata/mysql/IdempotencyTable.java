@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.metadata.mysql;
 
-import io.shareddb.api.admin.metadata.IdempotencyRecords;
+import io.shareddb.engine.metadata.IdempotencyRecords;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.List;
 import java.util.Optional;

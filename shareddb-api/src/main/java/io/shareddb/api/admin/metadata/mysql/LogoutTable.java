@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.metadata.mysql;
 
-import io.shareddb.api.admin.metadata.LogoutRecords;
+import io.shareddb.engine.metadata.LogoutRecords;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.shareddb.api.admin.metadata.mysql;
 
-import io.shareddb.api.admin.metadata.AuditRecords;
-import io.shareddb.api.admin.metadata.IdempotencyRecords;
-import io.shareddb.api.admin.metadata.LogoutRecords;
-import io.shareddb.api.admin.metadata.MetadataStore;
-import io.shareddb.api.admin.metadata.SecretRecords;
-import io.shareddb.api.admin.metadata.TokenRecords;
-import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.engine.metadata.AuditRecords;
+import io.shareddb.engine.metadata.IdempotencyRecords;
+import io.shareddb.engine.metadata.LogoutRecords;
+import io.shareddb.engine.metadata.MetadataStore;
+import io.shareddb.engine.metadata.SecretRecords;
+import io.shareddb.engine.metadata.TokenRecords;
+import io.shareddb.engine.sql.SqlConnections;
 
 /** Stores the metadata in tables of the replicated database, which the first write creates. Thread-safe. */
 public final class MySqlMetadataStore implements MetadataStore {

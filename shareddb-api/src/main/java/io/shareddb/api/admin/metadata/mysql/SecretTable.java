@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.metadata.mysql;
 
-import io.shareddb.api.admin.metadata.SecretRecords;
+import io.shareddb.engine.metadata.SecretRecords;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

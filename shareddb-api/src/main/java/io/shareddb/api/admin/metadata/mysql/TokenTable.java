@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.metadata.mysql;
 
-import io.shareddb.api.admin.metadata.TokenRecords;
+import io.shareddb.engine.metadata.TokenRecords;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -4,7 +4,7 @@ import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.ContentDigest.Part;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -136,6 +136,6 @@ public final class DigestReader {
     }
 
     private static String digest(String text) {
-        return Digests.sha256Hex(text).substring(0, 2 * DIGEST_BYTES);
+        return Sha256.hex(text).substring(0, 2 * DIGEST_BYTES);
     }
 }

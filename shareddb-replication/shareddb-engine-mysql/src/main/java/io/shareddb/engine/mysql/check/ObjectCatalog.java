@@ -6,7 +6,7 @@ import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +109,7 @@ final class ObjectCatalog {
             rows.addAll(query("SHOW GRANTS FOR " + Quoting.account(object.name())));
         }
         String text = rows.stream().map(Object::toString).sorted().collect(Collectors.joining("\n"));
-        return Digests.sha256Hex(text).substring(0, 2 * Long.BYTES);
+        return Sha256.hex(text).substring(0, 2 * Long.BYTES);
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.check;
 
 import io.shareddb.engine.mysql.client.RowSink;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
@@ -11,7 +11,7 @@ final class RowHasher implements RowSink {
 
     private final int keyColumns;
     private final Listener listener;
-    private final MessageDigest digest = Digests.newSha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private final ByteBuffer longBuffer = ByteBuffer.allocate(Long.BYTES);
     private int column;
     private long keyHash;

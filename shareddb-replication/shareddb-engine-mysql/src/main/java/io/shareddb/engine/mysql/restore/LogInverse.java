@@ -8,7 +8,7 @@ import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.history.TransactionOverview;
-import io.shareddb.protocol.auth.Digests;
+import io.shareddb.log.io.Sha256;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
         this.taskContext = taskContext;
         this.cascades = new CascadeDetector(plan.live());
         this.images = new Spool(taskContext.directory());
-        this.digest = Digests.newSha256();
+        this.digest = Sha256.newDigest();
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.shareddb.api.admin.metadata;
+package io.shareddb.engine.metadata;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
-package io.shareddb.api.admin.metadata;
+package io.shareddb.engine.metadata;
 
 /**
  * The replicated storage for the cluster's own data. Callers hash or encrypt sensitive values before they store them.
  *
  * <p>All parts are thread-safe. Unless documented otherwise, a method blocks, and throws a
- * {@link io.shareddb.api.admin.ProblemException} if the store is unavailable. A write is atomic and returns once a
+ * {@link io.shareddb.engine.admin.ProblemException} if the store is unavailable. A write is atomic and returns once a
  * quorum has stored it. A read falls back to this node's data if there is no leader. A <em>background</em> write
  * neither blocks nor throws, and may be lost. Times are milliseconds since the Unix epoch.
  */

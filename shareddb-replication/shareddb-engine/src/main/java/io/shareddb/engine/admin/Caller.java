@@ -1,4 +1,4 @@
-package io.shareddb.api.admin;
+package io.shareddb.engine.admin;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Caller(
         String name, Scope scope, String address, @Nullable Login login) {
+    /** The cluster itself, for work that no user has requested. */
+    public static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+
     /** A database account and its password. The password is never logged. */
     public record Login(String user, String password) {
         @Override

@@ -1,4 +1,4 @@
-package io.shareddb.api.admin;
+package io.shareddb.engine.admin;
 
 import java.util.Locale;
 

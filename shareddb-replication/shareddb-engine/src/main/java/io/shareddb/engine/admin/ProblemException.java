@@ -1,4 +1,4 @@
-package io.shareddb.api.admin;
+package io.shareddb.engine.admin;
 
 /** Fails a request with a {@link Problem}. */
 public final class ProblemException extends RuntimeException {

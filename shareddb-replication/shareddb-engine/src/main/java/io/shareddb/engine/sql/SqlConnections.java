@@ -1,6 +1,6 @@
-package io.shareddb.api.admin.query;
+package io.shareddb.engine.sql;
 
-import io.shareddb.api.admin.Caller;
+import io.shareddb.engine.admin.Caller;
 import java.sql.SQLException;
 import java.time.Duration;
 
@@ -11,7 +11,7 @@ public interface SqlConnections {
      * Opens a session with the privileges of the caller's account, or of its scope if it has no account. Blocks.
      *
      * @throws SQLException if the database refuses the connection
-     * @throws io.shareddb.api.admin.ProblemException if too many sessions are open
+     * @throws io.shareddb.engine.admin.ProblemException if too many sessions are open
      */
     SqlSession open(Caller caller, Options options) throws SQLException;
 

@@ -1,0 +1,8 @@
+/**
+ * The types that the admin services share with an engine family: the {@link Caller} of a request, and the {@link
+ * Problem} with which a request fails.
+ */
+@NullMarked
+package io.shareddb.engine.admin;
+
+import org.jspecify.annotations.NullMarked;
