@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -67,7 +68,7 @@ class BackendPoolIT {
     }
 
     private static long reuseCount(TestProxy proxy) {
-        return proxy.proxy.metrics().counters().reused();
+        return proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_REUSED);
     }
 
     /** Waits until all sessions are closed. The proxy releases a backend shortly after its client disconnects. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.node.tls.CertificateFiles;
 import io.shareddb.node.tls.ServerCertificate;
-import io.shareddb.proxy.mysql.auth.ClientTls;
+import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.testing.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

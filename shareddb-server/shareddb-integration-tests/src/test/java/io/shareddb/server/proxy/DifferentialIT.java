@@ -2,7 +2,8 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.proxy.mysql.sql.Consistency;
+import io.shareddb.proxy.config.Consistency;
+import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.server.proxy.ResponseComparison.Mode;
 import io.shareddb.server.proxy.ResponseComparison.Server;
 import io.shareddb.testing.Seed;
@@ -60,7 +61,8 @@ class DifferentialIT {
                     .as("%d differences in %d statements, seed %d", differences.size(), statements, seed)
                     .isEmpty();
             assertThat(statements).isGreaterThanOrEqualTo(MIN_STATEMENTS);
-            assertThat(follower.proxy.metrics().counters().localStatements()).isGreaterThan(MIN_STATEMENTS);
+            assertThat(follower.proxy.metrics().count(ProxyCounter.LOCAL_STATEMENTS))
+                    .isGreaterThan(MIN_STATEMENTS);
         }
     }
 }

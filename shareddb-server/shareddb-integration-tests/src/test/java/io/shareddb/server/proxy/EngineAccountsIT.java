@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.Credentials;
+import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
-import io.shareddb.proxy.mysql.auth.AddressAllowList;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -118,8 +119,9 @@ class EngineAccountsIT {
                 assertThat(currentUser(connection)).isEqualTo("root@%");
             }
         }
-        assertThat(leader.proxy.metrics().counters().leaderStatements()).isPositive();
-        assertThat(follower.proxy.metrics().counters().localStatements()).isPositive();
+        assertThat(leader.proxy.metrics().count(ProxyCounter.LEADER_STATEMENTS)).isPositive();
+        assertThat(follower.proxy.metrics().count(ProxyCounter.LOCAL_STATEMENTS))
+                .isPositive();
     }
 
     @Test
@@ -135,7 +137,7 @@ class EngineAccountsIT {
                 assertThat(loginError(proxy.port(), wrong, "")).isEqualTo(loginError(engine.port(), wrong, ""));
             }
         }
-        assertThat(leader.proxy.metrics().counters().deniedLogins()).isEqualTo(4);
+        assertThat(leader.proxy.metrics().count(ProxyCounter.DENIED_LOGINS)).isEqualTo(4);
     }
 
     @Test

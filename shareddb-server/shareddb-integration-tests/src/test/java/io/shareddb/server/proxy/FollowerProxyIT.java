@@ -10,7 +10,7 @@ import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
-import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +111,7 @@ class FollowerProxyIT {
             assertThat(leaderEngine.queryValue("SELECT a FROM test.t")).isEqualTo("x");
             assertThat(followerEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
         }
-        assertThat(leader.proxy.metrics().counters().leaderStatements()).isPositive();
+        assertThat(leader.proxy.metrics().count(ProxyCounter.LEADER_STATEMENTS)).isPositive();
     }
 
     @Test
@@ -120,13 +120,14 @@ class FollowerProxyIT {
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
             assertThat(servingEngine(connection)).isEqualTo("leader");
-            assertThat(follower.proxy.metrics().counters().ownWriteTimeouts()).isEqualTo(1);
+            assertThat(follower.proxy.metrics().count(ProxyCounter.READ_WAIT_TIMEOUTS))
+                    .isEqualTo(1);
             // Simulates replication: the local engine catches up with the session's last write.
             followerEngine.simulateCatchUp(leaderEngine);
             assertThat(servingEngine(connection)).isEqualTo("follower");
-            long waits = follower.proxy.metrics().counters().ownWriteWaits();
+            long waits = follower.proxy.metrics().count(ProxyCounter.READ_WAITS);
             assertThat(servingEngine(connection)).isEqualTo("follower");
-            assertThat(follower.proxy.metrics().counters().ownWriteWaits()).isEqualTo(waits);
+            assertThat(follower.proxy.metrics().count(ProxyCounter.READ_WAITS)).isEqualTo(waits);
         } finally {
             followerEngine.resetAppliedPosition();
         }
@@ -371,7 +372,8 @@ class FollowerProxyIT {
         try (Connection connection = follower.connect()) {
             assertThat(ProxyEngine.queryValue(connection, "SELECT a FROM writing"))
                     .isEqualTo("1");
-            assertThat(follower.proxy.metrics().counters().rerouted()).isEqualTo(1);
+            assertThat(follower.proxy.metrics().count(ProxyCounter.REROUTED_STATEMENTS))
+                    .isEqualTo(1);
         }
         assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
         assertThat(followerEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
@@ -540,9 +542,9 @@ class FollowerProxyIT {
             assertThat(servingEngine(connection)).isEqualTo("follower");
         }
         assertThat(follower.proxy.metrics().pinCounts())
-                .containsEntry(SessionPin.Reason.TEMPORARY_TABLE, 2L)
-                .containsEntry(SessionPin.Reason.ROUTINE, 1L)
-                .containsEntry(SessionPin.Reason.USER_VARIABLE, 0L);
+                .containsEntry("temporary_table", 2L)
+                .containsEntry("routine", 1L)
+                .containsEntry("user_variable", 0L);
     }
 
     @Test
@@ -669,11 +671,11 @@ class FollowerProxyIT {
             for (String start : new String[] {"SELECT 1", "SELECT @@max_allowed_packet", "SHOW COLLATION"}) {
                 ProxyEngine.queryValue(reader, start);
             }
-            assertThat(follower.proxy.metrics().counters().ownWriteWaits()).isZero();
+            assertThat(follower.proxy.metrics().count(ProxyCounter.READ_WAITS)).isZero();
             assertThat(servingEngine(reader)).isEqualTo("leader");
             assertThat(servingEngine(reader)).isEqualTo("leader");
             assertThat(servingEngine(writer)).isEqualTo("leader");
-            assertThat(follower.proxy.metrics().counters().ownWriteWaits()).isEqualTo(1);
+            assertThat(follower.proxy.metrics().count(ProxyCounter.READ_WAITS)).isEqualTo(1);
             follower.cluster.history.seq = 7;
             assertThat(servingEngine(reader)).isEqualTo("follower");
         }
@@ -816,7 +818,7 @@ class FollowerProxyIT {
             leader.cluster.loseLeader(true); // The follower has not been notified yet.
             CompletableFuture<Integer> openSessionInsert = insertAsync(statement, "open");
             CompletableFuture<Integer> freshSessionInsert = insertAsync(freshStatement, "login");
-            TestProxy.eventually(() -> follower.proxy.metrics().counters().retried() >= 1);
+            TestProxy.eventually(() -> follower.proxy.metrics().count(ProxyCounter.RETRIED_STATEMENTS) >= 1);
             assertThat(openSessionInsert).isNotDone();
             newLeader.cluster.becomeLeader(2);
             follower.cluster.becomeFollower(2, FakeCluster.A, newLeader.port());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -104,7 +105,8 @@ class IdleSessionsIT {
                             .isEqualTo("test");
                 }
             }
-            assertThat(proxy.proxy.metrics().counters().rests()).isGreaterThan(5);
+            assertThat(proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK))
+                    .isGreaterThan(5);
         }
     }
 
@@ -122,12 +124,13 @@ class IdleSessionsIT {
                 try (Connection connection = proxy.connect();
                         Statement statement = connection.createStatement()) {
                     statement.execute(state);
-                    long releasesBefore = proxy.proxy.metrics().counters().rests();
+                    long releasesBefore = proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
                     // Once this session releases its backend, the first one has been idle long enough too.
                     try (Connection other = proxy.connect()) {
                         ProxyEngine.queryValue(other, "SELECT 1");
                         TestProxy.eventually(
-                                () -> proxy.proxy.metrics().counters().rests() > releasesBefore);
+                                () -> proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK)
+                                        > releasesBefore);
                     }
                     assertThat(engine.clientCount()).as(state).isPositive();
                 }
@@ -151,10 +154,11 @@ class IdleSessionsIT {
 
     /** Waits long enough for idle sessions of {@code proxy} to release their backends. */
     private static void awaitIdleTimeout(TestProxy proxy) throws Exception {
-        long releasesBefore = proxy.proxy.metrics().counters().rests();
+        long releasesBefore = proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
         try (Connection other = proxy.connect()) {
             ProxyEngine.queryValue(other, "SELECT 1");
-            TestProxy.eventually(() -> proxy.proxy.metrics().counters().rests() > releasesBefore);
+            TestProxy.eventually(
+                    () -> proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK) > releasesBefore);
         }
     }
 
@@ -168,12 +172,12 @@ class IdleSessionsIT {
             statement.execute("SET group_concat_max_len = @@group_concat_max_len * 2");
             statement.execute("COMMIT");
             try (Connection other = leader.connect()) {
-                long releasesBefore = leader.proxy.metrics().counters().rests();
+                long releasesBefore = leader.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
                 ProxyEngine.queryValue(other, "SELECT 1");
                 TestProxy.eventually(() -> {
                     ProxyEngine.queryValue(
                             connection, "SELECT 1"); // A local read keeps this session from becoming idle.
-                    return leader.proxy.metrics().counters().rests() > releasesBefore;
+                    return leader.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK) > releasesBefore;
                 });
             }
             statement.execute("BEGIN");
@@ -256,10 +260,11 @@ class IdleSessionsIT {
         try (Connection connection = leader.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SELECT 1/0, CAST('x' AS SIGNED)");
-            long releasesBefore = leader.proxy.metrics().counters().rests();
+            long releasesBefore = leader.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
             try (Connection other = leader.connect()) {
                 ProxyEngine.queryValue(other, "SELECT 1");
-                TestProxy.eventually(() -> leader.proxy.metrics().counters().rests() > releasesBefore);
+                TestProxy.eventually(() ->
+                        leader.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK) > releasesBefore);
             }
             assertThat(ProxyEngine.queryValue(connection, "SHOW WARNINGS")).isEqualTo("Warning");
         }
@@ -312,7 +317,7 @@ class IdleSessionsIT {
             TestProxy.eventually(() -> leader.proxy.sessionCount() == 0);
             SQLException failure = catchThrowableOfType(SQLException.class, () -> statement.execute("SELECT 1"));
             assertThat(failure.getSQLState()).startsWith("08");
-            assertThat(leader.proxy.metrics().counters().idleCuts()).isEqualTo(1);
+            assertThat(leader.proxy.metrics().count(ProxyCounter.IDLE_CUT)).isEqualTo(1);
         }
     }
 
@@ -399,7 +404,7 @@ class IdleSessionsIT {
                     throw new UncheckedIOException(e);
                 }
             });
-            TestProxy.eventually(() -> leader.proxy.metrics().counters().slowReaders() == 1);
+            TestProxy.eventually(() -> leader.proxy.metrics().count(ProxyCounter.SLOW_READERS_CUT) == 1);
             assertThatThrownBy(() -> sent.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(UncheckedIOException.class);
         }
     }
@@ -408,7 +413,7 @@ class IdleSessionsIT {
     void clientThatDoesNotReadIsDisconnected() throws Exception {
         try (RawClient client = RawClient.loggedIn(leader.port())) {
             client.send(0, "\003SELECT REPEAT('x', 100000000)".getBytes(StandardCharsets.US_ASCII));
-            TestProxy.eventually(() -> leader.proxy.metrics().counters().slowReaders() == 1);
+            TestProxy.eventually(() -> leader.proxy.metrics().count(ProxyCounter.SLOW_READERS_CUT) == 1);
             TestProxy.eventually(() -> leader.proxy.sessionCount() == 0);
         }
     }

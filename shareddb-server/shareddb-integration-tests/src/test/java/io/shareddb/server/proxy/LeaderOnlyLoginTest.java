@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.shareddb.proxy.mysql.accounts.LeaderOnlyAccounts;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.sql.SQLException;
@@ -24,7 +25,7 @@ class LeaderOnlyLoginTest {
             assertThat(refused.getMessage()).contains("LOGIN_ON_LEADER_ONLY", "connect to db2.example.org:3307");
             assertThat(refused.getErrorCode()).isEqualTo(1290);
             assertThat(refused.getSQLState()).isEqualTo("08004");
-            assertThat(node.proxy.metrics().counters().deniedLogins()).isZero();
+            assertThat(node.proxy.metrics().count(ProxyCounter.DENIED_LOGINS)).isZero();
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -300,7 +301,7 @@ class LeaderProxyIT {
                                 .contains("Access denied for user '" + user + "'@'127.0.0.1' (using password: YES)");
                     });
         }
-        assertThat(proxy.proxy.metrics().counters().deniedLogins()).isEqualTo(2);
+        assertThat(proxy.proxy.metrics().count(ProxyCounter.DENIED_LOGINS)).isEqualTo(2);
     }
 
     @Test
@@ -480,7 +481,7 @@ class LeaderProxyIT {
             assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
                     .isEqualTo("1");
         }
-        assertThat(proxy.proxy.metrics().counters().resolvedCommits()).isEqualTo(1);
+        assertThat(proxy.proxy.metrics().count(ProxyCounter.RESOLVED_COMMITS)).isEqualTo(1);
     }
 
     @Test
@@ -495,7 +496,7 @@ class LeaderProxyIT {
                             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("40001"));
             assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
         }
-        assertThat(proxy.proxy.metrics().counters().unknownOutcomes()).isZero();
+        assertThat(proxy.proxy.metrics().count(ProxyCounter.UNKNOWN_OUTCOMES)).isZero();
     }
 
     @Test

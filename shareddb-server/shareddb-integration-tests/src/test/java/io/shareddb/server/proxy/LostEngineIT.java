@@ -3,6 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mysql.cj.jdbc.exceptions.CommunicationsException;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -129,7 +130,7 @@ class LostEngineIT {
         for (RunningStatement statementInFlight : running) {
             assertConnectionLost(statementInFlight);
         }
-        assertThat(leader.proxy.metrics().counters().leaderStatements()).isZero();
+        assertThat(leader.proxy.metrics().count(ProxyCounter.LEADER_STATEMENTS)).isZero();
         followerEngine.start();
     }
 
@@ -153,7 +154,8 @@ class LostEngineIT {
         assertThat(awaitFailure(transaction).getSQLState()).isEqualTo("40001");
         assertThat(awaitFailure(write).getSQLState()).isEqualTo("08007");
         awaitExecuting(followerEngine, 0);
-        assertThat(follower.proxy.metrics().counters().retried()).isZero();
+        assertThat(follower.proxy.metrics().count(ProxyCounter.RETRIED_STATEMENTS))
+                .isZero();
         leaderEngine.start();
     }
 

@@ -3,6 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -131,7 +132,8 @@ class PreparedStatementsIT {
                 PreparedStatement read = connection.prepareStatement("SELECT a FROM writing WHERE a < ?")) {
             read.setInt(1, 5);
             assertThat(queryValue(read)).isEqualTo("1");
-            assertThat(follower.proxy.metrics().counters().rerouted()).isEqualTo(1);
+            assertThat(follower.proxy.metrics().count(ProxyCounter.REROUTED_STATEMENTS))
+                    .isEqualTo(1);
         }
         assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
     }

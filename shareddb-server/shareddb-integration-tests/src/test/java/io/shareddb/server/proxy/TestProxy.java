@@ -1,10 +1,10 @@
 package io.shareddb.server.proxy;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import java.io.IOException;
 import java.sql.Connection;

@@ -8,7 +8,7 @@ import io.shareddb.log.tls.PemFiles;
 import io.shareddb.node.tls.CertificateFiles;
 import io.shareddb.node.tls.PeerTls;
 import io.shareddb.node.tls.ServerCertificate;
-import io.shareddb.proxy.mysql.auth.ClientTls;
+import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.testing.Tags;
 import java.io.OutputStream;

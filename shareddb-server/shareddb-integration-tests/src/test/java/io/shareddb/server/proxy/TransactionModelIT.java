@@ -3,6 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
@@ -144,9 +145,10 @@ class TransactionModelIT {
         trace.add("(idle)");
         try (Connection other = proxy.connect()) {
             ProxyEngine.queryValue(other, "SELECT 1");
-            long before = proxy.proxy.metrics().counters().rests();
+            long before = proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
             ProxyEngine.queryValue(other, "SELECT 1");
-            TestProxy.eventually(() -> proxy.proxy.metrics().counters().rests() > before);
+            TestProxy.eventually(
+                    () -> proxy.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK) > before);
         }
     }
 

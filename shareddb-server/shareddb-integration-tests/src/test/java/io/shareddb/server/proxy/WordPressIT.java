@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.proxy.config.ProxyMetrics;
-import io.shareddb.proxy.mysql.sql.Consistency;
+import io.shareddb.proxy.config.Consistency;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -77,8 +78,9 @@ class WordPressIT {
             assertThat(engine.queryValue("SELECT COUNT(*) FROM wordpress.wp_posts WHERE post_status = 'publish'"
                             + " AND post_title LIKE 'Post %'"))
                     .isEqualTo(String.valueOf(POSTS - 1));
-            ProxyMetrics.Counters counters = follower.proxy.metrics().counters();
-            assertThat(counters.localStatements()).isGreaterThan(counters.leaderStatements());
+            ProxyMetrics counters = follower.proxy.metrics();
+            assertThat(counters.count(ProxyCounter.LOCAL_STATEMENTS))
+                    .isGreaterThan(counters.count(ProxyCounter.LEADER_STATEMENTS));
         }
     }
 

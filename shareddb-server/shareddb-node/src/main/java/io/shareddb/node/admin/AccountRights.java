@@ -4,51 +4,40 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.SessionMonitor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 
 /**
  * Decides whether a caller may view or kill other users' sessions, by the same rules as the engine. API tokens and the
  * local CLI have no database account, so their scope decides. Thread-safe. Methods block for a few seconds at most.
  */
-public record AccountRights(Accounts accounts) {
+public record AccountRights(SessionMonitor sessions) {
     private static final int TIMEOUT_SECONDS = 5;
 
     /** Returns whether {@code caller} may view the activity of other accounts. */
     boolean mayViewAll(Caller caller) {
-        return caller.login() == null
-                || await(findAccount(caller)
-                        .thenCompose(callerAccount -> callerAccount.isPresent()
-                                ? accounts.maySeeAllSessions(callerAccount.get())
-                                : CompletableFuture.completedFuture(false)));
+        return caller.login() == null || check(caller, sessions::maySeeAll);
     }
 
     /** Returns whether {@code caller} may kill sessions of {@code owner}. */
-    boolean mayKill(Caller caller, Accounts.Account owner) {
+    boolean mayKill(Caller caller, SessionMonitor.Owner owner) {
         if (caller.login() == null) {
             return caller.scope().includes(Scope.OPERATE);
         }
-        return caller.name().equals(owner.user())
-                || await(findAccount(caller)
-                        .thenCompose(callerAccount -> callerAccount.isPresent()
-                                ? accounts.mayKill(callerAccount.get(), owner)
-                                : CompletableFuture.completedFuture(false)));
+        return caller.name().equals(owner.user()) || check(caller, owner::mayBeKilledBy);
     }
 
-    private CompletionStage<Optional<Accounts.Account>> findAccount(Caller caller) {
+    private static boolean check(Caller caller, BiFunction<String, InetAddress, CompletionStage<Boolean>> right) {
         try {
-            return accounts.find(caller.name(), InetAddress.getByName(caller.address()))
-                    .thenApply(entry -> entry.map(Accounts.Entry::account))
-                    .exceptionally(unreachable -> Optional.empty());
+            return await(right.apply(caller.name(), InetAddress.getByName(caller.address())));
         } catch (UnknownHostException e) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return false;
         }
     }
 

@@ -9,11 +9,9 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.flavor.ConnectionActivity;
-import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.client.SessionActivity;
-import io.shareddb.proxy.mysql.client.SessionActivity.Phase;
-import io.shareddb.proxy.mysql.session.SessionMonitor;
+import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.stats.SessionActivity;
+import io.shareddb.proxy.stats.SessionActivity.Phase;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +69,7 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
                 state(session, connection),
                 engineState.isEmpty() ? null : engineState,
                 session.millis() / 1000.0,
-                session.statement() == null ? null : ProxyStatementSource.redact(session.statement()),
+                session.statement() == null ? null : sessions.redact(session.statement()),
                 session.phase() == Phase.IDLE || connection == null ? null : connection.rowsRead(),
                 transaction(session, connection),
                 session.tiedBy(),
@@ -111,7 +109,7 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
 
     @Override
     public boolean kill(Caller caller, long id, boolean queryOnly) {
-        Optional<Accounts.Account> owner = await(sessions.owner(id));
+        Optional<SessionMonitor.Owner> owner = await(sessions.owner(id));
         if (owner.isEmpty()) {
             return false;
         }
@@ -119,10 +117,9 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
             throw new ProblemException(Problem.forbidden(caller.name() + " may kill only its own sessions, and session "
                     + id + " belongs to " + owner.get().user()));
         }
-        Optional<ErrPacket> error = await(sessions.kill(id, queryOnly));
+        Optional<String> error = await(sessions.kill(id, queryOnly));
         if (error.isPresent()) {
-            throw new ProblemException(
-                    Problem.conflict(error.get().message() + " (" + error.get().number() + ")"));
+            throw new ProblemException(Problem.conflict(error.get()));
         }
         return true;
     }

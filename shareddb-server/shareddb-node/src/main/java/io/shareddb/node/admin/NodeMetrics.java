@@ -16,8 +16,8 @@ import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.proxy.config.ProxyMetrics;
-import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +59,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** The values of one scrape, shared by several metrics. */
     private record ScrapeValues(
-            NodeStatus status,
-            List<PeerStatus> peers,
-            ProxyMetrics.Counters proxy,
-            Map<SessionPin.Reason, Long> pins,
-            Map<String, Double> engine) {}
+            NodeStatus status, List<PeerStatus> peers, Map<String, Long> pins, Map<String, Double> engine) {}
 
     /**
      * Registers all metrics.
@@ -90,11 +86,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     private ScrapeValues takeSample(Map<String, Double> engine) {
         return new ScrapeValues(
-                sources.status().get(),
-                sources.peers().get(),
-                sources.proxy().counters(),
-                sources.proxy().pinCounts(),
-                engine);
+                sources.status().get(), sources.peers().get(), sources.proxy().pinCounts(), engine);
     }
 
     /** Returns the metrics in the Prometheus text format. Blocks briefly for the engine's status. */
@@ -208,71 +200,20 @@ public final class NodeMetrics implements AutoCloseable {
     private void registerProxyMetrics() {
         gauge("proxy.sessions", "Open client sessions", "", sample -> sources.sessions()
                 .get());
-        registerProxyMetrics(
-                "connections", "Client connections since the node started", ProxyMetrics.Counters::connections);
-        registerProxyMetrics(
-                "refused.connections",
-                "Connections refused because of their address or a connection limit",
-                ProxyMetrics.Counters::refused);
-        registerProxyMetrics(
-                "denied.logins",
-                "Logins denied because of a wrong user name or password",
-                ProxyMetrics.Counters::deniedLogins);
-        registerProxyMetrics("idle.cut", "Sessions closed by the idle timeout", ProxyMetrics.Counters::idleCuts);
-        registerProxyMetrics(
-                "slow.readers.cut",
-                "Sessions closed because the client did not read its results",
-                ProxyMetrics.Counters::slowReaders);
-        registerProxyMetrics(
-                "engine.connections.given.back",
-                "Times that an idle session released its engine connections",
-                ProxyMetrics.Counters::rests);
-        registerProxyMetrics(
-                "engine.connections.reused",
-                "Engine connections reused by another session",
-                ProxyMetrics.Counters::reused);
-        registerProxyMetrics(
-                "rerouted.statements",
-                "Statements sent to the leader after this node's engine refused them",
-                ProxyMetrics.Counters::rerouted);
-        registerProxyMetrics(
-                "read.waits",
-                "Reads that waited for this node's engine to catch up",
-                ProxyMetrics.Counters::ownWriteWaits);
-        registerProxyMetrics(
-                "read.wait.timeouts",
-                "Reads sent to the leader because the wait for this node's engine timed out",
-                ProxyMetrics.Counters::ownWriteTimeouts);
-        registerProxyMetrics(
-                "held.commits",
-                "Commits whose response was held until the Raft log committed them",
-                ProxyMetrics.Counters::heldOks);
-        registerProxyMetrics(
-                "unknown.outcomes",
-                "Commits reported to the client with an unknown outcome",
-                ProxyMetrics.Counters::unknownOutcomes);
-        registerProxyMetrics(
-                "rollbacks", "Transactions rolled back because the leader was lost", ProxyMetrics.Counters::rollbacks);
-        registerProxyMetrics(
-                "leader.timeouts",
-                "Statements that timed out waiting for a leader",
-                ProxyMetrics.Counters::leaderTimeouts);
-        registerProxyMetrics(
-                "retried.statements",
-                "Statements retried because the first attempt did not execute them",
-                ProxyMetrics.Counters::retried);
-        for (SessionPin.Reason reason : SessionPin.Reason.values()) {
+        for (ProxyCounter counter : ProxyCounter.values()) {
+            counter.metricName()
+                    .ifPresent(
+                            name -> counter("proxy." + name, counter.help(), "", Tags.empty(), sample -> sources.proxy()
+                                    .count(counter)));
+        }
+        for (String reason : latestSample.pins().keySet()) {
             counter(
                     "proxy.tied.sessions",
                     "Sessions pinned to the leader, by the first reason",
                     "",
-                    Tags.of("reason", reason.label()),
+                    Tags.of("reason", reason),
                     figures -> figures.pins().getOrDefault(reason, 0L));
         }
-    }
-
-    private void registerProxyMetrics(String name, String help, ToLongFunction<ProxyMetrics.Counters> value) {
-        counter("proxy." + name, help, "", Tags.empty(), sample -> value.applyAsLong(sample.proxy()));
     }
 
     private void registerEngineMetrics() {

@@ -8,7 +8,6 @@ import io.shareddb.api.admin.activity.StatementSource;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.Latencies;
 import io.shareddb.proxy.stats.SlowStatement;
 import io.shareddb.proxy.stats.StatementStatistics;
@@ -102,7 +101,7 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
                 slow.user(),
                 node,
                 slow.database(),
-                redact(slow.text()),
+                rights.sessions().redact(slow.text()),
                 slow.waits().rowsRead(),
                 slow.execution().rowsSent(),
                 slow.execution().rowsChanged(),
@@ -115,10 +114,5 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
                 slow.connection() == 0 ? null : Long.toString(slow.connection()),
                 slow.atMillis(),
                 reason.millis());
-    }
-
-    /** Returns {@code text}, with its literals removed if the statement may contain a secret such as a password. */
-    static String redact(String text) {
-        return StatementDigest.mayContainSecret(text) ? StatementDigest.of(text, true) : text;
     }
 }

@@ -14,7 +14,7 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
-import io.shareddb.proxy.mysql.auth.AddressAllowList;
+import io.shareddb.proxy.config.AddressAllowList;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

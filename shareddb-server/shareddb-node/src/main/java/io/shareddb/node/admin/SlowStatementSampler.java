@@ -1,9 +1,9 @@
 package io.shareddb.node.admin;
 
 import io.shareddb.engine.mysql.flavor.ConnectionActivity;
-import io.shareddb.proxy.mysql.client.Observation;
-import io.shareddb.proxy.mysql.client.SessionActivity;
-import io.shareddb.proxy.mysql.session.SessionMonitor;
+import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.SessionActivity;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.time.Duration;
 import java.util.HashMap;

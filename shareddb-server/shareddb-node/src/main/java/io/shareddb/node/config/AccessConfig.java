@@ -1,6 +1,6 @@
 package io.shareddb.node.config;
 
-import io.shareddb.proxy.mysql.sql.Consistency;
+import io.shareddb.proxy.config.Consistency;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.UserOptions;
-import io.shareddb.proxy.mysql.sql.Consistency;
+import io.shareddb.proxy.config.Consistency;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;

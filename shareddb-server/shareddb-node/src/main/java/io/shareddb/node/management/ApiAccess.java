@@ -25,7 +25,7 @@ import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.tls.NodeTrust;
-import io.shareddb.proxy.mysql.auth.ClientAddresses;
+import io.shareddb.proxy.config.ClientAddresses;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.shareddb.node.management;
 import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.log.LogTimings;
-import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

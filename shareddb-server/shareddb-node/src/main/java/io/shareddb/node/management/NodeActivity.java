@@ -13,7 +13,7 @@ import io.shareddb.node.admin.EngineMonitor;
 import io.shareddb.node.admin.NodeMetrics;
 import io.shareddb.node.admin.ProxyStatementSource;
 import io.shareddb.node.admin.SlowStatementSampler;
-import io.shareddb.proxy.mysql.MySqlProxy;
+import io.shareddb.proxy.ClientEndpoint;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /** Provides the endpoints and metrics that report a node's client sessions and statements. Thread-safe. */
 final class NodeActivity implements AutoCloseable {
     private final String nodeName;
-    private final MySqlProxy proxy;
+    private final ClientEndpoint proxy;
     private final NodeRequests nodes;
     private final Function<NodeId, String> nodeNames;
     private final AccountRights rights;
@@ -37,7 +37,7 @@ final class NodeActivity implements AutoCloseable {
      */
     NodeActivity(
             String nodeName,
-            MySqlProxy proxy,
+            ClientEndpoint proxy,
             Supplier<Optional<EngineMonitor.Source>> engine,
             NodeRequests nodes,
             Function<NodeId, String> nodeNames) {
@@ -45,7 +45,7 @@ final class NodeActivity implements AutoCloseable {
         this.proxy = proxy;
         this.nodes = nodes;
         this.nodeNames = nodeNames;
-        this.rights = new AccountRights(proxy.accounts());
+        this.rights = new AccountRights(proxy.monitor());
         this.engine = new EngineMonitor(engine);
         this.slowStatements = new SlowStatementSampler(proxy.monitor(), proxy.statistics(), this.engine);
     }

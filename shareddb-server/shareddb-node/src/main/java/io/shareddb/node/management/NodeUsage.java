@@ -3,8 +3,9 @@ package io.shareddb.node.management;
 import io.shareddb.api.admin.monitor.NodeCounters;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.node.member.ClusterMember;
-import io.shareddb.proxy.config.ProxyMetrics.Counters;
-import io.shareddb.proxy.mysql.MySqlProxy;
+import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class NodeUsage implements NodeCounters {
     private static final Logger log = LoggerFactory.getLogger(NodeUsage.class);
     private static final Duration MEASURE_INTERVAL = Duration.ofMinutes(1);
 
-    private final MySqlProxy proxy;
+    private final ClientEndpoint proxy;
     private final Supplier<Optional<ClusterMember>> member;
     private final Path engineDataDirectory;
     private long dataBytes;
@@ -35,7 +36,7 @@ final class NodeUsage implements NodeCounters {
      * @param member supplies the cluster member, or empty before the node has joined
      * @param engineDataDirectory the engine's data directory, which does not exist for an external engine
      */
-    NodeUsage(MySqlProxy proxy, Supplier<Optional<ClusterMember>> member, Path engineDataDirectory) {
+    NodeUsage(ClientEndpoint proxy, Supplier<Optional<ClusterMember>> member, Path engineDataDirectory) {
         this.proxy = proxy;
         this.member = member;
         this.engineDataDirectory = engineDataDirectory;
@@ -48,8 +49,11 @@ final class NodeUsage implements NodeCounters {
 
     @Override
     public long reads() {
-        Counters counters = proxy.metrics().counters();
-        return counters.localStatements() + counters.leaderStatements() - counters.passedOks() - counters.heldOks();
+        ProxyMetrics metrics = proxy.metrics();
+        return metrics.count(ProxyCounter.LOCAL_STATEMENTS)
+                + metrics.count(ProxyCounter.LEADER_STATEMENTS)
+                - metrics.count(ProxyCounter.PASSED_COMMITS)
+                - metrics.count(ProxyCounter.HELD_COMMITS);
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.shareddb.node.config.ClusterConfig;
 import io.shareddb.node.config.DiscoveryConfig.Flux;
 import io.shareddb.node.config.FluxApplication;
 import io.shareddb.node.lifecycle.Closer;
-import io.shareddb.proxy.mysql.auth.ClientAddresses;
+import io.shareddb.proxy.config.ClientAddresses;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;

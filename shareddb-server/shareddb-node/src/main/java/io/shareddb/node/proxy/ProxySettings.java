@@ -2,9 +2,9 @@ package io.shareddb.node.proxy;
 
 import io.shareddb.node.config.LimitsConfig;
 import io.shareddb.node.config.NodeConfig;
+import io.shareddb.proxy.config.ClientAddresses;
+import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.mysql.auth.ClientAddresses;
-import io.shareddb.proxy.mysql.auth.ClientTls;
 
 /** Derives the configuration of the MySQL proxy from the node's configuration. */
 public final class ProxySettings {

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.stats.Execution;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +47,7 @@ class NodeMetricsTest {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
     private static final Pattern METRIC = Pattern.compile("\\b(shareddb|jvm|process|system)_[a-z0-9_]+");
 
-    private final ProxyMetrics proxy = new ProxyMetrics();
+    private final ProxyMetrics proxy = new ProxyMetrics(SessionPin.Reason.labels());
     private final StatementStatistics statements = new StatementStatistics(10, System::currentTimeMillis);
     private final EngineMonitor engine = new EngineMonitor(Optional::empty);
     private final Histogram sync = new Histogram(2);
@@ -76,7 +78,7 @@ class NodeMetricsTest {
     @Test
     void scrapeReturnsCurrentValues() {
         assertThat(metrics.scrape()).contains("shareddb_proxy_connections_total 0.0\n");
-        proxy.connections.increment();
+        proxy.increment(ProxyCounter.CONNECTIONS);
         sync.recordValue(100);
         statements.record(
                 statements.counter("SELECT 1", "SELECT 1", true), "", new Execution(300, true, true, false, 1, 0));

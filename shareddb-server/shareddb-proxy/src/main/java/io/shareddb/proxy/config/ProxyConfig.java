@@ -1,8 +1,5 @@
 package io.shareddb.proxy.config;
 
-import io.shareddb.proxy.mysql.auth.ClientAddresses;
-import io.shareddb.proxy.mysql.auth.ClientTls;
-import io.shareddb.proxy.mysql.sql.Consistency;
 import java.time.Duration;
 
 /**

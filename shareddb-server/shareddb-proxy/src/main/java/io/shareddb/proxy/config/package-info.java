@@ -1,4 +1,4 @@
-/** Settings and counters of the MySQL endpoint. */
+/** The settings of a proxy, which are independent of the wire protocol. */
 @NullMarked
 package io.shareddb.proxy.config;
 

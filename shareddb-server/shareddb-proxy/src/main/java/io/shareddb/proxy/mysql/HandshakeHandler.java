@@ -18,7 +18,6 @@ import io.shareddb.protocol.wire.PayloadDecoder;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.config.ProxyMetrics;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -26,6 +25,8 @@ import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -59,7 +60,7 @@ final class HandshakeHandler implements Authenticator {
     /** Sends the greeting to the client of {@code channel}, or rejects the client if a connection limit is reached. */
     void accept(Channel channel) {
         ProxyMetrics metrics = context.metrics();
-        metrics.connections.increment();
+        metrics.increment(ProxyCounter.CONNECTIONS);
         ProxyConfig.Limits limits = context.config().limits();
         Optional<InetAddress> unknownAddress = Optional.of(((InetSocketAddress) channel.remoteAddress()).getAddress())
                 .filter(this::isUnknownAddress);
@@ -69,7 +70,7 @@ final class HandshakeHandler implements Authenticator {
                 || (unknownAddress.isPresent()
                         && !context.sessions()
                                 .hasSlotForUnknownAddress(unknownAddress.get(), limits.maxUnauthenticated()))) {
-            metrics.refused.increment();
+            metrics.increment(ProxyCounter.REFUSED_CONNECTIONS);
             channel.pipeline().addLast(new io.netty.channel.ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelActive(io.netty.channel.ChannelHandlerContext ctx) {
@@ -181,7 +182,7 @@ final class HandshakeHandler implements Authenticator {
     }
 
     private <T> CompletionStage<T> refuse(ErrPacket error) {
-        context.metrics().refused.increment();
+        context.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
         return CompletableFuture.failedFuture(new SqlException(error));
     }
 

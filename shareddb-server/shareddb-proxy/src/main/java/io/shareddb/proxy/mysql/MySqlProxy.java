@@ -14,8 +14,9 @@ import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.config.ProxyMetrics;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.auth.Accounts;
@@ -33,9 +34,10 @@ import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
-import io.shareddb.proxy.mysql.session.SessionMonitor;
 import io.shareddb.proxy.mysql.session.WorkCounter;
 import io.shareddb.proxy.mysql.sql.ClassificationCache;
+import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -65,7 +67,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
-public final class MySqlProxy implements AutoCloseable {
+public final class MySqlProxy implements ClientEndpoint {
     private static final Logger log = LoggerFactory.getLogger(MySqlProxy.class);
     private static final int LOW_WATER_BYTES = 8 << 10;
     private static final int HIGH_WATER_BYTES = 32 << 10; // The kernel's socket buffer absorbs larger bursts.
@@ -126,7 +128,7 @@ public final class MySqlProxy implements AutoCloseable {
                 new DefaultThreadFactory("proxy-auth", true));
         authExecutor.allowCoreThreadTimeOut(true);
         SessionRegistry sessions = new SessionRegistry(random);
-        ProxyMetrics metrics = new ProxyMetrics();
+        ProxyMetrics metrics = new ProxyMetrics(SessionPin.Reason.labels());
         BackendPool pool = new BackendPool(config.timeouts().engineIdle().dividedBy(2), metrics, () -> cluster.history()
                 .accountsSeq());
         AtomicReference<ProxyConfig> current = new AtomicReference<>(config);
@@ -158,12 +160,7 @@ public final class MySqlProxy implements AutoCloseable {
         return new MySqlProxy(context, current, loops, authExecutor);
     }
 
-    /**
-     * Opens the port, unless it is already open or the proxy is closed. The first call blocks briefly and must not come
-     * from an event loop of this proxy.
-     *
-     * @throws IOException if the address is not available; the message names it
-     */
+    @Override
     public synchronized void listen() throws IOException {
         if (listener == null && !closed) {
             listener = bind(context, loops);
@@ -227,13 +224,13 @@ public final class MySqlProxy implements AutoCloseable {
         }
     }
 
-    /** Applies the limits, timeouts and read consistency of {@code other}. Clients stay connected. */
+    @Override
     public void reconfigure(ProxyConfig other) {
         config.updateAndGet(
                 previous -> previous.with(other.limits()).with(other.timeouts()).with(other.consistency()));
     }
 
-    /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */
+    @Override
     public synchronized int port() {
         return port != 0 || listener == null ? port : ((InetSocketAddress) listener.localAddress()).getPort();
     }
@@ -243,7 +240,7 @@ public final class MySqlProxy implements AutoCloseable {
         return context.api();
     }
 
-    /** Returns a view of the work that sessions do on this node's engine. */
+    @Override
     public Clients clients() {
         WorkCounter work = new WorkCounter(context.sessions());
         return new Clients() {
@@ -272,27 +269,22 @@ public final class MySqlProxy implements AutoCloseable {
         };
     }
 
-    /** Returns a monitor for the activity of this proxy's sessions. */
+    @Override
     public SessionMonitor monitor() {
-        return new SessionMonitor(context.sessions());
+        return new MySqlSessionMonitor(context.sessions(), context.accounts());
     }
 
-    /** Returns the accounts, which decide logins and access to the sessions of other accounts. */
-    public Accounts accounts() {
-        return context.accounts();
-    }
-
-    /** Returns the execution statistics of statements. */
+    @Override
     public StatementStatistics statistics() {
         return context.statistics();
     }
 
-    /** Returns the counters and timers of this proxy. */
+    @Override
     public ProxyMetrics metrics() {
         return context.metrics();
     }
 
-    /** Returns the number of logged-in clients, excluding peers. */
+    @Override
     public int clientCount() {
         return context.sessions().clientCount();
     }
@@ -302,7 +294,6 @@ public final class MySqlProxy implements AutoCloseable {
         return context.sessions().all().size();
     }
 
-    /** Stops listening, waits up to three seconds for pending responses, and closes all connections. */
     @Override
     public void close() {
         registration.close();

@@ -1,6 +1,6 @@
 /**
- * Statistics on the cost of statements, by digest and for individual slow statements. Start at
- * {@link StatementStatistics}.
+ * The counters of a proxy, the activity of its sessions, and statistics on the cost of statements. Start at
+ * {@link ProxyMetrics} or {@link StatementStatistics}.
  */
 @NullMarked
 package io.shareddb.proxy.stats;

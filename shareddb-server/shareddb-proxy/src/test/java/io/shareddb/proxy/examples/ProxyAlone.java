@@ -2,10 +2,10 @@ package io.shareddb.proxy.examples;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.auth.AddressAllowList;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.cluster.SingleEngine;

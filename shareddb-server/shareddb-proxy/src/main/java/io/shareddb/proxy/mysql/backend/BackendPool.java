@@ -3,9 +3,10 @@ package io.shareddb.proxy.mysql.backend;
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.proxy.config.ProxyMetrics;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -121,7 +122,7 @@ public final class BackendPool implements Backend.Owner {
             found.close();
             return Optional.empty();
         }
-        metrics.reused.increment();
+        metrics.increment(ProxyCounter.ENGINE_CONNECTIONS_REUSED);
         return Optional.of(found);
     }
 

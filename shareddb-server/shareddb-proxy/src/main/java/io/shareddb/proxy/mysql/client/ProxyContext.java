@@ -2,7 +2,6 @@ package io.shareddb.proxy.mysql.client;
 
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.config.ProxyMetrics;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.auth.Accounts;
@@ -15,6 +14,7 @@ import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.sql.ClassificationCache;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;

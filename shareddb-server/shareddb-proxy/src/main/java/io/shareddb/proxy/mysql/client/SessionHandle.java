@@ -3,6 +3,8 @@ package io.shareddb.proxy.mysql.client;
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.SessionActivity;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

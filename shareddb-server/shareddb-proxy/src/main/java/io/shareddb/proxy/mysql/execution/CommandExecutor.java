@@ -9,6 +9,7 @@ import io.shareddb.proxy.mysql.client.ClientConnection;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -205,7 +206,7 @@ public final class CommandExecutor implements Backend.Owner {
             command.backend().channel().config().setAutoRead(false);
         }
         if (!session.memory().responseStalled()) {
-            context.metrics().slowReaders.increment();
+            context.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
             log.warn(
                     "closing session {}: responses for slow clients fill a quarter of the operator's heap",
                     session.id());
@@ -284,7 +285,7 @@ public final class CommandExecutor implements Backend.Owner {
 
         @Override
         public void needsLeader(InFlightCommand refused) {
-            context.metrics().rerouted.increment();
+            context.metrics().increment(ProxyCounter.REROUTED_STATEMENTS);
             active.endInFlight();
             refused.request().requiresLeader(true);
             retry(refused.request());

@@ -11,6 +11,7 @@ import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +58,9 @@ final class CommandForwarder {
         }
         attribution.beforeSend();
         session.state().lastRole(role);
-        (role == ConnectionRole.READER ? context.metrics().localStatements : context.metrics().leaderStatements)
-                .increment();
+        context.metrics()
+                .increment(
+                        role == ConnectionRole.READER ? ProxyCounter.LOCAL_STATEMENTS : ProxyCounter.LEADER_STATEMENTS);
         ResponseStream.ResponseType responseType = request.responseType();
         if (responseType == null) {
             sendWithoutResponse(execution, backend);

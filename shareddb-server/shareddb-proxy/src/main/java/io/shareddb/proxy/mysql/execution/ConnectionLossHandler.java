@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.config.ProxyMetrics;
 import io.shareddb.proxy.core.FailurePolicy;
 import io.shareddb.proxy.core.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -10,6 +9,8 @@ import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 
 /** Handles the loss of a session's backend and reports it to the client. Event loop only. */
 final class ConnectionLossHandler {
@@ -58,7 +59,7 @@ final class ConnectionLossHandler {
         if (request.statement().kind() == Kind.ROLLBACK) {
             return false;
         }
-        metrics.rollbacks.increment();
+        metrics.increment(ProxyCounter.ROLLBACKS);
         active.fail(ProxyErrors.rolledBack());
         return true;
     }
@@ -107,12 +108,12 @@ final class ConnectionLossHandler {
         removeBackend(refused.backend());
         refused.backend().close();
         if (refused.request().large()) { // Most of the command is no longer buffered, so it cannot be retried.
-            metrics.rollbacks.increment();
+            metrics.increment(ProxyCounter.ROLLBACKS);
             session.state().lost().transactionLossReported();
             active.fail(ProxyErrors.rolledBack());
             return false;
         }
-        metrics.retried.increment();
+        metrics.increment(ProxyCounter.RETRIED_STATEMENTS);
         return true;
     }
 
@@ -170,7 +171,7 @@ final class ConnectionLossHandler {
                 }
             }
             case UNKNOWN -> {
-                metrics.unknownOutcomes.increment();
+                metrics.increment(ProxyCounter.UNKNOWN_OUTCOMES);
                 if (canSendError) {
                     session.client().refuseAndClose(ProxyErrors.outcomeUnknown(), sequenceId);
                 } else {
@@ -186,7 +187,7 @@ final class ConnectionLossHandler {
             }
             case ROLLED_BACK -> {
                 session.state().lost().transactionLossReported();
-                metrics.rollbacks.increment();
+                metrics.increment(ProxyCounter.ROLLBACKS);
                 if (canSendError) {
                     session.client().write(ProxyErrors.rolledBack(), sequenceId);
                     session.client().flush();

@@ -24,6 +24,7 @@ import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionSettings;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -357,7 +358,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         }
         Backend writer = backends.get(ConnectionRole.WRITER);
         if (writer == null || !state.insertIdUnknown()) {
-            context.metrics().backendReleases.increment();
+            context.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
             backends.releaseAllTo(context.pool());
             return;
         }
@@ -366,7 +367,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             if (result.value().isPresent() && session.state() == state) {
                 state.recordInsertId(result.value().get());
                 if (active.current() == null) {
-                    context.metrics().backendReleases.increment();
+                    context.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
                     backends.releaseAllTo(context.pool());
                 }
             }
@@ -545,7 +546,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
 
     @Override
     public void expired(Execution execution, Duration waited) {
-        context.metrics().leaderTimeouts.increment();
+        context.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
         active.fail(
                 connectionLimitError == null ? unavailableError(execution.request(), waited) : connectionLimitError);
     }

@@ -15,7 +15,6 @@ import io.shareddb.proxy.core.FailurePolicy.Outcome;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
-import io.shareddb.proxy.mysql.client.Observation;
 import io.shareddb.proxy.mysql.client.PeerQueries;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
@@ -27,6 +26,8 @@ import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.state.TrackedChanges;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.Execution;
+import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SlowStatement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -412,14 +413,14 @@ public final class InFlightCommand implements ResponseStream.Listener {
         ProxyContext context = session.context();
         TransactionId gtid = context.engine().parseGtid(text);
         if (context.gate().isCommitted(gtid)) {
-            context.metrics().passedOks.increment();
+            context.metrics().increment(ProxyCounter.PASSED_COMMITS);
             context.metrics().recordGateWait(0);
             attribution.onCommitted(gtid);
             return true;
         }
         long holdStartNanos = System.nanoTime();
         heldGtid = gtid;
-        context.metrics().heldOks.increment();
+        context.metrics().increment(ProxyCounter.HELD_COMMITS);
         backend.channel().config().setAutoRead(false);
         context.gate().whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
                 .eventLoop()
@@ -483,7 +484,7 @@ public final class InFlightCommand implements ResponseStream.Listener {
             return;
         }
         if (result != CommitResolution.Result.UNKNOWN) {
-            session.context().metrics().resolvedCommits.increment();
+            session.context().metrics().increment(ProxyCounter.RESOLVED_COMMITS);
         }
         boolean globalsNotStored = storesGlobals && result == CommitResolution.Result.COMMITTED;
         switch (globalsNotStored ? CommitResolution.Result.UNKNOWN : result) {

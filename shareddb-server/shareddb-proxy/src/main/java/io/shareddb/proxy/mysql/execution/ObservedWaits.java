@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.proxy.mysql.client.Observation;
+import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.SlowStatement;
 import org.jspecify.annotations.Nullable;
 

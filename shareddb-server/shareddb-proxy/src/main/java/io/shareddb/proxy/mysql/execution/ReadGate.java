@@ -4,15 +4,16 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.cluster.CommittedHistory;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
-import io.shareddb.proxy.mysql.sql.Consistency;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -192,7 +193,7 @@ final class ReadGate {
 
     /** Joins the wait of another session for the same sequence number. */
     private void joinWait(CompletionStage<AppliedWatermark.Outcome> sharedWait, Request request) {
-        context.metrics().ownWriteWaits.increment();
+        context.metrics().increment(ProxyCounter.READ_WAITS);
         sharedWait.thenAccept(outcome -> loop.execute(() -> {
             if (outcome == AppliedWatermark.Outcome.TIMED_OUT) {
                 rerouteToLeader(request);
@@ -203,7 +204,7 @@ final class ReadGate {
 
     private void awaitEngine(
             Backend reader, Request request, String sql, Consumer<AppliedWatermark.Outcome> onOutcome) {
-        context.metrics().ownWriteWaits.increment();
+        context.metrics().increment(ProxyCounter.READ_WAITS);
         InternalQuery.run(reader, sql).thenAccept(response -> {
             boolean applied = response.value().equals(Optional.of("0"));
             onOutcome.accept(
@@ -220,7 +221,7 @@ final class ReadGate {
     }
 
     private void awaitLog(long seq, Duration waitTimeout, Request request) {
-        context.metrics().ownWriteWaits.increment();
+        context.metrics().increment(ProxyCounter.READ_WAITS);
         CompletableFuture<Void> logged =
                 context.cluster().history().whenCommitted(seq).toCompletableFuture();
         AtomicBoolean completed = new AtomicBoolean();
@@ -244,7 +245,7 @@ final class ReadGate {
     }
 
     private void rerouteToLeader(Request request) {
-        context.metrics().ownWriteTimeouts.increment();
+        context.metrics().increment(ProxyCounter.READ_WAIT_TIMEOUTS);
         request.requiresLeader(true);
     }
 }

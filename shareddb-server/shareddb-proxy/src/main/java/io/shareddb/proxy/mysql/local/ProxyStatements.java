@@ -6,9 +6,9 @@ import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
-import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.config.ClientTls;
+import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
-import io.shareddb.proxy.mysql.auth.ClientTls;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.PeerQueries;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
@@ -17,16 +17,15 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.CommittedHistory;
 import io.shareddb.proxy.mysql.programs.ProgramState;
-import io.shareddb.proxy.mysql.sql.Consistency;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
-import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -269,29 +268,15 @@ public final class ProxyStatements {
         rows.add("session_prepared_statements", state.prepared().count());
         rows.add("session_tls", ClientTls.describe(session.channel(), false));
         rows.add("session_compression", ClientCapabilities.compressionName(session.capabilities()));
-        ProxyMetrics.Counters counters = context.metrics().counters();
+        ProxyMetrics metrics = context.metrics();
         rows.add(SESSIONS, context.sessions().clientCount());
-        rows.add("denied_logins", counters.deniedLogins());
-        rows.add("refused_connections", counters.refused());
-        rows.add("unauthenticated", context.sessions().unauthenticatedCount());
-        rows.add("idle_cut", counters.idleCuts());
-        rows.add("slow_readers_cut", counters.slowReaders());
-        rows.add("engine_connections_given_back", counters.rests());
-        rows.add("engine_connections_reused", counters.reused());
-        rows.add("local_statements", counters.localStatements());
-        rows.add("leader_statements", counters.leaderStatements());
-        rows.add("rerouted_statements", counters.rerouted());
-        rows.add("retried_statements", counters.retried());
-        rows.add("read_waits", counters.ownWriteWaits());
-        rows.add("read_wait_timeouts", counters.ownWriteTimeouts());
-        rows.add("rollbacks_reported", counters.rollbacks());
-        rows.add("unknown_outcomes", counters.unknownOutcomes());
-        rows.add("resolved_commits", counters.resolvedCommits());
-        rows.add("leader_timeouts", counters.leaderTimeouts());
-        for (Map.Entry<SessionPin.Reason, Long> pinCount :
-                context.metrics().pinCounts().entrySet()) {
-            rows.add("tied_by_" + pinCount.getKey().label(), pinCount.getValue());
+        for (ProxyCounter counter : ProxyCounter.values()) {
+            counter.statusName().ifPresent(name -> rows.add(name, metrics.count(counter)));
+            if (counter == ProxyCounter.REFUSED_CONNECTIONS) {
+                rows.add("unauthenticated", context.sessions().unauthenticatedCount());
+            }
         }
+        metrics.pinCounts().forEach((reason, count) -> rows.add("tied_by_" + reason, count));
         return rows.result();
     }
 

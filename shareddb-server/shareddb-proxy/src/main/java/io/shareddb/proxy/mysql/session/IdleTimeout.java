@@ -8,6 +8,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.SessionDefaults;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -119,7 +120,7 @@ final class IdleTimeout {
             return;
         }
         if (stuckNanos(nowNanos) > timeouts.slowReader().toNanos()) {
-            session.context().metrics().slowReaders.increment();
+            session.context().metrics().increment(ProxyCounter.SLOW_READERS_CUT);
             log.debug("session {} is cut: its client does not read", session.id());
             session.channel().close();
             return;
@@ -134,7 +135,7 @@ final class IdleTimeout {
         }
         long idleNanos = nowNanos - session.client().lastActivityNanos();
         if (idleNanos > idleTimeout(timeouts).toNanos()) {
-            session.context().metrics().idleDisconnects.increment();
+            session.context().metrics().increment(ProxyCounter.IDLE_CUT);
             log.debug(
                     "session {} was idle for {} ms",
                     session.id(),

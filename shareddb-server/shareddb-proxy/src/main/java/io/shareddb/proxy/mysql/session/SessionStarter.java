@@ -19,6 +19,7 @@ import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ final class SessionStarter {
 
     /** Counts a failed login, and completes with {@code error} after a delay. */
     CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
-        context.metrics().deniedLogins.increment();
+        context.metrics().increment(ProxyCounter.DENIED_LOGINS);
         CompletableFuture<ErrPacket> result = new CompletableFuture<>();
         Duration delay = context.failedLogins().recordFailure(address, user);
         session.channel()

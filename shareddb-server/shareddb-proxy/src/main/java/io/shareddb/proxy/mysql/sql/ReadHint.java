@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.sql;
 
+import io.shareddb.proxy.config.Consistency;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,7 +1,9 @@
 package io.shareddb.proxy.mysql.sql;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * State that a statement leaves in its engine session and that cannot be recreated on another connection. The session
@@ -56,6 +58,11 @@ public record SessionPin(Reason reason, String name) {
         /** Returns the name that is shown to users and in metrics. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** Returns the labels of all reasons. */
+        public static List<String> labels() {
+            return Stream.of(values()).map(Reason::label).toList();
         }
     }
 

@@ -1,9 +1,9 @@
 package io.shareddb.proxy.mysql.state;
 
-import io.shareddb.proxy.config.ProxyMetrics;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.SessionPin.Reason;
 import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +49,7 @@ public final class Pins {
             return; // The session has no temporary table to rename.
         }
         if (pins.isEmpty()) {
-            metrics.recordPin(pin.reason());
+            metrics.recordPin(pin.reason().label());
         }
         if (pins.add(qualified(pin))) {
             addedByLastStatement.add(qualified(pin));

@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.state;
 
-import io.shareddb.proxy.mysql.sql.Consistency;
+import io.shareddb.proxy.config.Consistency;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.proxy.config.Consistency;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

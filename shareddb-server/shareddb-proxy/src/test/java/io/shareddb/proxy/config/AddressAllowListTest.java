@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.auth;
+package io.shareddb.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

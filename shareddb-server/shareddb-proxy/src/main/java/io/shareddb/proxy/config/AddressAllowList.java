@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.auth;
+package io.shareddb.proxy.config;
 
 import io.netty.util.NetUtil;
 import java.net.Inet4Address;

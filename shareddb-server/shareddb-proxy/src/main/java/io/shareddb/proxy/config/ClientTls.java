@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.auth;
+package io.shareddb.proxy.config;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.config;
+package io.shareddb.proxy.stats;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.sql;
+package io.shareddb.proxy.config;
 
 import java.util.Locale;
 import java.util.Optional;

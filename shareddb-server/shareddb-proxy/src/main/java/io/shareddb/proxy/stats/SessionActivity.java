@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.client;
+package io.shareddb.proxy.stats;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

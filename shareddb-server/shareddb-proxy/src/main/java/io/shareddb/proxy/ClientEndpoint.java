@@ -1,0 +1,43 @@
+package io.shareddb.proxy;
+
+import io.shareddb.engine.role.Clients;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.io.IOException;
+
+/** The port on which a proxy serves database clients, and the sessions of those clients. Thread-safe. */
+public interface ClientEndpoint extends AutoCloseable {
+    /**
+     * Opens the port, unless it is already open or the endpoint is closed. The first call blocks briefly and must not
+     * come from an event loop of this endpoint.
+     *
+     * @throws IOException if the address is not available; the message names it
+     */
+    void listen() throws IOException;
+
+    /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */
+    int port();
+
+    /** Applies the limits, timeouts and read consistency of {@code other}. Clients stay connected. */
+    void reconfigure(ProxyConfig other);
+
+    /** Returns a view of the work that sessions do on this node's engine. */
+    Clients clients();
+
+    /** Returns the number of logged-in clients, excluding peers. */
+    int clientCount();
+
+    /** Returns a monitor for the activity of the sessions. */
+    SessionMonitor monitor();
+
+    /** Returns the execution statistics of statements. */
+    StatementStatistics statistics();
+
+    /** Returns the counters and timers. */
+    ProxyMetrics metrics();
+
+    /** Stops listening, waits up to three seconds for pending responses, and closes all connections. */
+    @Override
+    void close();
+}

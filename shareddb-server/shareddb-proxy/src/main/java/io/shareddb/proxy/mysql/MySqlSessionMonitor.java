@@ -1,0 +1,105 @@
+package io.shareddb.proxy.mysql;
+
+import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
+import io.shareddb.proxy.mysql.sql.StatementDigest;
+import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.SessionActivity;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Inspects and kills the sessions of a {@link MySqlProxy}. Thread-safe and non-blocking. */
+final class MySqlSessionMonitor implements SessionMonitor {
+    private final SessionRegistry sessions;
+    private final Accounts accounts;
+
+    MySqlSessionMonitor(SessionRegistry sessions, Accounts accounts) {
+        this.sessions = sessions;
+        this.accounts = accounts;
+    }
+
+    @Override
+    public CompletionStage<List<SessionActivity>> all() {
+        List<CompletableFuture<Optional<SessionActivity>>> futures = new ArrayList<>();
+        for (SessionHandle session : sessions.all()) {
+            futures.add(CompletableFuture.supplyAsync(session::activity, session.eventLoop()));
+        }
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(all -> futures.stream()
+                        .flatMap(future -> future.join().stream())
+                        .toList());
+    }
+
+    @Override
+    public boolean hasStatementLongerThan(Duration limit) {
+        return sessions.all().stream().anyMatch(session -> session.isExecutingLongerThan(limit.toNanos()));
+    }
+
+    @Override
+    public void observe(Duration limit, LongFunction<@Nullable Observation> engine) {
+        sessions.all().stream()
+                .filter(session -> session.isExecutingLongerThan(limit.toNanos()))
+                .forEach(session -> session.eventLoop().execute(() -> session.observe(engine)));
+    }
+
+    @Override
+    public String redact(String statement) {
+        return StatementDigest.mayContainSecret(statement) ? StatementDigest.of(statement, true) : statement;
+    }
+
+    @Override
+    public CompletionStage<Boolean> maySeeAll(String user, InetAddress address) {
+        return check(user, address, accounts::maySeeAllSessions);
+    }
+
+    /** Applies {@code right} to the account of {@code user}. An account that cannot be found has no rights. */
+    private CompletionStage<Boolean> check(
+            String user, InetAddress address, Function<Accounts.Account, CompletionStage<Boolean>> right) {
+        return accounts.find(user, address)
+                .exceptionally(unreachable -> Optional.empty())
+                .thenCompose(entry -> entry.map(Accounts.Entry::account)
+                        .map(right)
+                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
+    }
+
+    @Override
+    public CompletionStage<Optional<Owner>> owner(long id) {
+        return sessions.find(id)
+                .filter(session -> !session.isPeer())
+                .map(session ->
+                        CompletableFuture.supplyAsync(() -> session.account().map(this::asOwner), session.eventLoop()))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    private Owner asOwner(Accounts.Account account) {
+        return new Owner() {
+            @Override
+            public String user() {
+                return account.user();
+            }
+
+            @Override
+            public CompletionStage<Boolean> mayBeKilledBy(String killer, InetAddress address) {
+                return check(killer, address, found -> accounts.mayKill(found, account));
+            }
+        };
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> kill(long id, boolean queryOnly) {
+        return sessions.find(id)
+                .map(session -> session.onLoop(() -> session.kill(queryOnly))
+                        .thenApply(failure -> failure.map(error -> error.message() + " (" + error.number() + ")")))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+}
