@@ -1,10 +1,11 @@
 package io.shareddb.launcher;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.engine.spi.EngineInstallation;
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
-import io.shareddb.node.config.EngineConfig;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -40,15 +41,13 @@ record Distribution(Path jar, String mainClass) {
     }
 
     /** Returns the jar of the packaged engine in {@code engines/}, if there is one. */
-    Optional<Path> engineJar() {
+    Optional<Path> engineJar(EngineProvider provider) {
         Path engines = jar.resolveSibling("engines");
         if (!Files.isDirectory(engines)) {
             return Optional.empty();
         }
         try (Stream<Path> files = Files.list(engines)) {
-            return files.filter(file -> file.getFileName().toString().contains("-db-linux")
-                            && file.toString().endsWith(".jar"))
-                    .max(Comparator.naturalOrder());
+            return files.filter(provider::isEnginePackage).max(Comparator.naturalOrder());
         } catch (IOException e) {
             return Optional.empty(); // The node falls back to an installed engine.
         }
@@ -59,12 +58,10 @@ record Distribution(Path jar, String mainClass) {
      *
      * @throws CommandException if the machine has no usable engine
      */
-    EngineBinaries defaultEngine(EngineConfig config) {
+    EngineInstallation defaultEngine(EngineConfig config) {
+        EngineProvider provider = EngineProvider.find(config.family());
         try {
-            return config.jar()
-                    .or(this::engineJar)
-                    .map(engine -> EngineBinaries.ofJar(engine, config.cache()))
-                    .orElseGet(() -> EngineBinaries.ofClassPath(config.cache()));
+            return provider.locate(config.withJar(config.jar().or(() -> engineJar(provider))));
         } catch (EngineException e) {
             throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(e.getMessage()));
         }

@@ -1,5 +1,6 @@
 package io.shareddb.launcher;
 
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.node.SharedDbNode;
@@ -62,7 +63,9 @@ final class PrepareCommand implements Callable<Integer> {
             engineBinary.ifPresent(path ->
                     builder.set(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()));
             if (engineBinary.isEmpty()) {
-                distribution.engineJar().ifPresent(jar -> builder.set(Setting.ENGINE_JAR, jar.toString()));
+                distribution
+                        .engineJar(EngineProvider.find(""))
+                        .ifPresent(jar -> builder.set(Setting.ENGINE_JAR, jar.toString()));
             }
             try (SharedDbNode node = builder.start()) {
                 node.awaitReady(READY_TIMEOUT);

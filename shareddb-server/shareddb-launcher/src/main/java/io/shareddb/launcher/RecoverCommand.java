@@ -5,7 +5,7 @@ import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.recovery.Recovery;
 import io.shareddb.cluster.recovery.RecoveryException;
 import io.shareddb.cluster.recovery.Survivor;
-import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
@@ -157,7 +157,9 @@ final class RecoverCommand implements Callable<Integer> {
                     new FileStateStore(layout.directory()),
                     layout.log(),
                     layout.archive(),
-                    ManagedEngine.flavors());
+                    EngineProvider.all().stream()
+                            .flatMap(provider -> provider.families().stream())
+                            .toList());
             open.push(survivor::close);
             survivors.add(survivor);
         }

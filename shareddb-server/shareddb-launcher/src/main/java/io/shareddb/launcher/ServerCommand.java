@@ -162,6 +162,8 @@ final class ServerCommand implements Callable<Integer> {
         NodeConfig config = NodeConfig.read(
                 System.getenv(),
                 SettingOptions.specifiedValues(spec.commandLine().getParseResult()));
-        return config.engine().jar().isPresent() ? config : config.withEngineJar(distribution.engineJar());
+        return config.engine().jar().isPresent()
+                ? config
+                : config.withEngineJar(distribution.engineJar(config.engineProvider()));
     }
 }

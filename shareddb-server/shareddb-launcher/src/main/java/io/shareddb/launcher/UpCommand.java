@@ -1,14 +1,14 @@
 package io.shareddb.launcher;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.launcher.ClusterPlan.NodePlan;
 import io.shareddb.launcher.PasswordFile.Password;
 import io.shareddb.launcher.admin.ClusterSummary;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.Terminal;
-import io.shareddb.node.config.EngineConfig;
 import io.shareddb.node.config.LoggingConfig;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
@@ -166,9 +166,9 @@ final class UpCommand implements Callable<Integer> {
     private void checkEngine(EngineConfig config, Terminal terminal) {
         if (config.binary().isEmpty() && config.external().isEmpty()) {
             LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
-            EngineBinaries engine = distribution.defaultEngine(config);
+            EngineInstallation engine = distribution.defaultEngine(config);
             if (!engine.server().startsWith(config.cache().toAbsolutePath())) {
-                terminal.print("Using the installed " + engine.describe() + " at " + engine.server());
+                terminal.print("Using the installed " + engine.kind().describe() + " at " + engine.server());
             }
         }
     }

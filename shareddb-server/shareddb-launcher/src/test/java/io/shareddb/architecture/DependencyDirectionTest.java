@@ -84,7 +84,7 @@ class DependencyDirectionTest {
         confine("io.microraft..", "io.shareddb.log.raft..");
         confine("io.undertow..", API);
         confine("com.mysql..", NODE);
-        confine("com.zaxxer..", NODE);
+        confine("com.zaxxer..", MYSQL);
         confine("io.micrometer..", "io.shareddb.node.admin..");
         confine("io.prometheus..", "io.shareddb.node.admin..");
         confine("picocli..", LAUNCHER);
@@ -99,7 +99,7 @@ class DependencyDirectionTest {
                         PROTOCOL, // The codec reads the events of both flavors.
                         "io.shareddb.engine.mysql.flavor.mariadb..",
                         "io.shareddb.engine.mysql.managed..",
-                        NODE)
+                        "io.shareddb.engine.mysql")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.shareddb.engine.mysql.flavor.mariadb..")
                         .or(simpleNameStartingWith("MariaDb"))));

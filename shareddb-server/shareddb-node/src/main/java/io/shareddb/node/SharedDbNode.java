@@ -32,9 +32,8 @@ import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.EngineProbeResult;
-import io.shareddb.engine.mysql.AdminPoolFactory;
+import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.admin.AccountReader;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -184,7 +183,7 @@ public final class SharedDbNode implements AutoCloseable {
                 return all;
             };
             peerClient = closer.register("peer client", new HttpPeerClient(self.id(), trust.tls()));
-            engineFactory = new NodeEngineFactory(config, layout, new AdminPoolFactory());
+            engineFactory = new NodeEngineFactory(config, layout);
             engineProbe = closer.register(
                     "examination",
                     isWitness() ? EngineProbe.fixed(EngineProbeResult.NONE) : engineFactory.startProbe(local));
@@ -487,7 +486,7 @@ public final class SharedDbNode implements AutoCloseable {
             Membership membership = bootstrap.form(
                     reason -> waitReason = engineProbe.statusReason().orElse(reason));
             engineProbe.close();
-            Optional<MySqlProcess> engine = isWitness()
+            Optional<EngineProcess> engine = isWitness()
                     ? Optional.empty()
                     : Optional.of(engineFactory.create(membership, local, reason -> waitReason = reason));
             ClusterMember joined = new ClusterMember(

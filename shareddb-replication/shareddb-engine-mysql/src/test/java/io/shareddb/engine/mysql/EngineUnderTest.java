@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.mysql.flavor.mysql.OracleMySqlFlavor;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.spi.EngineConfig;
 import java.nio.file.Path;
 
 /**
@@ -12,7 +13,7 @@ import java.nio.file.Path;
  */
 public final class EngineUnderTest {
     /** The cache of the unpacked engine and the data directory templates, which nodes use too. */
-    public static final Path CACHE = EngineBinaries.userCache();
+    public static final Path CACHE = EngineConfig.userCache();
 
     private static final String NAME = System.getProperty("shareddb.engine", "");
     private static final EngineBinaries BINARIES = NAME.isEmpty() ? packaged() : EngineBinaries.find(NAME);

@@ -3,6 +3,8 @@ package io.shareddb.node.config;
 import io.shareddb.api.admin.backup.BackupSettings;
 import io.shareddb.api.admin.check.CheckSchedule;
 import io.shareddb.cluster.storage.StorageLimits;
+import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.engine.spi.EngineProvider;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -49,17 +51,14 @@ public record NodeConfig(
         return NodeConfigReader.read(new SettingReader(new SettingSources(environment, flags)));
     }
 
+    /** Returns the provider of the node's engine family. */
+    public EngineProvider engineProvider() {
+        return EngineProvider.find(engine.family());
+    }
+
     /** Returns a copy that unpacks the engine from {@code jar}. */
     public NodeConfig withEngineJar(Optional<Path> jar) {
-        EngineConfig newEngine = new EngineConfig(
-                engine.external(),
-                engine.relayHost(),
-                engine.binary(),
-                jar,
-                engine.port(),
-                engine.memoryMegabytes(),
-                engine.options(),
-                engine.cache());
+
         return new NodeConfig(
                 nodeName,
                 dataDirectory,
@@ -68,7 +67,7 @@ public record NodeConfig(
                 trust,
                 access,
                 limits,
-                newEngine,
+                engine.withJar(jar),
                 storage,
                 backups,
                 check,

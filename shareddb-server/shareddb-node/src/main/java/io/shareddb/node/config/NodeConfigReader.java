@@ -6,6 +6,9 @@ import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.UserOptions;
 import io.shareddb.proxy.config.Consistency;
+import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.proxy.config.Consistency;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -258,22 +261,33 @@ final class NodeConfigReader {
                 reader.addProblem(managed, "no value, because ENGINE_HOST names an external engine");
             }
         }
+        Optional<EngineProvider> provider = engineProvider(reader);
+        int externalPort =
+                port.or(() -> provider.map(EngineProvider::defaultPort)).orElse(0);
         return new EngineConfig(
-                host.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(new EngineConfig.ExternalAddress(host, port.orElse(3306))),
+                provider.map(EngineProvider::name).orElse(""),
+                host.isEmpty() ? Optional.empty() : Optional.of(new EngineConfig.ExternalAddress(host, externalPort)),
                 relayHost.isEmpty() ? Optional.empty() : Optional.of(relayHost),
                 binary,
                 jar,
                 host.isEmpty() ? port : Optional.empty(),
                 reader.mebibytes(Setting.ENGINE_MEMORY, 16, 10_000_000),
-                engineOptions(reader),
-                reader.optionalPath(Setting.ENGINE_CACHE).orElseGet(EngineBinaries::userCache));
+                provider.map(found -> engineOptions(reader, found)).orElse(List.of()),
+                reader.optionalPath(Setting.ENGINE_CACHE).orElseGet(EngineConfig::userCache));
     }
 
-    private static List<String> engineOptions(SettingReader reader) {
+    private static Optional<EngineProvider> engineProvider(SettingReader reader) {
         try {
-            return UserOptions.parse(reader.text(Setting.ENGINE_OPTIONS));
+            return Optional.of(EngineProvider.find(reader.text(Setting.ENGINE_FAMILY)));
+        } catch (IllegalArgumentException e) {
+            reader.addProblem(Setting.ENGINE_FAMILY, String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private static List<String> engineOptions(SettingReader reader, EngineProvider provider) {
+        try {
+            return provider.parseOptions(reader.text(Setting.ENGINE_OPTIONS));
         } catch (IllegalArgumentException e) {
             reader.addProblem(Setting.ENGINE_OPTIONS, String.valueOf(e.getMessage()));
             return List.of();

@@ -227,6 +227,11 @@ public enum Setting {
     SLOW_READER_TIMEOUT(
             Group.LIMITS, "1m", "The time after which the node disconnects a client that does not read its result."),
     ENGINE_IDLE_TIMEOUT(Group.LIMITS, "10s", "The time for which an idle session keeps its connection to the engine."),
+    ENGINE_FAMILY(
+            Group.ENGINE,
+            "",
+            "The engine family, which must be the same on every node. The default is mysql, which covers MariaDB"
+                    + " and MySQL and is the only family that comes with Shared DB."),
     ENGINE_HOST(
             Group.ENGINE,
             "",

@@ -5,24 +5,17 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProbeResult;
+import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.PreviousOwner;
-import io.shareddb.engine.mysql.external.EngineOwner;
-import io.shareddb.engine.mysql.external.ExistingData;
-import io.shareddb.engine.mysql.external.ExternalEngine;
-import io.shareddb.engine.mysql.external.ExternalEngineConfig;
-import io.shareddb.engine.mysql.external.OperatorPasswordFile;
-import io.shareddb.engine.mysql.flavor.DataSourceFactory;
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
-import io.shareddb.engine.mysql.flavor.mysql.MySqlExternalDialect;
-import io.shareddb.engine.mysql.managed.EngineBinaries;
-import io.shareddb.engine.mysql.managed.ManagedEngine;
-import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
+import io.shareddb.engine.spi.EngineInstallation;
+import io.shareddb.engine.spi.EngineOwner;
+import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.engine.spi.ExistingData;
+import io.shareddb.engine.spi.ExternalServer;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DurableFiles;
-import io.shareddb.node.config.EngineConfig;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.TlsConfig;
 import io.shareddb.node.layout.NodeLayout;
@@ -32,7 +25,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeEngineFactory {
     private static final Logger log = LoggerFactory.getLogger(NodeEngineFactory.class);
     private static final long RETRY_DELAY_MILLIS = 500;
-    private static final String MARIADB = "MariaDB";
 
     /**
      * The time limit for reading an engine's data for a comparison. An engine that takes longer is reported as too
@@ -55,19 +46,19 @@ public final class NodeEngineFactory {
 
     private final NodeConfig config;
     private final NodeLayout layout;
-    private final DataSourceFactory connections;
-    private @Nullable EngineBinaries binaries; // Guarded by this.
+    private final EngineProvider provider;
+    private @Nullable EngineInstallation installation; // Guarded by this.
 
-    public NodeEngineFactory(NodeConfig config, NodeLayout layout, DataSourceFactory connections) {
+    public NodeEngineFactory(NodeConfig config, NodeLayout layout) {
         this.config = config;
         this.layout = layout;
-        this.connections = connections;
+        this.provider = config.engineProvider();
     }
 
     /** Checks that the program of a managed engine is usable, before the node contacts any peer. */
     public void checkBinaries() {
         if (config.engine().external().isEmpty()) {
-            var unused = binaries();
+            var unused = installation();
         }
     }
 
@@ -76,16 +67,16 @@ public final class NodeEngineFactory {
         if (local.acceptedPlan().isPresent()) {
             return EngineProbe.fixed(EngineProbeResult.NONE); // The result is no longer requested.
         }
-        Optional<ExternalEngineConfig> external =
-                externalConfig(new EngineOwner("", local.id().value()), ExistingData.REFUSE);
+        Optional<ExternalServer> external =
+                externalServer(new EngineOwner("", local.id().value()), ExistingData.REFUSE);
         return external.isEmpty()
                 ? EngineProbe.pollUntilSuccess(
                         config.nodeName(),
-                        () -> EngineProbeResult.empty(binaries().kind()))
+                        () -> EngineProbeResult.empty(installation().kind()))
                 : EngineProbe.pollContinuously(
                         config.nodeName(),
-                        () -> rememberOwner(ExternalEngine.examine(external.get()), local),
-                        progress -> ExternalEngine.digest(external.get(), DIGEST_TIMEOUT, progress));
+                        () -> rememberOwner(external.get().examine(), local),
+                        progress -> external.get().digest(DIGEST_TIMEOUT, progress));
     }
 
     /** Stores the engine's previous owner, which this node replaces if it joins or forms a cluster with this engine. */
@@ -110,7 +101,7 @@ public final class NodeEngineFactory {
 
     /** Refuses to start a new node over an existing engine data directory, because the node would replace that data. */
     public void checkNoExistingData() {
-        Path data = layout.directory().resolve("data");
+        Path data = layout.data();
         if (config.engine().external().isEmpty() && Files.exists(data)) {
             throw new EngineException(data
                     + " holds an engine's files, but this node is not in a cluster yet. To adopt that"
@@ -127,18 +118,11 @@ public final class NodeEngineFactory {
         return membership.adopts(config.cluster().adopt()) ? ExistingData.REPLACE : ExistingData.REFUSE;
     }
 
-    private Optional<ExternalEngineConfig> externalConfig(EngineOwner owner, ExistingData existing) {
+    private Optional<ExternalServer> externalServer(EngineOwner owner, ExistingData existing) {
         return config.engine()
                 .external()
-                .map(address -> new ExternalEngineConfig(
-                        address.host(),
-                        address.port(),
-                        account(),
-                        new OperatorPasswordFile(layout.engineAccount()),
-                        owner,
-                        existing,
-                        connections,
-                        List.of(new MariaDbExternalDialect(), new MySqlExternalDialect())));
+                .map(address -> new ExternalServer.Claim(address, account(), layout.engineAccount(), owner, existing))
+                .map(provider::external);
     }
 
     private Credentials account() {
@@ -147,20 +131,20 @@ public final class NodeEngineFactory {
     }
 
     /**
-     * Creates the engine without starting it. The flavor of an external engine must be known, so at the first start
+     * Creates the engine without starting it. The product of an external engine must be known, so at the first start
      * this method blocks until that engine responds.
      *
      * @param statusListener receives a description of what this method is waiting for
      */
-    public MySqlProcess create(Membership membership, LocalNode local, Consumer<String> statusListener)
+    public EngineProcess create(Membership membership, LocalNode local, Consumer<String> statusListener)
             throws IOException, InterruptedException {
         EngineOwner owner = new EngineOwner(
                 membership.clusterId(),
                 local.id().value(),
                 local.formerIdentity().map(former -> former.id().value()).orElse(previousOwner()));
-        Optional<ExternalEngineConfig> external = externalConfig(owner, existingDataPolicy(membership, local.id()));
+        Optional<ExternalServer> external = externalServer(owner, existingDataPolicy(membership, local.id()));
         if (external.isPresent()) {
-            ExternalEngine engine = new ExternalEngine(external.get(), resolveFlavor(external.get(), statusListener));
+            EngineProcess engine = external.get().open(resolveFamily(external.get(), statusListener));
             if (!local.hasCreatedLog() && membership.member(local.id()).isPresent()) {
                 engine.recordVoters(membership.members().stream()
                         .filter(member -> member.kind() == NodeKind.FULL)
@@ -170,76 +154,51 @@ public final class NodeEngineFactory {
             }
             return engine;
         }
-        return new ManagedEngine(ManagedEngineConfig.of(
-                        layout.directory(),
-                        config.engine().cache(),
-                        binaries(),
-                        EnginePort.select(config, layout),
-                        account(),
-                        connections)
-                .withBufferPoolMegabytes(config.engine().memoryMegabytes())
-                .withOptions(options(binaries())));
+        EngineInstallation program = installation();
+        int port = EnginePort.select(config, layout);
+        Optional<EngineInstallation.Certificate> certificate = certificate();
+        Path sqlFiles = Files.createDirectories(layout.files()).toAbsolutePath();
+        return program.manage(
+                config.engine(),
+                new EngineInstallation.Resources(layout.directory(), sqlFiles, port, account(), certificate));
     }
 
     /**
-     * Returns the engine's options, including {@code --secure-file-priv}. The engine runs as the operator's user, so
-     * without that option an account with the FILE privilege could read the cluster secret.
+     * Returns the certificate for a managed engine, or empty if TLS is off. The engine uses the node's self-signed
+     * certificate, because an unreadable certificate would prevent it from starting.
      */
-    private List<String> options(EngineBinaries binaries) throws IOException {
-        List<String> options = new ArrayList<>(config.engine().options());
-        options.addAll(tlsOptions(binaries));
-        options.add(
-                "--secure-file-priv=" + Files.createDirectories(layout.files()).toAbsolutePath());
-        return options;
-    }
-
-    /**
-     * Returns the engine's TLS options, which are needed for accounts with {@code REQUIRE SSL} and for clients that
-     * check {@code @@have_ssl}. The engine uses the node's self-signed certificate, because an unreadable certificate
-     * would prevent it from starting.
-     */
-    private List<String> tlsOptions(EngineBinaries binaries) throws IOException {
+    private Optional<EngineInstallation.Certificate> certificate() throws IOException {
         if (config.access().tls().mode() == TlsConfig.Mode.OFF) {
-            return List.of();
+            return Optional.empty();
         }
         CertificateFiles own = new CertificateFiles(layout.clientCertificate(), layout.clientKey());
         List<String> hosts = ServerCertificate.hosts(config.ports().advertiseHost());
         ServerCertificate.ensureSelfSigned(own, config.nodeName(), hosts);
-        String enableTls = binaries.kind().product().equals(MARIADB) ? "--ssl" : "--tls-version=TLSv1.2,TLSv1.3";
-        return List.of(enableTls, "--ssl-cert=" + own.certificate(), "--ssl-key=" + own.key());
+        return Optional.of(new EngineInstallation.Certificate(own.certificate(), own.key()));
     }
 
     /** Chooses the program once, because each choice runs it and may be logged. Thread-safe. */
-    private synchronized EngineBinaries binaries() {
-        if (binaries == null) {
-            binaries = binaries(config.engine());
+    private synchronized EngineInstallation installation() {
+        if (installation == null) {
+            installation = provider.locate(config.engine());
         }
-        return binaries;
+        return installation;
     }
 
-    public static EngineBinaries binaries(EngineConfig config) {
-        if (config.binary().isPresent()) {
-            return EngineBinaries.installed(config.binary().get());
-        }
-        return config.jar().isPresent()
-                ? EngineBinaries.ofJar(config.jar().get(), config.cache())
-                : EngineBinaries.ofClassPath(config.cache());
-    }
-
-    private MySqlFlavor resolveFlavor(ExternalEngineConfig external, Consumer<String> statusListener)
+    private EngineFamily resolveFamily(ExternalServer external, Consumer<String> statusListener)
             throws IOException, InterruptedException {
         Path file = layout.engineFamily();
         if (Files.exists(file)) {
             String name = Files.readString(file).strip();
-            return ManagedEngine.flavors().stream()
-                    .filter(flavor -> flavor.name().equals(name))
+            return provider.families().stream()
+                    .filter(family -> family.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> new IOException(file + " names an unknown engine family: " + name));
         }
         String lastReason = "";
         while (true) {
             try {
-                MySqlFlavor family = ExternalEngine.detectFlavor(external);
+                EngineFamily family = external.detectFamily();
                 DurableFiles.write(file, family.name() + "\n");
                 return family;
             } catch (EngineException e) {

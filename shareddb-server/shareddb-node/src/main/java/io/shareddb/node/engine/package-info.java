@@ -1,4 +1,4 @@
-/** Creates the engine that a node's settings specify, and the connections that administer it. */
+/** Creates the engine that a node's settings specify, and probes it before the node joins a cluster. */
 @NullMarked
 package io.shareddb.node.engine;
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * data/          the engine's data
  * log/           the segments of the Raft log
  * archive/       the indexes of the transaction history, and the origin of each transaction
- * files/         the only directory in which SQL may read and write files (secure_file_priv)
+ * files/         the only directory in which SQL may read and write files
  * dumps/         backups, unless BACKUP_DIR names another directory
  * scratch/       scratch engines for restores and branches
  * former/        a retired log and its indexes, kept until their replacements are complete
@@ -18,7 +18,7 @@ import java.nio.file.Path;
  * operator.log   the operator's messages
  * engine.log     the engine's messages
  * engine.port    the engine's port, if none is configured
- * engine.family  the flavor of an external engine
+ * engine.family  the product of an external engine
  * engine.account the operator's password on an external engine; readable only by the operator's user
  * engine.owner   the ID of the node from which this node inherited an external engine
  * password.request, password.answer  see {@link PasswordInbox}

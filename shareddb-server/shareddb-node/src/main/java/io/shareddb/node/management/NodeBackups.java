@@ -4,11 +4,11 @@ import io.shareddb.api.admin.backup.BackupHost;
 import io.shareddb.api.admin.backup.BackupSettings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.mysql.AdminPoolFactory;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.mysql.AdminPoolFactory;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
@@ -18,7 +18,6 @@ import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.ProxySqlConnections;
-import io.shareddb.node.engine.NodeEngineFactory;
 import io.shareddb.node.member.ClusterMember;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -80,7 +79,7 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
                 .kind();
         String reason;
         try {
-            EngineBinaries binaries = NodeEngineFactory.binaries(node.config().engine());
+            EngineBinaries binaries = EngineBinaries.of(node.config().engine());
             if (binaries.kind().isCompatibleWith(requiredKind)) {
                 return new ScratchEngine.LaunchConfig(
                         binaries, node.config().engine().cache(), new AdminPoolFactory());

@@ -35,10 +35,9 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
-import io.shareddb.engine.mysql.MySqlCapabilities;
+import io.shareddb.engine.mysql.MySqlReplication;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.history.LoggedStatements;
-import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
@@ -46,6 +45,8 @@ import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.engine.spi.AdminCapabilities;
+import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogState;
 import io.shareddb.log.LogTimings;
@@ -116,6 +117,7 @@ public final class ClusterMember implements AutoCloseable {
     private final LoggedStatements statements = new LoggedStatements();
     private final PendingDdlChecks pendingDdlChecks;
     private final NodeHistory nodeHistory;
+    private final Optional<EngineProcess> engine;
     private final Optional<EngineReplication> replication;
     private final PeerStatusPoller poller;
     private final MembershipManager membershipManager;
@@ -157,7 +159,7 @@ public final class ClusterMember implements AutoCloseable {
             HttpPeerClient peers,
             Optional<NodeTls> tls,
             SharedPort port,
-            Optional<MySqlProcess> engine,
+            Optional<EngineProcess> engine,
             Clients clients,
             Consumer<Throwable> onFailure,
             Closer opened)
@@ -165,6 +167,7 @@ public final class ClusterMember implements AutoCloseable {
         engine.ifPresent(process -> opened.register("engine", process));
         NodeId id = localId.id();
         this.localId = id;
+        this.engine = engine;
         this.beganEmpty = membership.adopted() == null;
         this.failed = onFailure;
         NodeLayout layout = new NodeLayout(config.dataDirectory());
@@ -177,13 +180,14 @@ public final class ClusterMember implements AutoCloseable {
         retiredLog = new RetiredLog(layout);
         LeadershipForwarder leadership = new LeadershipForwarder(local, replacement, onFailure);
         DurableFiles.createDirectories(layout.archive());
-        archive =
-                opened.register("archive", new LogArchive(layout.archive(), ManagedEngine.flavors(), log, leadership));
+        EngineProvider provider = config.engineProvider();
+        archive = opened.register("archive", new LogArchive(layout.archive(), provider.families(), log, leadership));
         archive.addObserver(statements);
         pendingDdlChecks = new PendingDdlChecks(store);
         engine.ifPresent(process -> statements.addDdlListener(pendingDdlChecks::add));
-        replication = engine.map(process -> opened.register(
-                "engine side", new EngineReplication(config, process, id, log, archive, transport.loop())));
+        EngineReplication.Context context =
+                new EngineReplication.Context(config.nodeName(), id, config.engine(), log, archive, transport.loop());
+        replication = engine.map(process -> opened.register("replication", provider.replicate(process, context)));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::onReport);
         membershipManager = new MembershipManager(
                 localId,
@@ -233,7 +237,9 @@ public final class ClusterMember implements AutoCloseable {
                 config.access().historyStatements());
         role.addListener(absence);
         leadership.role = role;
-        retention = new LogRetentionAdapter(config.nodeName(), log, archive, engine);
+        // The administrator of an external engine may need its replication log.
+        boolean managed = engine.filter(EngineProcess::isManaged).isPresent();
+        retention = new LogRetentionAdapter(config.nodeName(), log, archive, managed ? replication : Optional.empty());
         disk = opened.register(
                 "disk",
                 new ProbedDisk(
@@ -259,12 +265,12 @@ public final class ClusterMember implements AutoCloseable {
             Clients clients) {
         return new RoleDependencies(
                 id,
-                engineReplication.engine(),
+                engine.orElseThrow(),
                 log,
                 startLog,
                 archive,
-                engineReplication.captures(),
-                engineReplication.relay()::address,
+                engineReplication,
+                engineReplication::relayAddress,
                 new SnapshotInstaller(this::donors, () -> archive.firstSeq() - 1, peers),
                 store,
                 poller::statuses,
@@ -526,9 +532,9 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the engine as the self-check uses it, or empty on a witness. */
     public Optional<CheckedEngine> checkedEngine() {
         return replication.map(engineReplication -> new CheckedEngine(
-                engineReplication.engine(),
+                MySqlProcess.of(engine.orElseThrow()),
                 archive,
-                engineReplication.relay().gate(),
+                ((MySqlReplication) engineReplication).gate(),
                 donors -> allowedDonors = donors,
                 pendingDdlChecks));
     }
@@ -566,14 +572,12 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the engine, or empty on a witness. */
     public Optional<EngineProcess> engine() {
-        return replication.map(EngineReplication::engine);
+        return engine;
     }
 
     /** Returns the family-specific parts of the admin features. A witness has none. */
     public AdminCapabilities capabilities() {
-        return engine().map(MySqlProcess::of)
-                .<AdminCapabilities>map(MySqlCapabilities::new)
-                .orElse(AdminCapabilities.NONE);
+        return replication.map(EngineReplication::capabilities).orElse(AdminCapabilities.NONE);
     }
 
     /** Returns the node's status, including its disk. Does not block. */
@@ -625,8 +629,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     public Optional<CommitTimings> captureTimings() {
-        return replication.flatMap(
-                engineReplication -> engineReplication.captures().timings());
+        return replication.flatMap(EngineReplication::timings);
     }
 
     public LogTimings logTimings() {

@@ -2,8 +2,7 @@ package io.shareddb.node.member;
 
 import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.managed.EngineBinlogs;
+import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.LogArchive;
@@ -16,7 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies retention to a node's log and, on the leader, to its engine's binlogs. Thread-safe; performs file I/O. */
+/**
+ * Applies retention to a node's log and, on the leader, to its engine's own replication log. Thread-safe; performs file
+ * I/O.
+ */
 final class LogRetentionAdapter implements StorageManager.History, AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LogRetentionAdapter.class);
 
@@ -24,7 +26,7 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
 
     private final ReplicatedLog log;
     private final LogArchive archive;
-    private final Optional<MySqlProcess> engine;
+    private final Optional<EngineReplication> engine;
     private final ExecutorService trimmer;
     private final AtomicBoolean trimming = new AtomicBoolean();
     private volatile long trimmingSinceNanos;
@@ -32,14 +34,14 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
     /**
      * Creates an adapter for the given log and engine.
      *
-     * @param engine empty if the node has no engine
+     * @param engine empty if the node has no managed engine
      */
-    LogRetentionAdapter(String nodeName, ReplicatedLog log, LogArchive archive, Optional<MySqlProcess> engine) {
+    LogRetentionAdapter(String nodeName, ReplicatedLog log, LogArchive archive, Optional<EngineReplication> engine) {
         this.log = log;
         this.archive = archive;
         this.engine = engine;
         this.trimmer = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, nodeName + "-binlogs");
+            Thread thread = new Thread(task, nodeName + "-trimmer");
             thread.setDaemon(true);
             return thread;
         });
@@ -60,31 +62,27 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
         archive.compact(seq, lastIndex);
     }
 
-    /**
-     * Purges old binlogs on a separate thread, because an engine with a full disk blocks until space is freed. Skips an
-     * external engine, whose owner may need its binlogs.
-     */
+    /** Trims the engine's log on a separate thread, because an engine with a full disk blocks until space is freed. */
     @Override
     public void trimEngine() {
-        Optional<MySqlProcess> managedEngine = engine.filter(MySqlProcess::isManaged);
-        if (managedEngine.isPresent() && trimming.compareAndSet(false, true)) {
+        if (engine.isPresent() && trimming.compareAndSet(false, true)) {
             trimmingSinceNanos = System.nanoTime();
-            trimmer.execute(() -> trim(managedEngine.get()));
+            trimmer.execute(() -> trim(engine.get()));
         }
     }
 
-    private void trim(MySqlProcess managedEngine) {
+    private void trim(EngineReplication replication) {
         try {
-            EngineBinlogs.purge(managedEngine.access());
+            replication.trimEngineLog();
         } catch (EngineException e) {
-            logger.debug("cannot purge old binlogs yet: {}", e.toString());
+            logger.debug("cannot trim the engine's log yet: {}", e.toString());
         } finally {
             trimming.set(false);
         }
     }
 
     /**
-     * Returns whether the engine is too busy even to list its binlogs. This happens while it writes a very large
+     * Returns whether the engine is too busy even to list its log files. This happens while it writes a very large
      * transaction or waits for disk space.
      */
     boolean isEngineStuck() {
@@ -92,7 +90,7 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
         return trimming.get() && System.nanoTime() - startNanos > STUCK_THRESHOLD.toNanos();
     }
 
-    /** Stops purging binlogs. */
+    /** Stops trimming the engine's log. */
     @Override
     public void close() {
         trimmer.shutdownNow();

@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
+import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +27,7 @@ class ProxyAloneTest {
 
     @Test
     void writesAndReadsThroughTheProxy(@TempDir Path directory) throws Exception {
-        Path cache = EngineBinaries.userCache();
+        Path cache = EngineConfig.userCache();
         int port = freePort();
         ManagedEngineConfig config = ManagedEngineConfig.of(
                         directory, cache, EngineBinaries.ofClassPath(cache), port, ROOT, ProxyAloneTest::connections)

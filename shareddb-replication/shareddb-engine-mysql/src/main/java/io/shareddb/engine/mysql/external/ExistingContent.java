@@ -5,6 +5,7 @@ import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.spi.ExistingData;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -18,6 +18,8 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.spi.EngineOwner;
+import io.shareddb.engine.spi.ExistingData;
 import io.shareddb.log.position.EnginePosition;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

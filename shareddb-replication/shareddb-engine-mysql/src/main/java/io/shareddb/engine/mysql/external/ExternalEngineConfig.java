@@ -2,6 +2,8 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.spi.EngineOwner;
+import io.shareddb.engine.spi.ExistingData;
 import java.util.List;
 
 /**

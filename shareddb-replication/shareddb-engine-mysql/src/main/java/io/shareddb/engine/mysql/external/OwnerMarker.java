@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInUseException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.spi.EngineOwner;
 import java.util.List;
 import java.util.Optional;
 

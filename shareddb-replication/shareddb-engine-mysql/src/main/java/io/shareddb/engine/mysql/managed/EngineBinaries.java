@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.NoEngineException;
+import io.shareddb.engine.spi.EngineConfig;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,6 +44,14 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
         String displayName() {
             return displayName;
         }
+    }
+
+    /** Returns the engine that the settings specify. */
+    public static EngineBinaries of(EngineConfig config) {
+        if (config.binary().isPresent()) {
+            return installed(config.binary().get());
+        }
+        return config.jar().isPresent() ? ofJar(config.jar().get(), config.cache()) : ofClassPath(config.cache());
     }
 
     /**
@@ -115,17 +124,6 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElseThrow(() -> new EngineException("engine binary " + program + " is not on the PATH")));
-    }
-
-    /** Returns the default cache: {@code shareddb} in the user's cache directory. */
-    public static Path userCache() {
-        String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
-        // Java reports the home of a user without an entry in /etc/passwd as "?".
-        String home = System.getProperty("user.home").equals("?")
-                ? System.getenv().getOrDefault("HOME", ".")
-                : System.getProperty("user.home");
-        Path caches = xdg.isEmpty() ? Path.of(home, ".cache") : Path.of(xdg);
-        return caches.resolve("shareddb").toAbsolutePath();
     }
 
     /** Returns the output of {@code server --version}, including errors. */

@@ -1,19 +1,24 @@
-package io.shareddb.node.member;
+package io.shareddb.engine.mysql;
 
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.capture.Capture;
 import io.shareddb.engine.mysql.capture.CaptureConfig;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.managed.EngineBinlogs;
+import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.engine.role.CaptureSession;
-import io.shareddb.engine.role.CaptureSessionFactory;
+import io.shareddb.engine.spi.AdminCapabilities;
+import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.protocol.transport.EventLoops;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,34 +27,33 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Connects this node's engine to the Raft log while the node is the leader. Thread-safe. */
-final class CaptureConnector implements CaptureSessionFactory {
+/**
+ * Replicates through the binlog. The capture acts as the semi-synchronous replica of a leader's engine, and the relay
+ * acts as the source of a follower's engine. Thread-safe.
+ */
+public final class MySqlReplication implements EngineReplication {
     private static final long CONNECT_TIMEOUT_SECONDS = 5;
 
-    private final NodeId localId;
     private final MySqlProcess process;
-    private final EventLoopGroup eventLoops;
+    private final NodeId localId;
     private final ReplicatedLog log;
     private final LogArchive archive;
+    private final EventLoopGroup logLoop;
+    private final EventLoopGroup relayLoop;
+    private final RelayLink relay;
+    private final AdminCapabilities capabilities;
     private volatile @Nullable CommitTimings timings;
 
-    /**
-     * Creates the connector.
-     *
-     * @param eventLoops the event loops, of which one is used at a time; ideally the log's own loop
-     */
-    CaptureConnector(
-            NodeId localId, MySqlProcess process, EventLoopGroup eventLoops, ReplicatedLog log, LogArchive archive) {
-        this.localId = localId;
+    MySqlReplication(MySqlProcess process, Context context) {
         this.process = process;
-        this.eventLoops = eventLoops;
-        this.log = log;
-        this.archive = archive;
-    }
-
-    /** Returns the timings of the latest capture session, or empty before the first session. */
-    Optional<CommitTimings> timings() {
-        return Optional.ofNullable(timings);
+        this.localId = context.localId();
+        this.log = context.log();
+        this.archive = context.archive();
+        this.logLoop = context.logLoop();
+        relayLoop = EventLoops.start(1, context.nodeName() + "-relay");
+        process.setCommittedPositionSource(() -> context.archive().knownPosition(process.family()));
+        relay = new RelayLink(process, context.config().relayHost(), archive, relayLoop);
+        capabilities = new MySqlCapabilities(process);
     }
 
     @Override
@@ -61,7 +65,7 @@ final class CaptureConnector implements CaptureSessionFactory {
         EnginePosition basePosition =
                 committed.epoch() == 0 ? flavor.administer(access).state().applied() : committed.position();
         AtomicBoolean connected = new AtomicBoolean();
-        Capture capture = new Capture(CaptureConfig.of(flavor, access), eventLoops, log, archive, cause -> {
+        Capture capture = new Capture(CaptureConfig.of(flavor, access), logLoop, log, archive, cause -> {
             if (connected.get()) {
                 onLost.accept(cause);
             }
@@ -86,5 +90,40 @@ final class CaptureConnector implements CaptureSessionFactory {
                 capture.close();
             }
         };
+    }
+
+    @Override
+    public RelayAddress relayAddress() {
+        return relay.address();
+    }
+
+    public RelayGate gate() {
+        return relay.gate();
+    }
+
+    @Override
+    public Optional<CommitTimings> timings() {
+        return Optional.ofNullable(timings);
+    }
+
+    @Override
+    public void trimEngineLog() {
+        EngineBinlogs.purge(process.access());
+    }
+
+    @Override
+    public AdminCapabilities capabilities() {
+        return capabilities;
+    }
+
+    @Override
+    public void closeRelay() {
+        relay.close();
+    }
+
+    @Override
+    public void close() {
+        process.close();
+        relayLoop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
     }
 }

@@ -1,4 +1,4 @@
-package io.shareddb.node.member;
+package io.shareddb.engine.mysql;
 
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.EngineException;

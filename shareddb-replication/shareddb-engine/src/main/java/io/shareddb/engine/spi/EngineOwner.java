@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.external;
+package io.shareddb.engine.spi;
 
 /**
  * The node for which an operator claims an engine.

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.external;
+package io.shareddb.engine.spi;
 
 /** The treatment of the data that an engine contains when a node claims it for the first time. */
 public enum ExistingData {

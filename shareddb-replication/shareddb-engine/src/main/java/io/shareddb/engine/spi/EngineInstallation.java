@@ -1,0 +1,40 @@
+package io.shareddb.engine.spi;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.EngineProcess;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** An engine's program on this machine, which a node can run as a managed engine. Immutable. */
+public interface EngineInstallation {
+    /**
+     * The node's resources for a managed engine.
+     *
+     * @param directory the node's data directory. The engine keeps its data in {@code data/}, its process id in
+     *     {@code engine.pid} and its messages in {@code engine.log}.
+     * @param sqlFiles the only directory in which clients may make the engine read and write files. The engine runs as
+     *     the operator's user, so a client could otherwise read the cluster secret.
+     * @param port the TCP port on 127.0.0.1
+     * @param account the clients' account, which the first start creates with all privileges
+     * @param certificate the engine's certificate, or empty to run without TLS
+     */
+    record Resources(Path directory, Path sqlFiles, int port, Credentials account, Optional<Certificate> certificate) {}
+
+    /**
+     * A server certificate.
+     *
+     * @param chain the PEM file with the certificate
+     * @param key the PEM file with its private key
+     */
+    record Certificate(Path chain, Path key) {}
+
+    /** Returns the product and version. */
+    EngineKind kind();
+
+    /** Returns the server's executable file. */
+    Path server();
+
+    /** Creates a managed engine without starting it. */
+    EngineProcess manage(EngineConfig config, Resources resources);
+}

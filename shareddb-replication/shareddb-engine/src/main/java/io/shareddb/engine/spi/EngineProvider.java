@@ -1,0 +1,96 @@
+package io.shareddb.engine.spi;
+
+import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.EngineProcess;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/**
+ * The entry point of an engine family. A node finds it with {@link ServiceLoader}, so an implementation is a public
+ * class with a public constructor without parameters. Stateless and thread-safe.
+ */
+public interface EngineProvider {
+    /** Returns the providers on the class path. */
+    static List<EngineProvider> all() {
+        return load(EngineProvider.class.getClassLoader());
+    }
+
+    /** Returns the providers that {@code loader} can see. */
+    static List<EngineProvider> load(ClassLoader loader) {
+        return ServiceLoader.load(EngineProvider.class, loader).stream()
+                .map(ServiceLoader.Provider::get)
+                .toList();
+    }
+
+    /** Returns the provider on the class path that {@link #select} chooses for {@code name}. */
+    static EngineProvider find(String name) {
+        return select(all(), name);
+    }
+
+    /**
+     * Chooses one of {@code providers}.
+     *
+     * @param name the provider's name, or an empty string for the only provider or else the default one
+     * @throws IllegalArgumentException if no provider matches; the message says what was expected
+     */
+    static EngineProvider select(List<EngineProvider> providers, String name) {
+        if (providers.isEmpty()) {
+            throw new IllegalArgumentException("an engine module on the class path, such as shareddb-engine-mysql");
+        }
+        for (EngineProvider provider : providers) {
+            if (name.isEmpty()
+                    ? providers.size() == 1 || provider.isDefault()
+                    : provider.name().equals(name)) {
+                return provider;
+            }
+        }
+        List<String> names =
+                providers.stream().map(EngineProvider::name).sorted().toList();
+        throw new IllegalArgumentException("one of the families on the class path: " + String.join(", ", names));
+    }
+
+    /** Returns the name by which the setting {@code ENGINE_FAMILY} selects this provider, such as {@code mysql}. */
+    String name();
+
+    /** Returns whether a node chooses this provider among several if its settings name none. */
+    default boolean isDefault() {
+        return false;
+    }
+
+    /** Returns one entry for each supported product. The log needs them to parse positions, even on a witness. */
+    List<EngineFamily> families();
+
+    /** Returns the port of an external engine for which the settings name none. */
+    int defaultPort();
+
+    /**
+     * Splits the setting {@code ENGINE_OPTIONS} into {@link EngineConfig#options}.
+     *
+     * @throws IllegalArgumentException for a malformed or reserved option; the message says what was expected
+     */
+    List<String> parseOptions(String text);
+
+    /** Returns whether a file of the distribution is a package that is suitable for {@link EngineConfig#jar}. */
+    default boolean isEnginePackage(Path file) {
+        return false;
+    }
+
+    /**
+     * Finds the program for a managed engine. Blocks, because it may unpack the program and run it.
+     *
+     * @throws NoEngineException if the machine has no usable program
+     * @throws EngineException if the configured program is unusable
+     */
+    EngineInstallation locate(EngineConfig config);
+
+    /** Returns a handle for an external engine, without connecting to it. */
+    ExternalServer external(ExternalServer.Claim claim);
+
+    /**
+     * Connects an engine to the log, without starting the engine or its replication.
+     *
+     * @param engine a process that this provider has created; closed with the result
+     */
+    EngineReplication replicate(EngineProcess engine, EngineReplication.Context context);
+}

@@ -1,0 +1,61 @@
+package io.shareddb.engine.spi;
+
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.role.CaptureSessionFactory;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.archive.LogArchive;
+import java.util.Optional;
+
+/**
+ * The connections between a node's engine and its log: the capture on a leader and the relay on a follower.
+ * Thread-safe.
+ */
+public interface EngineReplication extends CaptureSessionFactory, AutoCloseable {
+    /**
+     * The node's components that replication uses. The node owns and closes them.
+     *
+     * @param nodeName the node's display name, for the names of threads
+     * @param localId the node's id
+     * @param config the engine settings
+     * @param log the Raft log, not started yet
+     * @param archive the committed transaction history
+     * @param logLoop the log's event loop, on which a capture can append without changing threads
+     */
+    record Context(
+            String nodeName,
+            NodeId localId,
+            EngineConfig config,
+            ReplicatedLog log,
+            LogArchive archive,
+            EventLoopGroup logLoop) {}
+
+    /**
+     * Starts the relay if necessary and returns the address to which the engine connects. The engine must be running.
+     * May block on a DNS lookup.
+     */
+    RelayAddress relayAddress();
+
+    /** Returns the timings of the latest capture session, or empty before the first session. */
+    Optional<CommitTimings> timings();
+
+    /**
+     * Deletes the parts of a managed engine's own replication log that the capture no longer needs. Blocks while the
+     * engine's disk is full.
+     *
+     * @throws EngineException if the engine does not respond
+     */
+    void trimEngineLog();
+
+    /** Returns the family-specific parts of the admin features for this engine. */
+    AdminCapabilities capabilities();
+
+    /** Closes the relay and its connections to the engine. The node calls this method before it closes the log. */
+    void closeRelay();
+
+    /** Closes the engine and stops all threads. The node calls this method after it has closed the log. */
+    @Override
+    void close();
+}
