@@ -7,7 +7,7 @@ import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.AdminPoolFactory;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;

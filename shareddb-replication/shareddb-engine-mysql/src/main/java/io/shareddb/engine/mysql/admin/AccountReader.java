@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.auth.NativePassword;

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.time.Duration;
 
 /**

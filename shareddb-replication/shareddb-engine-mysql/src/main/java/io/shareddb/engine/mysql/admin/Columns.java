@@ -1,5 +1,8 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,9 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineContent;
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.TableSize;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,9 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.DdlSetting;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import java.sql.SQLException;
 import java.util.ArrayList;

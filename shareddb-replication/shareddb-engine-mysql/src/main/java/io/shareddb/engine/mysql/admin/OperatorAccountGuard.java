@@ -1,7 +1,9 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.sql.SQLException;
 import java.util.Map;

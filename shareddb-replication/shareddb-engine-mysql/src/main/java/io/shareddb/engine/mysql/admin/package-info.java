@@ -1,6 +1,6 @@
 /**
- * Administration that MariaDB and MySQL have in common: the operator's session, role changes, global variables, and
- * readers of accounts, activity and the catalog.
+ * Administration that MariaDB and MySQL have in common: role changes, global variables, and
+ * readers of accounts, activity and content.
  */
 @NullMarked
 package io.shareddb.engine.mysql.admin;

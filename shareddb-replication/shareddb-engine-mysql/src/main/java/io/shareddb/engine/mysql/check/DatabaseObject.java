@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.check;
 
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.sql.Quoting;
 
 /**
  * An object that a self-check compares between engines.

@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.check;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.check.Fingerprint.Checksum;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.RowSink;
 import io.shareddb.engine.mysql.flavor.EngineAccess;

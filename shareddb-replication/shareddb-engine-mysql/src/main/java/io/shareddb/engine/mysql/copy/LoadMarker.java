@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.IncompleteSnapshotException;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 
 /**
  * A marker table that exists while an engine's content is being replaced. An engine with this table contains an

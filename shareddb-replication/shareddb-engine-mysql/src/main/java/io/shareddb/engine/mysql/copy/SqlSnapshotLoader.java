@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.ProgressMeter;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotFrame;

@@ -1,12 +1,12 @@
 package io.shareddb.engine.mysql.copy;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.ShowCreateReader;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader;
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.ProgressMeter;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.mysql.admin.Columns;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.snapshot.TableSize;
 
 /**

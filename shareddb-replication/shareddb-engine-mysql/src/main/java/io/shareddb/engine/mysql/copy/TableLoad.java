@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.RowSource;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.ProgressMeter;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotFrame;

@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.dump;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import java.io.IOException;

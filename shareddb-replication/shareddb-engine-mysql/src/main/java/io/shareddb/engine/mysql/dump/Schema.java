@@ -1,15 +1,15 @@
 package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.ShowCreateReader;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader;
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.TableSize;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.dump;
 
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Matcher;

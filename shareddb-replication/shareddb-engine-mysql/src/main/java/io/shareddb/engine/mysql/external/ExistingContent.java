@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineContent;
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.spi.ExistingData;
 import java.util.ArrayList;
 import java.util.List;

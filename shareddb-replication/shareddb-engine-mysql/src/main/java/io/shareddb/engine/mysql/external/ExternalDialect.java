@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProgress;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import java.util.List;
 

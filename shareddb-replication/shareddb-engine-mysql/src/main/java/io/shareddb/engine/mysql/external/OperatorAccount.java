@@ -2,9 +2,9 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;

@@ -2,8 +2,8 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInUseException;
-import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.spi.EngineOwner;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.external;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineVersion;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;

@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.restore;
 
-import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.restore;
 
-import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.ProgramCharsets;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 

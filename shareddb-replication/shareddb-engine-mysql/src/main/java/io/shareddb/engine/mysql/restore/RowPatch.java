@@ -4,7 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.Row;

@@ -2,14 +2,14 @@ package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
-import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.dump.StatementBatch;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

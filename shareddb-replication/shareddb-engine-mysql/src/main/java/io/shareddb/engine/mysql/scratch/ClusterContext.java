@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.scratch;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

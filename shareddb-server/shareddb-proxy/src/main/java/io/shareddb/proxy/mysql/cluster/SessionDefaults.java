@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.cluster;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.time.Duration;
 import java.util.Optional;
 

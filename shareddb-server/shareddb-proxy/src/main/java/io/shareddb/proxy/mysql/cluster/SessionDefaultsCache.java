@@ -2,7 +2,7 @@ package io.shareddb.proxy.mysql.cluster;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.shareddb.proxy.mysql.programs;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.log.io.FailureText;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProgress;
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.external.EngineProblem;
 import io.shareddb.engine.mysql.external.ExternalDialect;
 import io.shareddb.engine.mysql.external.OperatorAccount;

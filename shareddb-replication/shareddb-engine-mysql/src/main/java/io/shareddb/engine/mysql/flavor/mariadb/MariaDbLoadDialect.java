@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.copy.LoadDialect;
 import io.shareddb.engine.mysql.copy.LoadMarker;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;

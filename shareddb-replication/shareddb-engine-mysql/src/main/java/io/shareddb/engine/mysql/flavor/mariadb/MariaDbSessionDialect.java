@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TrackedVariables;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;

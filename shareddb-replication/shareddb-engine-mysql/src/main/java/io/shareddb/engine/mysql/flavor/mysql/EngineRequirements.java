@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.external.EngineProblem;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;

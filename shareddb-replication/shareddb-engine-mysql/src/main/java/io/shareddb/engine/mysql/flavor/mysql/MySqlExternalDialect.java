@@ -2,14 +2,14 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProgress;
-import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.external.EngineProblem;
 import io.shareddb.engine.mysql.external.ExternalDialect;
 import io.shareddb.engine.mysql.external.OperatorAccount;
 import io.shareddb.engine.mysql.external.Variables;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

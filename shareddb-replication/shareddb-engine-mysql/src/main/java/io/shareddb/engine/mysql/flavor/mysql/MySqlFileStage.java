@@ -1,12 +1,12 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.io.FolderCopy;
 import io.shareddb.log.position.EnginePosition;

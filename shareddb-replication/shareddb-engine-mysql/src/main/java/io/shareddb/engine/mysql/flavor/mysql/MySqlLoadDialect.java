@@ -1,11 +1,11 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
-import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.copy.LoadDialect;
 import io.shareddb.engine.mysql.copy.LoadMarker;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.MySqlGtidSet;

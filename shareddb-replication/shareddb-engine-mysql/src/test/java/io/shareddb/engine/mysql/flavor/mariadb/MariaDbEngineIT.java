@@ -8,7 +8,7 @@ import io.shareddb.engine.Engine;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
-import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;

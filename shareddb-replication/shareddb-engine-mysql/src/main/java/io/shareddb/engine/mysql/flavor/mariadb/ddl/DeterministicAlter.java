@@ -1,11 +1,11 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
-import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.sql.AlterTable;
 import io.shareddb.engine.mysql.sql.AlterTable.Item;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DefaultExpression.Source;
 import io.shareddb.engine.mysql.sql.NewColumn;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;

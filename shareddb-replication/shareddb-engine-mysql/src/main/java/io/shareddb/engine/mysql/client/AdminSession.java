@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.client;
 
 import io.shareddb.engine.EngineException;
 import java.sql.Connection;
@@ -89,6 +89,30 @@ public final class AdminSession implements AutoCloseable {
         } catch (SQLException e) {
             throw toEngineException(sql, e);
         }
+    }
+
+    /** Returns the rows of a query as lists of text values. SQL NULL becomes null. */
+    public List<List<@Nullable String>> values(String sql) {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(sql)) {
+            return values(result);
+        } catch (SQLException e) {
+            throw toEngineException(sql, e);
+        }
+    }
+
+    /** Reads the remaining rows of {@code result} as lists of text values. */
+    public static List<List<@Nullable String>> values(ResultSet result) throws SQLException {
+        int columns = result.getMetaData().getColumnCount();
+        List<List<@Nullable String>> rows = new ArrayList<>();
+        while (result.next()) {
+            List<@Nullable String> row = new ArrayList<>(columns);
+            for (int i = 1; i <= columns; i++) {
+                row.add(result.getString(i));
+            }
+            rows.add(row);
+        }
+        return rows;
     }
 
     public Optional<Map<String, @Nullable String>> row(String sql) {

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.sql;
 
 /** Quotes literals and identifiers in SQL text, for sessions without {@code NO_BACKSLASH_ESCAPES}. */
 public final class Quoting {
@@ -10,6 +10,11 @@ public final class Quoting {
 
     public static String identifier(String name) {
         return "`" + name.replace("`", "``") + "`";
+    }
+
+    /** Quotes the name of an object together with its database. */
+    public static String qualified(String database, String name) {
+        return identifier(database) + "." + identifier(name);
     }
 
     /** Quotes a role name, or an account in the form {@code user@host} that the engine's tables use. */

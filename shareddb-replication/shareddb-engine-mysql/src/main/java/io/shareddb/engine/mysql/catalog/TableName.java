@@ -1,4 +1,6 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.catalog;
+
+import io.shareddb.engine.mysql.sql.Quoting;
 
 /**
  * Identifies a table, view or sequence.
@@ -9,7 +11,20 @@ package io.shareddb.engine.mysql.admin;
 public record TableName(String database, String name, String type, String engine) {
     /** Returns the qualified name, quoted for use in SQL statements. */
     public String quoted() {
-        return Quoting.identifier(database) + "." + Quoting.identifier(name);
+        return Quoting.qualified(database, name);
+    }
+
+    /** Returns whether this is a table, as opposed to a view or a sequence. */
+    public boolean isBaseTable() {
+        return type.equals("BASE TABLE") || isVersioned();
+    }
+
+    public boolean isView() {
+        return type.equals("VIEW");
+    }
+
+    public boolean isSequence() {
+        return type.equals("SEQUENCE");
     }
 
     /** Returns whether the rows of the table take part in consistent reads. */

@@ -1,6 +1,7 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.catalog;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.AdminSession;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;

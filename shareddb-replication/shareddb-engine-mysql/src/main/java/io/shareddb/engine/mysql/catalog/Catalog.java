@@ -1,0 +1,343 @@
+package io.shareddb.engine.mysql.catalog;
+
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.snapshot.TableSize;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the schema objects that the account of a connection can see. Nothing is cached, and the session is not changed.
+ * Not thread-safe.
+ *
+ * <p>Methods without parameters need one query, regardless of the number of tables. Methods that take a table's name
+ * let the engine look the table up directly, so they distinguish names that differ only in case if the engine does.
+ *
+ * @param <E> the exception that the connection throws
+ */
+public final class Catalog<E extends Exception> {
+
+    /**
+     * The databases that are not the cluster's data, as a list for {@code IN}. {@code flux_backlog} is the statement
+     * log of Flux Shared DB, which stays on a migrated engine until an administrator drops it.
+     */
+    public static final String SYSTEM_DATABASES =
+            "('mysql','sys','information_schema','performance_schema','flux_backlog')";
+
+    private static final String TABLE_COLUMNS = "SELECT table_schema, table_name, table_type, engine";
+    private static final String STATUS_COLUMNS =
+            TABLE_COLUMNS + ", table_collation, UNIX_TIMESTAMP(create_time), table_rows, data_length, index_length";
+    private static final String WHERE_TABLE = " WHERE table_schema=? AND table_name=?";
+    private static final String ONE_TABLE = " FROM information_schema.tables" + WHERE_TABLE;
+
+    private final Queries<E> connection;
+    private final String hiddenDatabases;
+
+    /**
+     * A table with the engine's estimates of its size. A value that the engine does not report is empty or 0.
+     *
+     * @param createdAt the creation time, in seconds since the epoch
+     */
+    public record TableStatus(
+            TableName table, String collation, long createdAt, long rows, long dataBytes, long indexBytes) {
+
+        public TableSize size() {
+            return new TableSize(rows, dataBytes);
+        }
+    }
+
+    /**
+     * An index.
+     *
+     * @param columns the column of each key part; an empty string for a part that is an expression
+     */
+    public record Index(String name, List<String> columns, boolean unique) {}
+
+    /**
+     * A stored routine, trigger or scheduled event.
+     *
+     * @param kind the SQL keyword, such as {@code PACKAGE BODY} or {@code TRIGGER}
+     * @param table the table of a trigger; equal to {@code name} for all other programs
+     * @param definer the account, in the form {@code user@host}
+     * @param status the state of an event, such as {@code ENABLED}; empty for all other programs
+     */
+    public record Program(String kind, String database, String name, String table, String definer, String status) {
+
+        /** Returns the qualified name, quoted for use in SQL statements. */
+        public String quoted() {
+            return Quoting.qualified(database, name);
+        }
+    }
+
+    /** Runs a query in which each {@code ?} stands for a string, and returns the rows as text. */
+    private interface Queries<E extends Exception> {
+        List<List<@Nullable String>> rows(String sql, String... parameters) throws E;
+    }
+
+    private record Row(List<@Nullable String> values) {
+
+        String text(int column) {
+            return Objects.requireNonNullElse(values.get(column), "");
+        }
+
+        long number(int column) {
+            return text(column).isEmpty() ? 0 : new BigDecimal(text(column)).longValue();
+        }
+    }
+
+    private Catalog(Queries<E> connection, String hiddenDatabases) {
+        this.connection = connection;
+        this.hiddenDatabases = hiddenDatabases;
+    }
+
+    public static Catalog<RuntimeException> of(AdminSession session) {
+        return new Catalog<>((sql, parameters) -> session.values(bind(sql, parameters)), SYSTEM_DATABASES);
+    }
+
+    public static Catalog<IOException> of(BulkConnection connection) {
+        return new Catalog<>((sql, parameters) -> connection.rows(bind(sql, parameters)), SYSTEM_DATABASES);
+    }
+
+    /** Returns a catalog for a session with any {@code sql_mode}, such as the session of a user. */
+    public static Catalog<SQLException> of(Connection connection) {
+        return new Catalog<>((sql, parameters) -> prepareAndRead(connection, sql, parameters), SYSTEM_DATABASES);
+    }
+
+    /** Returns a catalog whose lists omit the given databases instead of {@link #SYSTEM_DATABASES}. */
+    public Catalog<E> hiding(List<String> databases) {
+        // No database has an empty name. It keeps the list valid if there are no other names.
+        return new Catalog<>(
+                connection,
+                databases.stream().map(name -> "," + Quoting.string(name)).collect(Collectors.joining("", "(''", ")")));
+    }
+
+    /** Returns the names of the client databases in sorted order. */
+    public List<String> databases() throws E {
+        return names("SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN " + hiddenDatabases
+                + " ORDER BY schema_name");
+    }
+
+    /** Returns the default collation of a database, or empty if the database does not exist. */
+    public Optional<String> databaseCollation(String database) throws E {
+        return names("SELECT default_collation_name FROM information_schema.schemata WHERE schema_name=?", database)
+                .stream()
+                .findFirst();
+    }
+
+    /** Returns the tables, views and sequences of the client databases, sorted by name. */
+    public List<TableName> tables() throws E {
+        return query(TABLE_COLUMNS + allTables()).stream().map(Catalog::toTable).toList();
+    }
+
+    /** Returns the status of each of {@link #tables()}. This is slower, because the engine opens every table. */
+    public List<TableStatus> tableStatuses() throws E {
+        return query(STATUS_COLUMNS + allTables()).stream()
+                .map(Catalog::toStatus)
+                .toList();
+    }
+
+    private String allTables() {
+        return " FROM information_schema.tables WHERE table_schema NOT IN " + hiddenDatabases
+                + " AND table_type<>'TEMPORARY' ORDER BY table_schema, table_name";
+    }
+
+    /** Returns whether a table, view or sequence exists, without opening it. */
+    public boolean hasTable(String database, String table) throws E {
+        return !query("SELECT 1" + ONE_TABLE, database, table).isEmpty();
+    }
+
+    /** Returns a table, view or sequence of any database. */
+    public Optional<TableName> table(String database, String table) throws E {
+        return query(TABLE_COLUMNS + ONE_TABLE, database, table).stream()
+                .map(Catalog::toTable)
+                .findFirst();
+    }
+
+    public Optional<TableStatus> tableStatus(String database, String table) throws E {
+        return query(STATUS_COLUMNS + ONE_TABLE, database, table).stream()
+                .map(Catalog::toStatus)
+                .findFirst();
+    }
+
+    private static TableName toTable(Row row) {
+        return new TableName(row.text(0), row.text(1), row.text(2), row.text(3));
+    }
+
+    private static TableStatus toStatus(Row row) {
+        return new TableStatus(toTable(row), row.text(4), row.number(5), row.number(6), row.number(7), row.number(8));
+    }
+
+    /** Returns the columns in order, including invisible ones but not MariaDB's implicit period columns. */
+    public List<Column> columns(String database, String table) throws E {
+        String sql = "SELECT column_name, data_type, column_type, is_nullable, column_default, extra, column_comment,"
+                + " character_set_name, generation_expression, column_key FROM information_schema.columns"
+                + WHERE_TABLE + " ORDER BY ordinal_position";
+        return query(sql, database, table).stream()
+                .map(row -> new Column(
+                        row.text(0),
+                        row.text(1),
+                        row.text(2),
+                        row.text(3).equals("YES"),
+                        row.values().get(4),
+                        row.text(5),
+                        row.text(6),
+                        row.text(7),
+                        row.text(8),
+                        row.text(9).equals("PRI")))
+                .toList();
+    }
+
+    /** Returns the column names of each of {@link #tables()} in order, keyed by {@link TableName#quoted()}. */
+    public Map<String, List<String>> columnNames() throws E {
+        Map<String, List<String>> columns = new HashMap<>();
+        for (Row row : query("SELECT table_schema, table_name, column_name FROM information_schema.columns"
+                + " WHERE table_schema NOT IN " + hiddenDatabases + " ORDER BY ordinal_position")) {
+            columns.computeIfAbsent(Quoting.qualified(row.text(0), row.text(1)), table -> new ArrayList<>())
+                    .add(row.text(2));
+        }
+        return columns;
+    }
+
+    /** Returns the primary key first, and then the other indexes by name. */
+    public List<Index> indexes(String database, String table) throws E {
+        String sql = "SELECT index_name, non_unique, column_name FROM information_schema.statistics" + WHERE_TABLE
+                + " ORDER BY index_name<>'PRIMARY', index_name, seq_in_index";
+        Map<String, List<Row>> partsByIndex = query(sql, database, table).stream()
+                .collect(Collectors.groupingBy(row -> row.text(0), LinkedHashMap::new, Collectors.toList()));
+        return partsByIndex.values().stream()
+                .map(parts -> new Index(
+                        parts.get(0).text(0), texts(parts, 2), parts.get(0).number(1) == 0))
+                .toList();
+    }
+
+    /** Returns the foreign keys that a table declares, sorted by name. */
+    public List<ForeignKey> foreignKeys(String database, String table) throws E {
+        return foreignKeysWhere("constraint_schema=? AND table_name=? ORDER BY constraint_name", database, table);
+    }
+
+    /**
+     * Returns the foreign keys of any table that refer to the given table. MariaDB opens every table for this, and also
+     * returns the keys that refer to a table whose name differs only in case.
+     */
+    public List<ForeignKey> foreignKeysTo(String database, String table) throws E {
+        return foreignKeysWhere("unique_constraint_schema=? AND referenced_table_name=?", database, table);
+    }
+
+    private List<ForeignKey> foreignKeysWhere(String condition, String... parameters) throws E {
+        String keysSql = "SELECT constraint_schema, table_name, constraint_name, unique_constraint_schema,"
+                + " referenced_table_name, delete_rule, update_rule FROM information_schema.referential_constraints"
+                + " WHERE " + condition;
+        String partsSql = "SELECT column_name, referenced_column_name FROM information_schema.key_column_usage"
+                + WHERE_TABLE + " AND constraint_name=? AND referenced_column_name IS NOT NULL"
+                + " ORDER BY ordinal_position";
+        List<ForeignKey> keys = new ArrayList<>();
+        for (Row key : query(keysSql, parameters)) {
+            List<Row> parts = query(partsSql, key.text(0), key.text(1), key.text(2));
+            if (!parts.isEmpty()) { // Otherwise the key was just dropped, or the account may not see its columns.
+                keys.add(new ForeignKey(
+                        key.text(0),
+                        key.text(1),
+                        key.text(2),
+                        texts(parts, 0),
+                        key.text(3),
+                        key.text(4),
+                        texts(parts, 1),
+                        key.text(5),
+                        key.text(6)));
+            }
+        }
+        return keys;
+    }
+
+    /** Returns the names of a table's triggers. Engines hide triggers from accounts that lack privileges. */
+    public List<String> triggerNames(String database, String table) throws E {
+        return names(
+                "SELECT trigger_name FROM information_schema.triggers"
+                        + " WHERE event_object_schema=? AND event_object_table=?",
+                database,
+                table);
+    }
+
+    /** Returns the routines and packages of all databases, including the system databases. */
+    public List<Program> routines() throws E {
+        return programs("SELECT routine_type, routine_schema, routine_name, routine_name, definer, ''"
+                + " FROM information_schema.routines");
+    }
+
+    /** Returns the triggers of all databases, including the system databases, in firing order. */
+    public List<Program> triggers() throws E {
+        return programs("SELECT 'TRIGGER', trigger_schema, trigger_name, event_object_table, definer, ''"
+                + " FROM information_schema.triggers ORDER BY action_order, trigger_name");
+    }
+
+    /** Returns the scheduled events of all databases, including the system databases. */
+    public List<Program> events() throws E {
+        return programs(
+                "SELECT 'EVENT', event_schema, event_name, event_name, definer, status FROM information_schema.events");
+    }
+
+    private List<Program> programs(String sql) throws E {
+        return query(sql).stream()
+                .map(row -> new Program(row.text(0), row.text(1), row.text(2), row.text(3), row.text(4), row.text(5)))
+                .toList();
+    }
+
+    /** Returns the character set of a collation that the engine knows. */
+    public String characterSet(int collationId) throws E {
+        String condition = " WHERE id=" + collationId;
+        List<String> found = names("SELECT character_set_name FROM information_schema.collations" + condition);
+        if (found.isEmpty()) { // MariaDB lists its newer collations only in this table.
+            found = names("SELECT character_set_name FROM information_schema.collation_character_set_applicability"
+                    + condition);
+        }
+        return found.get(0);
+    }
+
+    private List<String> names(String sql, String... parameters) throws E {
+        return texts(query(sql, parameters), 0);
+    }
+
+    private static List<String> texts(List<Row> rows, int column) {
+        return rows.stream().map(row -> row.text(column)).toList();
+    }
+
+    private List<Row> query(String sql, String... parameters) throws E {
+        return connection.rows(sql, parameters).stream().map(Row::new).toList();
+    }
+
+    /** Replaces each {@code ?} with a string literal, for the operator's own sessions. */
+    private static String bind(String sql, String... parameters) {
+        String[] parts = sql.split("\\?", parameters.length + 1);
+        StringBuilder bound = new StringBuilder(parts[0]);
+        for (int i = 0; i < parameters.length; i++) {
+            bound.append(Quoting.string(parameters[i])).append(parts[i + 1]);
+        }
+        return bound.toString();
+    }
+
+    private static List<List<@Nullable String>> prepareAndRead(Connection connection, String sql, String... parameters)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setString(i + 1, parameters[i]);
+            }
+            try (ResultSet result = statement.executeQuery()) {
+                return AdminSession.values(result);
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.shareddb.engine.mysql.catalog;
+
+import java.util.List;
+
+/**
+ * A foreign key from {@code columns} of a child table to {@code parentColumns} of a parent table. Names are unquoted.
+ *
+ * @param onDelete the referential action, such as {@code CASCADE} or {@code SET NULL}
+ * @param onUpdate the referential action for a change of the parent's columns
+ */
+public record ForeignKey(
+        String database,
+        String table,
+        String name,
+        List<String> columns,
+        String parentDatabase,
+        String parentTable,
+        List<String> parentColumns,
+        String onDelete,
+        String onUpdate) {
+
+    /** Returns whether deleting a parent row changes or deletes its child rows. */
+    public boolean propagatesDelete() {
+        return propagates(onDelete);
+    }
+
+    /** Returns whether changing the referenced columns of a parent row changes its child rows. */
+    public boolean propagatesUpdate() {
+        return propagates(onUpdate);
+    }
+
+    private static boolean propagates(String action) {
+        return action.equals("CASCADE") || action.startsWith("SET ");
+    }
+}

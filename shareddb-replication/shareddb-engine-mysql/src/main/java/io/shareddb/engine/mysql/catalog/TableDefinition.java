@@ -1,0 +1,83 @@
+package io.shareddb.engine.mysql.catalog;
+
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The keys in the output of {@code SHOW CREATE TABLE}. Unlike the results of {@link Catalog}, they always match the
+ * statement, even if the table has changed since the statement was read.
+ *
+ * @param sql the statement as the engine shows it: one definition per line, and every name in backticks
+ */
+public record TableDefinition(String database, String table, String sql) {
+
+    private static final String NAME = "(?:`[^`]*+`)++";
+    private static final String NAMES = "\\(((?:" + NAME + "(?: DESC)?[, ]*+)++)\\)";
+    private static final Pattern QUOTED_NAME = Pattern.compile(NAME);
+    private static final Pattern PRIMARY_KEY = Pattern.compile(",\n  PRIMARY KEY " + NAMES);
+
+    /**
+     * Captures the whole clause, the key's name, its columns, the parent's database, table and columns, and the rest.
+     */
+    private static final Pattern FOREIGN_KEY = Pattern.compile(",\n  (CONSTRAINT (" + NAME + ") FOREIGN KEY " + NAMES
+            + " REFERENCES (?:(" + NAME + ")\\.)?(" + NAME + ") " + NAMES + "([^,\n]*+))");
+
+    private static final Pattern ACTION = Pattern.compile(" ON (DELETE|UPDATE) (SET \\w+|NO ACTION|\\w+)");
+
+    /** Returns the columns of the primary key, or none if there is no such key or a part is not a whole column. */
+    public List<String> primaryKey() {
+        Matcher key = PRIMARY_KEY.matcher(sql);
+        return key.find() ? unquoteAll(key.group(1)) : List.of();
+    }
+
+    public List<ForeignKey> foreignKeys() {
+        return FOREIGN_KEY.matcher(sql).results().map(this::toForeignKey).toList();
+    }
+
+    /** Returns the exact text of each foreign key, for use in {@code ALTER TABLE ... ADD}. */
+    public List<String> foreignKeyClauses() {
+        return FOREIGN_KEY.matcher(sql).results().map(key -> key.group(1)).toList();
+    }
+
+    /** Returns the statement that creates the table without its foreign keys. */
+    public String sqlWithoutForeignKeys() {
+        return FOREIGN_KEY.matcher(sql).replaceAll("");
+    }
+
+    private ForeignKey toForeignKey(MatchResult key) {
+        return new ForeignKey(
+                database,
+                table,
+                unquote(key.group(2)),
+                unquoteAll(key.group(3)),
+                key.group(4) == null ? database : unquote(key.group(4)),
+                unquote(key.group(5)),
+                unquoteAll(key.group(6)),
+                action(key.group(7), "DELETE"),
+                action(key.group(7), "UPDATE"));
+    }
+
+    /** Engines omit their default action, which has the effect of {@code RESTRICT}. */
+    private static String action(String actions, String event) {
+        return ACTION.matcher(actions)
+                .results()
+                .filter(action -> action.group(1).equals(event))
+                .map(action -> action.group(2))
+                .findFirst()
+                .orElse("RESTRICT");
+    }
+
+    private static List<String> unquoteAll(String names) {
+        return QUOTED_NAME
+                .matcher(names)
+                .results()
+                .map(name -> unquote(name.group()))
+                .toList();
+    }
+
+    private static String unquote(String name) {
+        return name.substring(1, name.length() - 1).replace("``", "`");
+    }
+}

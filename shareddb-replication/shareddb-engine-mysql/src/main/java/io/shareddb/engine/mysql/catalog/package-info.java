@@ -1,0 +1,8 @@
+/**
+ * Reads the schema objects of an engine from {@code information_schema} and {@code SHOW CREATE}. {@link
+ * io.shareddb.engine.mysql.catalog.Catalog} is the entry point.
+ */
+@NullMarked
+package io.shareddb.engine.mysql.catalog;
+
+import org.jspecify.annotations.NullMarked;
