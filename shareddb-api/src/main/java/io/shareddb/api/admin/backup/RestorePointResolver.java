@@ -7,7 +7,7 @@ import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.mysql.history.TransactionHistory;
+import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.scratch.LogReplay;
 import io.shareddb.log.archive.LogArchive;
@@ -69,7 +69,8 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
         if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
             throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
         }
-        long seq = readOnSeparateThread(() -> history().firstSeqSince(time.toEpochMilli() + 1) - 1);
+        long seq = readOnSeparateThread(
+                () -> TransactionHistory.firstSeqSince(host.archive(), time.toEpochMilli() + 1) - 1);
         if (seq < host.archive().firstSeq()) {
             throw notCovered("the transaction history starts after " + text);
         }
@@ -183,13 +184,9 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
     }
 
     private Instant timeOf(long seq) throws InterruptedException {
-        return readOnSeparateThread(() -> history().find(seq))
+        return readOnSeparateThread(() -> TransactionHistory.find(host.archive(), seq, READ_TIMEOUT))
                 .map(found -> Instant.ofEpochMilli(found.timestampMillis()))
                 .orElseGet(Instant::now);
-    }
-
-    private TransactionHistory history() {
-        return new TransactionHistory(host.archive(), READ_TIMEOUT);
     }
 
     static long seqOf(Backup backup) {

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.check;
 
-import io.shareddb.engine.mysql.check.DatabaseObject;
-import io.shareddb.engine.mysql.sql.NameKey;
+import io.shareddb.engine.check.DatabaseObject;
+import io.shareddb.engine.check.NameKey;
 import java.util.Set;
 
 /**

@@ -3,7 +3,7 @@ package io.shareddb.api.admin.check;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.engine.mysql.check.ReadView;
+import io.shareddb.engine.check.ConsistentRead;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class CheckSession implements AutoCloseable {
     private final @Nullable NodeId leader;
     private final ExecutorService worker;
     private volatile long lastRequestNanos = System.nanoTime();
-    private volatile @Nullable ReadView view;
+    private volatile @Nullable ConsistentRead view;
     private int lastStepNumber; // Guarded by this.
     private Future<Object> result = new CompletableFuture<>(); // Guarded by this.
 
@@ -55,17 +55,16 @@ final class CheckSession implements AutoCloseable {
         return engine;
     }
 
-    ReadView view() {
-        ReadView connected = view;
+    ConsistentRead view() {
+        ConsistentRead connected = view;
         if (connected == null) {
             throw new OperationException("the node has lost its part of this self-check, possibly by a restart");
         }
         return connected;
     }
 
-    ReadView connect() throws IOException {
-        ReadView opened =
-                new ReadView(engine.process().family(), engine.process().access());
+    ConsistentRead connect() throws IOException {
+        ConsistentRead opened = engine.checksummer().connect();
         view = opened;
         if (worker.isShutdown()) {
             opened.close();
@@ -106,7 +105,7 @@ final class CheckSession implements AutoCloseable {
     }
 
     void yieldToWaiters() {
-        Optional.ofNullable(view).ifPresent(ReadView::yieldToWaiters);
+        Optional.ofNullable(view).ifPresent(ConsistentRead::yieldToWaiters);
     }
 
     /**
@@ -135,7 +134,7 @@ final class CheckSession implements AutoCloseable {
     @Override
     public void close() {
         worker.shutdown(); // Do not interrupt the worker: it may be reading the Raft log.
-        engine.gate().open();
-        Optional.ofNullable(view).ifPresent(ReadView::close);
+        engine.checksummer().resume();
+        Optional.ofNullable(view).ifPresent(ConsistentRead::close);
     }
 }

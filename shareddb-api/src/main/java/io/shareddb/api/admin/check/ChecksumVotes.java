@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.check;
 
-import io.shareddb.engine.mysql.check.Fingerprint;
+import io.shareddb.engine.check.Fingerprint;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

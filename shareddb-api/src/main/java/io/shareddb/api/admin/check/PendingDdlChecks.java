@@ -3,8 +3,7 @@ package io.shareddb.api.admin.check;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.engine.mysql.history.LoggedDdl;
-import io.shareddb.engine.mysql.sql.DdlScope;
+import io.shareddb.engine.check.DdlScope;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.util.HashMap;
@@ -54,12 +53,12 @@ public final class PendingDdlChecks {
     }
 
     /** Records a DDL statement that the Raft log has committed, or that is read again after a restart. */
-    public synchronized void add(LoggedDdl ddl) {
-        if (ddl.seq() <= checkedSeq) {
+    public synchronized void add(DdlScope scope, long seq) {
+        if (seq <= checkedSeq) {
             return;
         }
-        for (String key : keys(DdlScope.of(ddl.database(), ddl.sql()))) {
-            changes.merge(changes.size() < MAX_KEYS ? key : CheckScope.ALL, ddl.seq(), Math::max);
+        for (String key : keys(scope)) {
+            changes.merge(changes.size() < MAX_KEYS ? key : CheckScope.ALL, seq, Math::max);
             dirty = true;
         }
     }

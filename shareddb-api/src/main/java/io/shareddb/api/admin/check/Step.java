@@ -2,11 +2,11 @@ package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.shareddb.engine.mysql.check.Buckets;
-import io.shareddb.engine.mysql.check.DatabaseObject;
-import io.shareddb.engine.mysql.check.Fingerprint;
-import io.shareddb.engine.mysql.check.LaterChanges;
-import io.shareddb.engine.mysql.check.ReadView;
+import io.shareddb.engine.check.Buckets;
+import io.shareddb.engine.check.Checksummer;
+import io.shareddb.engine.check.ConsistentRead;
+import io.shareddb.engine.check.DatabaseObject;
+import io.shareddb.engine.check.Fingerprint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,11 +40,11 @@ sealed interface Step {
         }
     }
 
-    /** Pauses the relay, and returns a sequence number that the engine has not passed. */
+    /** Pauses replication, and returns a sequence number that the engine has not passed. */
     record Hold() implements Step {
         @Override
         public Object run(CheckSession session) {
-            session.engine().gate().hold(ReadView.LEASE);
+            session.engine().checksummer().pause();
             return session.engine().archive().committed().seq();
         }
     }
@@ -54,18 +54,16 @@ sealed interface Step {
         @Override
         public Object run(CheckSession session) throws IOException, InterruptedException {
             session.requireLeader();
-            session.engine().gate().open();
-            return session.view().beginOnLeader(session.engine().archive(), minSeq);
+            session.engine().checksummer().resume();
+            return session.view().beginOnLeader(minSeq);
         }
     }
 
-    /** Begins the consistent read on a follower and then resumes the relay. */
+    /** Begins the consistent read on a follower and then resumes replication. */
     record BeginOnFollower(long seq) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException, InterruptedException {
-            session.view()
-                    .beginOnFollower(
-                            session.engine().archive(), session.engine().gate(), seq);
+            session.view().beginOnFollower(seq);
             return seq;
         }
     }
@@ -90,16 +88,15 @@ sealed interface Step {
         }
     }
 
-    /** Finds the objects that changed after {@code seq}. See {@link LaterChanges}. */
+    /** Finds the objects that changed after {@code seq}. See {@link Checksummer#findChanged}. */
     record FindChanged(List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, long seq) implements Step {
         @Override
         public Object run(CheckSession session) throws InterruptedException {
-            return LaterChanges.findAffected(
-                    objects, nonTransactional, session.engine().archive(), seq);
+            return session.engine().checksummer().findChanged(objects, nonTransactional, seq);
         }
     }
 
-    /** Computes the checksums of a table's buckets. See {@link ReadView#checksums}. */
+    /** Computes the checksums of a table's buckets. See {@link ConsistentRead#checksums}. */
     record Checksums(DatabaseObject table, Buckets part, int bits) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
@@ -107,7 +104,7 @@ sealed interface Step {
         }
     }
 
-    /** Reads sample rows from a table's buckets. See {@link ReadView#samples}. */
+    /** Reads sample rows from a table's buckets. See {@link ConsistentRead#samples}. */
     record Samples(DatabaseObject table, Buckets part) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {

@@ -7,9 +7,9 @@ import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.engine.mysql.changes.ArchiveTail;
-import io.shareddb.engine.mysql.changes.ChangeDecoder;
-import io.shareddb.engine.mysql.changes.TableFilter;
+import io.shareddb.engine.history.changes.ArchiveTail;
+import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.history.changes.ChangeStream;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionRecord;
 import java.io.IOException;
@@ -36,21 +36,27 @@ public final class ChangeEndpoints implements EndpointGroup {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
     private final Supplier<Optional<LogArchive>> archive;
+    private final Supplier<Optional<ChangeDecoder>> decoder;
     private final BooleanSupplier isolated;
-    private final ChangeDecoder decoder = new ChangeDecoder();
+
     private final Semaphore readerPermits = new Semaphore(MAX_READERS);
 
     /** The transactions {@code from} to {@code to}, both inclusive. */
-    private record Selection(LogArchive log, long from, long to, TableFilter tables) {}
+    private record Selection(LogArchive log, long from, long to, ChangeStream changes) {}
 
     /**
      * Creates the endpoint for this node's log.
      *
      * @param archive supplies the log; empty until the node has joined a cluster
+     * @param decoder supplies the decoder of the log; empty until the node has joined a cluster
      * @param isolated returns whether the node has had no leader for so long that readers should use another node
      */
-    public ChangeEndpoints(Supplier<Optional<LogArchive>> archive, BooleanSupplier isolated) {
+    public ChangeEndpoints(
+            Supplier<Optional<LogArchive>> archive,
+            Supplier<Optional<ChangeDecoder>> decoder,
+            BooleanSupplier isolated) {
         this.archive = archive;
+        this.decoder = decoder;
         this.isolated = isolated;
     }
 
@@ -86,11 +92,8 @@ public final class ChangeEndpoints implements EndpointGroup {
     }
 
     private Selection select(Request request, boolean follow) throws InterruptedException {
-        TableFilter tables = tableFilter(request);
-        LogArchive log = archive.get()
-                .filter(any -> !isolated.getAsBoolean())
-                .orElseThrow(
-                        () -> new ProblemException(Problem.unavailable("this node has no leader; try another node")));
+        ChangeStream changes = openStream(request);
+        LogArchive log = archive.get().filter(any -> !isolated.getAsBoolean()).orElseThrow(ChangeEndpoints::noLeader);
         long from = seqParameter(request, Request.LAST_EVENT_ID, 0)
                 .map(last -> last + 1)
                 .or(() -> seqParameter(request, "from", 1))
@@ -114,12 +117,18 @@ public final class ChangeEndpoints implements EndpointGroup {
                     "Retry, or try another node."));
         }
         return new Selection(
-                log, from, follow ? to : Math.min(to, log.committed().seq()), tables);
+                log, from, follow ? to : Math.min(to, log.committed().seq()), changes);
     }
 
-    private static TableFilter tableFilter(Request request) {
+    private static ProblemException noLeader() {
+        return new ProblemException(Problem.unavailable("this node has no leader; try another node"));
+    }
+
+    private ChangeStream openStream(Request request) {
         try {
-            return TableFilter.parse(request.query("tables").orElse(""));
+            return decoder.get()
+                    .orElseThrow(ChangeEndpoints::noLeader)
+                    .openStream(request.query("tables").orElse(""));
         } catch (IllegalArgumentException e) {
             throw new ProblemException(Problem.badRequest(String.valueOf(e.getMessage())));
         }
@@ -144,7 +153,7 @@ public final class ChangeEndpoints implements EndpointGroup {
                 TransactionRecord next = tail.next(writer::flush);
                 if (next != null) {
                     writer.begin(next);
-                    writer.commit(decoder.decode(next, selection.tables(), writer));
+                    writer.commit(selection.changes().decode(next, writer));
                     seq = next.seq();
                 } else if (isolated.getAsBoolean()) {
                     throw new IOException("this node has no leader");

@@ -1,18 +1,12 @@
 package io.shareddb.api.v1.history;
 
-import io.shareddb.engine.mysql.history.RowChange;
-import io.shareddb.engine.mysql.history.RowKeys;
-import io.shareddb.protocol.binlog.row.RowColumn;
-import io.shareddb.protocol.binlog.row.RowValue;
-import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.engine.history.changes.RowChange;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,28 +29,21 @@ record ChangeView(
     private static final long MAX_EXACT_INTEGER = 1L << 53;
 
     static ChangeView of(RowChange change) {
-        List<@Nullable Object> before = change.change().before();
-        List<@Nullable Object> after = change.change().after();
-        List<@Nullable Object> row = Objects.requireNonNull(after == null ? before : after);
         return new ChangeView(
-                change.table().name(),
-                change.change().kind().name().toLowerCase(Locale.ROOT),
-                RowKeys.format(change.table(), row),
-                columnNames(change.table().columns()),
-                toJsonValues(before),
-                toJsonValues(after));
+                change.table(),
+                kindOf(change.before(), change.after()),
+                change.key(),
+                change.columns(),
+                toJsonValues(change.before()),
+                toJsonValues(change.after()));
     }
 
-    /**
-     * Returns the column names, with placeholders for missing ones. The binlog of an external engine may lack column
-     * names.
-     */
-    private static List<String> columnNames(List<RowColumn> columns) {
-        List<String> names = new ArrayList<>();
-        for (RowColumn column : columns) {
-            names.add(column.name().isEmpty() ? "column " + (names.size() + 1) : column.name());
+    /** Returns the kind of the change that has these row images. */
+    static String kindOf(@Nullable Object before, @Nullable Object after) {
+        if (before == null) {
+            return "insert";
         }
-        return names;
+        return after == null ? "delete" : "update";
     }
 
     private static @Nullable List<@Nullable Object> toJsonValues(@Nullable List<@Nullable Object> row) {
@@ -79,9 +66,9 @@ record ChangeView(
         if (value instanceof BigDecimal number) {
             return number.toPlainString();
         }
-        if (value instanceof Bytes bytes) {
-            return Map.of("base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+        if (value instanceof byte[] bytes) {
+            return Map.of("base64", Base64.getEncoder().encodeToString(bytes));
         }
-        return value == RowValue.ABSENT ? null : value;
+        return value;
     }
 }

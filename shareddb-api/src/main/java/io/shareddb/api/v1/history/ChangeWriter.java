@@ -2,40 +2,24 @@ package io.shareddb.api.v1.history;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.shareddb.engine.mysql.changes.ChangeDecoder;
-import io.shareddb.engine.mysql.sql.LoggedSql;
+import io.shareddb.engine.history.changes.ChangeStream;
+import io.shareddb.engine.history.changes.ChangeStream.Column;
+import io.shareddb.engine.history.changes.ChangeStream.Table;
 import io.shareddb.log.archive.TransactionRecord;
-import io.shareddb.protocol.binlog.row.ColumnTypeName;
-import io.shareddb.protocol.binlog.row.RowValue;
-import io.shareddb.protocol.binlog.row.RowsEvent;
-import io.shareddb.protocol.binlog.row.TableMapEvent;
-import io.shareddb.protocol.wire.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the records of one change stream, as server-sent events or as newline-delimited JSON. Not thread-safe. */
-final class ChangeWriter implements ChangeDecoder.Listener {
+final class ChangeWriter implements ChangeStream.Listener {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final long MAX_EXACT_INTEGER = 1L << 53;
-
-    /**
-     * The maximum total number of columns in the schema cache. Above it, the cache is cleared and schemas are sent
-     * again.
-     */
-    private static final int MAX_CACHED_COLUMNS = 5_000;
 
     private final JsonGenerator json;
     private final boolean serverSentEvents;
-    private final Map<List<String>, TableMapEvent> schemas = new HashMap<>();
-    private int cachedColumns;
+
     private long seq;
     private @Nullable TransactionRecord pendingBegin;
 
@@ -85,90 +69,68 @@ final class ChangeWriter implements ChangeDecoder.Listener {
     }
 
     @Override
-    public void onRow(TableMapEvent table, RowsEvent.Change change) throws IOException {
-        TableMapEvent cached = schemas.put(List.of(table.database(), table.table()), table);
-        if (cached == null
-                || !cached.columns().equals(table.columns())
-                || !cached.key().equals(table.key())) {
-            writeSchema(table);
-        }
-        startRecord(change.kind().name().toLowerCase(Locale.ROOT));
-        writeTableName(table);
-        writeRowImage("before", table, change.before());
-        writeRowImage("after", table, change.after());
-        endRecord(false);
-    }
-
-    private void writeSchema(TableMapEvent table) throws IOException {
+    public void onSchema(Table table, List<Column> columns, List<String> key) throws IOException {
         startRecord("schema");
         writeTableName(table);
         json.writeArrayFieldStart("columns");
-        for (int i = 0; i < table.columns().size(); i++) {
+        for (Column column : columns) {
             json.writeStartObject();
-            json.writeStringField("name", columnName(table, i));
-            json.writeStringField("type", ColumnTypeName.of(table.columns().get(i)));
+            json.writeStringField("name", column.name());
+            json.writeStringField("type", column.type());
             json.writeEndObject();
         }
         json.writeEndArray();
         json.writeArrayFieldStart("key");
-        for (int column : table.key()) {
-            json.writeString(columnName(table, column));
+        for (String column : key) {
+            json.writeString(column);
         }
         json.writeEndArray();
         endRecord(false);
-        cachedColumns += table.columns().size();
-        if (cachedColumns > MAX_CACHED_COLUMNS) {
-            schemas.clear();
-            cachedColumns = 0;
-        }
     }
 
-    private static String columnName(TableMapEvent table, int column) {
-        String name = table.columns().get(column).name();
-        return name.isEmpty() ? "column " + (column + 1) : name;
-    }
-
-    private void writeRowImage(String field, TableMapEvent table, @Nullable List<@Nullable Object> values)
+    @Override
+    public void onRow(
+            Table table, @Nullable Map<String, @Nullable Object> before, @Nullable Map<String, @Nullable Object> after)
             throws IOException {
+        startRecord(ChangeView.kindOf(before, after));
+        writeTableName(table);
+        writeRowImage("before", before);
+        writeRowImage("after", after);
+        endRecord(false);
+    }
+
+    private void writeRowImage(String field, @Nullable Map<String, @Nullable Object> values) throws IOException {
         if (values == null) {
             return;
         }
         json.writeObjectFieldStart(field);
-        for (int i = 0; i < values.size(); i++) {
-            if (values.get(i) != RowValue.ABSENT) {
-                json.writeFieldName(columnName(table, i));
-                writeValue(values.get(i));
-            }
+        for (var column : values.entrySet()) {
+            json.writeFieldName(column.getKey());
+            writeValue(column.getValue());
         }
         json.writeEndObject();
     }
 
-    /** Writes a column value. As elsewhere in the API, numbers that JavaScript would round become strings. */
     private void writeValue(@Nullable Object value) throws IOException {
-        if (value instanceof Bytes bytes) {
+        if (value instanceof byte[] bytes) { // Encodes the value in pieces, because it may be large.
             json.writeStartObject();
-            json.writeBinaryField("base64", bytes.toByteArray());
+            json.writeBinaryField("base64", bytes);
             json.writeEndObject();
-        } else if (value instanceof BigDecimal number) {
-            json.writeString(number.toPlainString());
-        } else if (value instanceof BigInteger
-                || (value instanceof Long integer && (integer > MAX_EXACT_INTEGER || integer < -MAX_EXACT_INTEGER))) {
-            json.writeString(String.valueOf(value));
         } else {
-            json.writeObject(value);
+            json.writeObject(ChangeView.toJsonValue(value));
         }
     }
 
     @Override
-    public void onStatement(LoggedSql statement) throws IOException {
+    public void onStatement(String database, String sql) throws IOException {
         startRecord("statement");
-        json.writeStringField("database", statement.database());
-        json.writeStringField("sql", statement.withoutPasswords());
+        json.writeStringField("database", database);
+        json.writeStringField("sql", sql);
         endRecord(false);
     }
 
     @Override
-    public void onOmitted(@Nullable TableMapEvent table, String reason) throws IOException {
+    public void onOmitted(@Nullable Table table, String reason) throws IOException {
         startRecord("omitted");
         if (table != null) {
             writeTableName(table);
@@ -177,9 +139,9 @@ final class ChangeWriter implements ChangeDecoder.Listener {
         endRecord(false);
     }
 
-    private void writeTableName(TableMapEvent table) throws IOException {
+    private void writeTableName(Table table) throws IOException {
         json.writeStringField("database", table.database());
-        json.writeStringField("table", table.table());
+        json.writeStringField("table", table.name());
     }
 
     private void startRecord(String type) throws IOException {

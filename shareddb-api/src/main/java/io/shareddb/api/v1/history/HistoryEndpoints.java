@@ -1,7 +1,5 @@
 package io.shareddb.api.v1.history;
 
-import io.shareddb.api.admin.history.OnConflict;
-import io.shareddb.api.admin.history.TransactionUndo;
 import io.shareddb.api.admin.query.SqlProblems;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
@@ -11,18 +9,18 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.engine.mysql.history.HistoryBucket;
-import io.shareddb.engine.mysql.history.HistoryFilter;
-import io.shareddb.engine.mysql.history.HistoryPage;
-import io.shareddb.engine.mysql.history.RowChange;
-import io.shareddb.engine.mysql.history.RowSearch;
-import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.engine.mysql.history.TransactionHistory;
-import io.shareddb.engine.mysql.history.TransactionOverview;
+import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.history.changes.RowChange;
+import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.Undo;
+import io.shareddb.engine.history.changes.Undo.OnConflict;
+import io.shareddb.engine.history.search.HistoryBucket;
+import io.shareddb.engine.history.search.HistoryFilter;
+import io.shareddb.engine.history.search.HistoryPage;
+import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.TransactionRecord;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -142,7 +140,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                 Problem.unavailable("this node has not joined a cluster yet, so it has no transaction history"));
     }
 
-    private static HistoryFilter filter(Request request) {
+    private HistoryFilter filter(Request request) {
         Optional<String> table = request.query("table");
         Optional<String> key = request.query("key");
         if (table.filter(name -> !name.contains(".")).isPresent()) {
@@ -157,8 +155,8 @@ public final class HistoryEndpoints implements EndpointGroup {
         return new HistoryFilter(table, kind(request), request.query("text"), key);
     }
 
-    private static boolean maySeeRows(Request request, String table) {
-        return request.caller().scope() == Scope.ADMIN || !TransactionUndo.isSystemTable(table);
+    private boolean maySeeRows(Request request, String table) {
+        return request.caller().scope() == Scope.ADMIN || !history().decoder().isSystemTable(table);
     }
 
     private Response list(Request request) throws InterruptedException, IOException {
@@ -201,11 +199,13 @@ public final class HistoryEndpoints implements EndpointGroup {
         for (TransactionOverview transaction : transactions) {
             List<ChangeView> changeViews = null;
             if (filter.key().isPresent()) {
-                List<RowChange> changes = RowSearch.findChanges(
-                        find(history(), transaction.seq()),
-                        filter.table().orElseThrow(),
-                        filter.key().get(),
-                        MAX_ROW_BYTES);
+                List<RowChange> changes = history()
+                        .decoder()
+                        .changesOfRow(
+                                find(history(), transaction.seq()),
+                                filter.table().orElseThrow(),
+                                filter.key().get(),
+                                MAX_ROW_BYTES);
                 bytes += changes.stream().mapToLong(RowChange::heapBytes).sum();
                 changeViews = changes.stream().map(ChangeView::of).toList();
             }
@@ -229,10 +229,11 @@ public final class HistoryEndpoints implements EndpointGroup {
 
     private Response showTransaction(Request request) throws InterruptedException, IOException {
         TransactionRecord transaction = find(history(), parseSeq(request.path("seq")));
+        ChangeDecoder decoder = history().decoder();
         int offset = request.query("offset", 0, 0, Integer.MAX_VALUE);
         int limit = request.query("limit", 200, 0, 10_000);
         try {
-            TransactionOverview overview = TransactionDecoder.overview(transaction, 64 << 20);
+            TransactionOverview overview = decoder.overview(transaction, 64 << 20);
             boolean includeStatements = request.caller().scope() == Scope.ADMIN
                     || (overview.complete()
                             && overview.tables().stream().allMatch(table -> maySeeRows(request, table.name())));
@@ -240,20 +241,21 @@ public final class HistoryEndpoints implements EndpointGroup {
                     overview,
                     origins.find(Set.of(overview.seq()), includeStatements, new TreeSet<>())
                             .get(overview.seq()),
-                    TransactionDecoder.changes(transaction, offset, limit, MAX_PAGE_BYTES).stream()
-                            .filter(change -> maySeeRows(request, change.table().name()))
+                    decoder.changes(transaction, offset, limit, MAX_PAGE_BYTES).stream()
+                            .filter(change -> maySeeRows(request, change.table()))
                             .map(ChangeView::of)
                             .toList()));
-        } catch (MalformedPacketException e) {
+        } catch (ChangeDecoder.UnknownFormatException e) {
             throw new ProblemException(new Problem(
                     501,
                     "unknown-events",
                     "Transaction " + transaction.seq() + " cannot be shown",
-                    "this version cannot decode the transaction's binlog events: " + e.getMessage()));
+                    String.valueOf(e.getMessage())));
         }
     }
 
     private Response undo(Request request) throws InterruptedException {
+        Undo undo = history().decoder().undo().orElseThrow(() -> new ProblemException(Problem.notSupported("undo")));
         TransactionRecord transaction = find(history(), parseSeq(request.path("seq")));
         String requested = request.json().path("onConflict").asText("refuse");
         OnConflict onConflict = OnConflict.of(requested)
@@ -261,12 +263,33 @@ public final class HistoryEndpoints implements EndpointGroup {
                         Problem.badRequest("onConflict: " + requested + " (expected: refuse, keep or overwrite)")));
         try (SqlSession catalog = connections.open(CLUSTER_CALLER, UNDO_OPTIONS);
                 SqlSession session = connections.openForReplay(request.caller(), UNDO_OPTIONS)) {
-            TransactionUndo undo = new TransactionUndo(
-                    session, catalog.connection(), transaction, history().formatOf(transaction), onConflict);
-            return Response.json(request.dryRun() ? undo.preview() : undo.execute());
+            return Response.json(undo.run(new Undo.Request(
+                    transaction,
+                    history().formatOf(transaction),
+                    onConflict,
+                    request.dryRun(),
+                    session.connection(),
+                    () -> session.origin().seq(),
+                    catalog.connection())));
+        } catch (Undo.RefusedException e) {
+            throw new ProblemException(toProblem(e, transaction.seq()));
         } catch (SQLException e) {
             throw SqlProblems.of(e);
         }
+    }
+
+    private static Problem toProblem(Undo.RefusedException refusal, long seq) {
+        String reason = String.valueOf(refusal.getMessage());
+        if (refusal.conflicts() == 0) {
+            return new Problem(409, "cannot-undo", "Transaction " + seq + " cannot be undone", reason);
+        }
+        return new Problem(
+                409,
+                "changed-since",
+                refusal.conflicts() + " rows have changed since transaction " + seq,
+                reason,
+                "Use ?dryRun=true to list all conflicts. Set \"onConflict\" to \"keep\" to skip these"
+                        + " rows, or to \"overwrite\" to undo them too.");
     }
 
     static TransactionRecord find(TransactionHistory history, long seq) throws InterruptedException {

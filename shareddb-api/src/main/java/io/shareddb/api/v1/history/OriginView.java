@@ -1,6 +1,6 @@
 package io.shareddb.api.v1.history;
 
-import io.shareddb.engine.mysql.origin.Origin;
+import io.shareddb.engine.history.origin.Origin;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.shareddb.api.v1.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.shareddb.engine.mysql.history.TableCounts;
-import io.shareddb.engine.mysql.history.TransactionOverview;
+import io.shareddb.engine.history.changes.TableCounts;
+import io.shareddb.engine.history.changes.TransactionOverview;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param seq the sequence number
  * @param at the commit time
  * @param gtid the GTID assigned by the engine that executed the transaction
- * @param bytes the size of the binlog events
+ * @param bytes the size of the transaction in the log
  * @param rows the number of changed rows
  * @param tables the tables with changed rows
  * @param statement the statements logged as text, usually DDL; null if there are only row changes

@@ -2,7 +2,7 @@ package io.shareddb.api.admin.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.engine.mysql.check.Fingerprint;
+import io.shareddb.engine.check.Fingerprint;
 import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.engine.mysql.check.DatabaseObject;
-import io.shareddb.engine.mysql.history.LoggedDdl;
+import io.shareddb.engine.check.DatabaseObject;
+import io.shareddb.engine.mysql.sql.DdlScopeParser;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
@@ -26,8 +26,10 @@ class PendingDdlChecksTest {
     }
 
     private CheckScope scopeAfter(long seq, String sql) {
-        pending.add(new LoggedDdl(
-                seq, "shop", new String(sql.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)));
+        pending.add(
+                DdlScopeParser.parse(
+                        "shop", new String(sql.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)),
+                seq);
         return pending.nextBatch().map(PendingDdlChecks.Batch::scope).orElse(new CheckScope(Set.of()));
     }
 
@@ -94,14 +96,14 @@ class PendingDdlChecksTest {
         pending.markCheckedUpTo(1);
         pending.save();
         PendingDdlChecks restarted = new PendingDdlChecks(store);
-        restarted.add(new LoggedDdl(1, "shop", "ALTER TABLE t FORCE"));
+        restarted.add(DdlScopeParser.parse("shop", "ALTER TABLE t FORCE"), 1);
         assertThat(restarted.nextBatch()).isPresent().isEqualTo(pending.nextBatch());
     }
 
     @Test
     void tooManyTablesCauseAFullCheck() {
         for (int seq = 1; seq <= 20_000; seq++) {
-            pending.add(new LoggedDdl(seq, "shop", "ALTER TABLE t" + seq + " FORCE"));
+            pending.add(DdlScopeParser.parse("shop", "ALTER TABLE t" + seq + " FORCE"), seq);
         }
         assertThat(pending.nextBatch().orElseThrow().scope().keys())
                 .contains(CheckScope.ALL)

@@ -1,13 +1,25 @@
 package io.shareddb.engine.mysql;
 
+import io.shareddb.engine.check.Checksummer;
+import io.shareddb.engine.mysql.check.MySqlChecksummer;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.engine.spi.AdminCapabilities;
+import io.shareddb.log.archive.LogArchive;
+import java.util.Optional;
 
 /** Provides the admin features for MariaDB and MySQL. Thread-safe. */
 public final class MySqlCapabilities implements AdminCapabilities {
     private final MySqlProcess process;
+    private final Checksummer checksummer;
 
-    public MySqlCapabilities(MySqlProcess process) {
+    public MySqlCapabilities(MySqlProcess process, LogArchive archive, RelayGate gate) {
         this.process = process;
+        this.checksummer = new MySqlChecksummer(process, archive, gate);
+    }
+
+    @Override
+    public Optional<Checksummer> checksummer() {
+        return Optional.of(checksummer);
     }
 }

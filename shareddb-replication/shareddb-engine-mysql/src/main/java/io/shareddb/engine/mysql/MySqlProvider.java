@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.mysql.external.ExternalEngine;
 import io.shareddb.engine.mysql.external.ExternalEngineConfig;
 import io.shareddb.engine.mysql.external.OperatorPasswordFile;
@@ -12,6 +13,7 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
 import io.shareddb.engine.mysql.flavor.mysql.MySqlExternalDialect;
+import io.shareddb.engine.mysql.history.BinlogDecoder;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
@@ -26,6 +28,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Provides MariaDB and MySQL servers as engines. Stateless. */
@@ -85,6 +88,11 @@ public final class MySqlProvider implements EngineProvider {
     @Override
     public EngineReplication replicate(EngineProcess engine, EngineReplication.Context context) {
         return new MySqlReplication(MySqlProcess.of(engine), context);
+    }
+
+    @Override
+    public Optional<ChangeDecoder> newDecoder() {
+        return Optional.of(new BinlogDecoder());
     }
 
     private record Installation(EngineBinaries binaries) implements EngineInstallation {

@@ -9,7 +9,6 @@ import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinlogs;
-import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineReplication;
@@ -53,7 +52,7 @@ public final class MySqlReplication implements EngineReplication {
         relayLoop = EventLoops.start(1, context.nodeName() + "-relay");
         process.setCommittedPositionSource(() -> context.archive().knownPosition(process.family()));
         relay = new RelayLink(process, context.config().relayHost(), archive, relayLoop);
-        capabilities = new MySqlCapabilities(process);
+        capabilities = new MySqlCapabilities(process, archive, relay.gate());
     }
 
     @Override
@@ -95,10 +94,6 @@ public final class MySqlReplication implements EngineReplication {
     @Override
     public RelayAddress relayAddress() {
         return relay.address();
-    }
-
-    public RelayGate gate() {
-        return relay.gate();
     }
 
     @Override

@@ -2,8 +2,10 @@ package io.shareddb.engine.spi;
 
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.history.changes.ChangeDecoder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
@@ -93,4 +95,12 @@ public interface EngineProvider {
      * @param engine a process that this provider has created; closed with the result
      */
     EngineReplication replicate(EngineProcess engine, EngineReplication.Context context);
+
+    /**
+     * Creates the decoder for one node's log. Without a decoder, a node has no transaction history, change stream or
+     * commit tokens.
+     */
+    default Optional<ChangeDecoder> newDecoder() {
+        return Optional.empty();
+    }
 }

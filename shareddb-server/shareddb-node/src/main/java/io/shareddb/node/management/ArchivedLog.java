@@ -1,7 +1,7 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.compat.LoggedTransactions;
-import io.shareddb.engine.mysql.history.TransactionSummary;
+import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -15,8 +15,10 @@ import java.util.function.Supplier;
  * Looks up the transactions in this node's log by time. Thread-safe.
  *
  * @param archive supplies the archive, or empty before the node has joined a cluster
+ * @param decoder supplies the decoder, or empty before the node has joined a cluster
  */
-record ArchivedLog(Supplier<Optional<LogArchive>> archive) implements LoggedTransactions {
+record ArchivedLog(Supplier<Optional<LogArchive>> archive, Supplier<Optional<ChangeDecoder>> decoder)
+        implements LoggedTransactions {
     private static final Duration READ_TIMEOUT = Duration.ofMillis(100);
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(5);
 
@@ -34,7 +36,7 @@ record ArchivedLog(Supplier<Optional<LogArchive>> archive) implements LoggedTran
                 .orElse(List.of());
     }
 
-    private static List<Entry> read(LogArchive log, long fromSeq, long startMillis, long endMillis, int maxEntries) {
+    private List<Entry> read(LogArchive log, long fromSeq, long startMillis, long endMillis, int maxEntries) {
         List<Entry> entries = new ArrayList<>();
         long lastSeq = log.committed().seq();
         long deadline = System.nanoTime() + SCAN_TIMEOUT.toNanos();
@@ -45,7 +47,7 @@ record ArchivedLog(Supplier<Optional<LogArchive>> archive) implements LoggedTran
             TransactionRecord next = cursor.next(READ_TIMEOUT);
             while (next != null && next.timestampMillis() < endMillis && System.nanoTime() - deadline < 0) {
                 if (next.timestampMillis() >= startMillis) {
-                    entries.add(new Entry(next.seq(), TransactionSummary.contentOf(next), next.timestampMillis()));
+                    entries.add(new Entry(next.seq(), summarize(next), next.timestampMillis()));
                 }
                 next = entries.size() == maxEntries || next.seq() == lastSeq ? null : cursor.next(READ_TIMEOUT);
             }
@@ -53,5 +55,9 @@ record ArchivedLog(Supplier<Optional<LogArchive>> archive) implements LoggedTran
             Thread.currentThread().interrupt();
         }
         return entries;
+    }
+
+    private String summarize(TransactionRecord transaction) {
+        return decoder.get().map(available -> available.summarize(transaction)).orElse("");
     }
 }

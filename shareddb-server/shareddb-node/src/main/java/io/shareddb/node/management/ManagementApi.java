@@ -23,6 +23,8 @@ import io.shareddb.api.v1.history.HistoryEndpoints;
 import io.shareddb.api.v1.history.OriginEndpoints;
 import io.shareddb.api.v1.history.OutcomeEndpoints;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.NodeId;
@@ -41,7 +43,6 @@ import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.proxy.config.ClientAddresses;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
-import io.shareddb.proxy.mysql.history.NodeHistory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -96,6 +97,10 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
 
         Optional<LogArchive> archive() {
             return member.get().map(ClusterMember::archive);
+        }
+
+        Optional<ChangeDecoder> decoder() {
+            return view.nodeHistory().map(history -> history.transactions().decoder());
         }
 
         Optional<NodeId> leaderId() {
@@ -154,11 +159,12 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         features.add(new FluxBackupEndpoints(backupEndpoints));
         features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));
-        features.add(new ChangeEndpoints(
-                node::archive, () -> node.view().readRefusalDuration().isPresent()));
+        features.add(new ChangeEndpoints(node::archive, node::decoder, () -> node.view()
+                .readRefusalDuration()
+                .isPresent()));
         features.add(activity.sessionEndpoints());
         features.add(activity.statementEndpoints());
-        features.add(new FluxEndpoints(service, new ArchivedLog(node::archive), access.endpoints()));
+        features.add(new FluxEndpoints(service, new ArchivedLog(node::archive, node::decoder), access.endpoints()));
 
         ManagementServer server = new ManagementServer(
                 node.address(node.config().ports().admin()),

@@ -35,10 +35,9 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
-import io.shareddb.engine.mysql.MySqlReplication;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.mysql.history.LoggedStatements;
-import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.snapshot.FileSnapshots;
@@ -66,7 +65,6 @@ import io.shareddb.log.transport.SharedPort;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
-import io.shareddb.proxy.mysql.history.NodeHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -184,10 +182,10 @@ public final class ClusterMember implements AutoCloseable {
         archive = opened.register("archive", new LogArchive(layout.archive(), provider.families(), log, leadership));
         archive.addObserver(statements);
         pendingDdlChecks = new PendingDdlChecks(store);
-        engine.ifPresent(process -> statements.addDdlListener(pendingDdlChecks::add));
         EngineReplication.Context context =
                 new EngineReplication.Context(config.nodeName(), id, config.engine(), log, archive, transport.loop());
         replication = engine.map(process -> opened.register("replication", provider.replicate(process, context)));
+        capabilities().checksummer().ifPresent(checksummer -> checksummer.addDdlListener(pendingDdlChecks::add));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::onReport);
         membershipManager = new MembershipManager(
                 localId,
@@ -233,6 +231,7 @@ public final class ClusterMember implements AutoCloseable {
                 id,
                 layout.archive(),
                 archive,
+                provider.newDecoder().orElseThrow(),
                 new CommitOutcomes.Leader(this::writableEpoch, this::readBarrier),
                 config.access().historyStatements());
         role.addListener(absence);
@@ -529,14 +528,12 @@ public final class ClusterMember implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the engine as the self-check uses it, or empty on a witness. */
+    /** Returns the engine as the self-check uses it, or empty on a witness or if the family has no self-check. */
     public Optional<CheckedEngine> checkedEngine() {
-        return replication.map(engineReplication -> new CheckedEngine(
-                MySqlProcess.of(engine.orElseThrow()),
-                archive,
-                ((MySqlReplication) engineReplication).gate(),
-                donors -> allowedDonors = donors,
-                pendingDdlChecks));
+        return capabilities()
+                .checksummer()
+                .map(checksummer ->
+                        new CheckedEngine(checksummer, archive, donors -> allowedDonors = donors, pendingDdlChecks));
     }
 
     public MembershipManager membershipManager() {

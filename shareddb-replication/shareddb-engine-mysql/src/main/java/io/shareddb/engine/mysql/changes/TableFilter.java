@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Selects the tables whose changes a reader receives. Tables of system databases never match. Immutable. */
-public final class TableFilter {
+final class TableFilter {
     private static final String ANY = "*";
 
     private record Name(String database, String table) {}
@@ -23,7 +23,7 @@ public final class TableFilter {
      *
      * @throws IllegalArgumentException if a name is malformed or belongs to a system database
      */
-    public static TableFilter parse(String text) {
+    static TableFilter parse(String text) {
         return new TableFilter(
                 text.isEmpty()
                         ? List.of()

@@ -1,7 +1,8 @@
 package io.shareddb.engine.mysql.check;
 
+import io.shareddb.engine.check.DatabaseObject;
+import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.engine.mysql.history.TransactionOverview;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
  * Finds the changes that a consistent read does not hide: DDL and writes to non-transactional tables. Such changes can
  * make healthy engines appear to differ. Stateless.
  */
-public final class LaterChanges {
+final class LaterChanges {
     private static final long OVERVIEW_BYTES = 1 << 20;
     private static final int TRUNCATION_THRESHOLD_CHARS = 5000;
 
@@ -32,7 +33,7 @@ public final class LaterChanges {
      *
      * @param nonTransactional the objects for which row changes count as well
      */
-    public static List<DatabaseObject> findAffected(
+    static List<DatabaseObject> findAffected(
             List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, TransactionArchive archive, long seq)
             throws InterruptedException {
         Set<DatabaseObject> changed = new HashSet<>();

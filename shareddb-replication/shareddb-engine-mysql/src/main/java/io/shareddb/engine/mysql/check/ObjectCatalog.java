@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.check;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.check.DatabaseObject;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -145,7 +146,8 @@ final class ObjectCatalog {
             keyColumns += row.get(2).equals("PRI") ? 1 : 0;
         }
         return new ScanQuery(
-                "SELECT " + String.join(", ", columns.build().selectExpressions()) + " FROM " + table.quoted(),
+                "SELECT " + String.join(", ", columns.build().selectExpressions()) + " FROM "
+                        + Quoting.identifier(table.database()) + "." + Quoting.identifier(table.name()),
                 names,
                 keyColumns == 0 ? names.size() : keyColumns);
     }

@@ -1,8 +1,13 @@
 package io.shareddb.engine.mysql.check;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.check.Buckets;
+import io.shareddb.engine.check.ConsistentRead;
+import io.shareddb.engine.check.DatabaseObject;
+import io.shareddb.engine.check.Fingerprint;
+import io.shareddb.engine.check.Fingerprint.Checksum;
+import io.shareddb.engine.check.RowSample;
 import io.shareddb.engine.mysql.admin.SqlEngine;
-import io.shareddb.engine.mysql.check.Fingerprint.Checksum;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.RowSink;
@@ -21,15 +26,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One consistent read of an engine. All methods block. Confined to one thread, except for {@link #yieldToWaiters} and
- * {@link #close}.
- *
- * <p>That thread reads the log and must therefore never be interrupted. Close the view to stop it.
- */
-public final class ReadView implements AutoCloseable {
+/** One consistent read of a MariaDB or MySQL engine. */
+final class ReadView implements ConsistentRead {
     /** The maximum time for which a follower's engine stays paused if the leader does not respond. */
-    public static final Duration LEASE = Duration.ofSeconds(3);
+    static final Duration LEASE = Duration.ofSeconds(3);
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -41,6 +41,8 @@ public final class ReadView implements AutoCloseable {
 
     private final SqlEngine engine;
     private final EngineAccess access;
+    private final TransactionArchive archive;
+    private final RelayGate gate;
     private final BulkConnection innodbConnection; // Reads only InnoDB tables, which savepoints require.
     private final BulkConnection auxiliaryConnection;
     private final ObjectCatalog catalog;
@@ -49,8 +51,10 @@ public final class ReadView implements AutoCloseable {
     private record ActiveScan(String connectionId, long sinceNanos) {}
 
     /** Connects to the engine without starting the read. */
-    public ReadView(MySqlFlavor flavor, EngineAccess access) throws IOException {
+    ReadView(MySqlFlavor flavor, EngineAccess access, TransactionArchive archive, RelayGate gate) throws IOException {
         this.access = access;
+        this.archive = archive;
+        this.gate = gate;
         engine = (SqlEngine) flavor.administer(access);
         innodbConnection = engine.connectReader();
         try {
@@ -66,6 +70,7 @@ public final class ReadView implements AutoCloseable {
      * Overrides the settings that clients may have changed globally. Returns the engine's series, for example
      * {@code 11.4}.
      */
+    @Override
     public String prepare() throws IOException {
         for (BulkConnection connection : List.of(innodbConnection, auxiliaryConnection)) {
             connection.execute("SET SESSION autocommit=1, lock_wait_timeout=5, wait_timeout=86400, sql_big_selects=1,"
@@ -74,8 +79,8 @@ public final class ReadView implements AutoCloseable {
         return queryValue(auxiliaryConnection, "SELECT SUBSTRING_INDEX(VERSION(), '.', 2)");
     }
 
-    /** Starts the read on the leader, at {@code minSeq} or later. Returns the sequence number that the read sees. */
-    public long beginOnLeader(TransactionArchive archive, long minSeq) throws IOException, InterruptedException {
+    @Override
+    public long beginOnLeader(long minSeq) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         do {
             Optional<Long> seq = engine.beginRead(
@@ -91,16 +96,12 @@ public final class ReadView implements AutoCloseable {
         throw new EngineException("cannot start a read at a known sequence number within " + LEASE.toSeconds() + " s");
     }
 
-    /**
-     * Starts the read on a follower at exactly {@code seq}, and then opens {@code gate}. The gate must have been paused
-     * before that sequence number.
-     */
-    public void beginOnFollower(TransactionArchive archive, RelayGate gate, long seq)
-            throws IOException, InterruptedException {
+    @Override
+    public void beginOnFollower(long seq) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         try {
             do {
-                advance(gate, seq);
+                advance(seq);
                 if (System.nanoTime() - startNanos > CATCH_UP_TIMEOUT.toNanos()) {
                     throw new EngineException(
                             "the engine did not reach seq " + seq + " in " + CATCH_UP_TIMEOUT.toSeconds() + " s");
@@ -108,26 +109,25 @@ public final class ReadView implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(1);
             } while (archive.committed().seq() < seq || !engine.awaitApplied(archive.positionAt(seq), POLL_INTERVAL));
             innodbConnection.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-            advance(gate, seq); // Proves that no later transaction has passed the gate.
+            advance(seq); // Proves that no later transaction has passed the gate.
         } finally {
             gate.open();
         }
     }
 
-    private static void advance(RelayGate gate, long seq) {
+    private void advance(long seq) {
         if (!gate.advance(seq, LEASE)) {
             throw new EngineException("the engine could not be paused at seq " + seq);
         }
     }
 
     /** Lists the objects to compare. Accounts are omitted on an external engine, which may have local accounts. */
+    @Override
     public List<DatabaseObject> objects() throws IOException {
         return catalog.list(access.managed());
     }
 
-    /**
-     * Computes the fingerprint of {@code object}. An engine error is reported in the result instead of being thrown.
-     */
+    @Override
     public Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException {
         try {
             String definition = catalog.definitionHash(object);
@@ -150,10 +150,7 @@ public final class ReadView implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the checksums of {@code buckets}, grouped into buckets by hash prefixes of length {@code bits}. Scans the
-     * entire table.
-     */
+    @Override
     public Map<Long, Checksum> checksums(DatabaseObject table, Buckets buckets, int bits) throws IOException {
         ObjectCatalog.ScanQuery scan = catalog.scanQuery(table);
         Map<Long, Checksum> sums = new HashMap<>();
@@ -165,7 +162,7 @@ public final class ReadView implements AutoCloseable {
         return sums;
     }
 
-    /** Returns the rows of {@code buckets} by key hash. The subset must be small. Scans the entire table. */
+    @Override
     public Map<Long, RowSample> samples(DatabaseObject table, Buckets buckets) throws IOException {
         ObjectCatalog.ScanQuery scan = catalog.scanQuery(table);
         RowSampler sampler = new RowSampler(scan, buckets);
@@ -199,10 +196,7 @@ public final class ReadView implements AutoCloseable {
         activeScan = current;
     }
 
-    /**
-     * Aborts a long table scan if any statement waits for a table. Otherwise, DDL would wait for the scan, and all
-     * clients of the table would queue behind the DDL.
-     */
+    @Override
     public synchronized void yieldToWaiters() {
         ActiveScan current = activeScan;
         if (current == null || System.nanoTime() - current.sinceNanos() < YIELD_AFTER.toNanos()) {

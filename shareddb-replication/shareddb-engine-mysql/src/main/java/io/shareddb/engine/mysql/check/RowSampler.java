@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.check;
 
+import io.shareddb.engine.check.Buckets;
+import io.shareddb.engine.check.RowSample;
 import io.shareddb.engine.mysql.client.RowSink;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

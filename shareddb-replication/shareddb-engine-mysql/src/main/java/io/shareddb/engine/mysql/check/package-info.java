@@ -1,4 +1,4 @@
-/** Computes checksums of an engine's content at an exact sequence number. Start at {@link ReadView}. */
+/** Computes checksums of an engine's content at an exact sequence number. Start at {@link MySqlChecksummer}. */
 @NullMarked
 package io.shareddb.engine.mysql.check;
 

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.shareddb.log.archive.CommitObserver;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
@@ -9,6 +10,9 @@ import io.shareddb.protocol.binlog.QueryEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A statement that is logged as text, so that each engine executes it itself.
@@ -17,11 +21,26 @@ import java.util.Optional;
  * @param sql the statement, with one character per byte; may contain passwords
  */
 public record LoggedDdl(long seq, String database, String sql) {
+    private static final Logger log = LoggerFactory.getLogger(LoggedDdl.class);
+
+    /** Returns an observer that passes each committed statement to {@code listener}, which must not block. */
+    public static CommitObserver observer(Consumer<LoggedDdl> listener) {
+        return (seq, events) -> {
+            try {
+                if (events != null) {
+                    parse(seq, events).ifPresent(listener);
+                }
+            } catch (RuntimeException e) { // A client's statement must not stop the log.
+                log.warn("cannot examine a DDL statement: seq={}", seq, e);
+            }
+        };
+    }
+
     /**
      * Returns the statement with which {@code transactionEvents} begins, or empty if the transaction consists of row
      * changes.
      */
-    static Optional<LoggedDdl> parse(long seq, ByteBuffer transactionEvents) {
+    private static Optional<LoggedDdl> parse(long seq, ByteBuffer transactionEvents) {
         ByteBuf events = Unpooled.wrappedBuffer(transactionEvents);
         while (events.readableBytes() >= EventHeader.BYTES && EventHeader.type(events) != EventType.TABLE_MAP) {
             long length = EventHeader.length(events);

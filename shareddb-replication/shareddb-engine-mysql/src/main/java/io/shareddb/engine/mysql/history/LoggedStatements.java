@@ -6,14 +6,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds DDL and account statements in the binlog events of committed transactions. Thread-safe. */
 public final class LoggedStatements implements CommitObserver {
-    private static final Logger log = LoggerFactory.getLogger(LoggedStatements.class);
 
-    private final List<Consumer<LoggedDdl>> ddlListeners = new CopyOnWriteArrayList<>();
+    private final List<CommitObserver> ddlObservers = new CopyOnWriteArrayList<>();
     private volatile long accountsSeq;
 
     /**
@@ -26,7 +23,7 @@ public final class LoggedStatements implements CommitObserver {
 
     /** Adds a listener for DDL. It runs on the log's thread before the commit is published, and must not block. */
     public void addDdlListener(Consumer<LoggedDdl> listener) {
-        ddlListeners.add(listener);
+        ddlObservers.add(LoggedDdl.observer(listener));
     }
 
     @Override
@@ -34,13 +31,6 @@ public final class LoggedStatements implements CommitObserver {
         if (AccountStatements.mayChangeAccounts(events)) {
             accountsSeq = seq;
         }
-        if (events == null || ddlListeners.isEmpty()) {
-            return;
-        }
-        try {
-            LoggedDdl.parse(seq, events).ifPresent(ddl -> ddlListeners.forEach(listener -> listener.accept(ddl)));
-        } catch (RuntimeException e) { // A client's statement must not stop the log.
-            log.warn("cannot examine a DDL statement: seq={}", seq, e);
-        }
+        ddlObservers.forEach(observer -> observer.onCommitted(seq, events));
     }
 }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Formats primary keys as text. The column values are joined with commas, and binary values are encoded in Base64.
  * Stateless.
  */
-public final class RowKeys {
+final class RowKeys {
     private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private RowKeys() {}
 
     /** Returns the primary key of {@code row}, or an empty string if the table has no primary key. */
-    public static String format(TableMapEvent table, List<@Nullable Object> row) {
+    static String format(TableMapEvent table, List<@Nullable Object> row) {
         StringJoiner key = new StringJoiner(",");
         for (int column : table.key()) {
             key.add(format(row.get(column)));

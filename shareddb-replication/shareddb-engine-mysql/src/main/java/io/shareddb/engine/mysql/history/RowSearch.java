@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** Finds the changes of one row in a transaction. Stateless; performs blocking file I/O. */
-public final class RowSearch {
+final class RowSearch {
     private RowSearch() {}
 
     /**
@@ -20,14 +20,14 @@ public final class RowSearch {
      * @param key the primary key before or after the change, in the format of {@link RowKeys}
      * @param maxBytes the approximate heap limit for the result; the first change is always returned
      */
-    public static List<RowChange> findChanges(TransactionRecord transaction, String table, String key, long maxBytes) {
+    static List<BinlogChange> findChanges(TransactionRecord transaction, String table, String key, long maxBytes) {
         Collector collector = new Collector(table, RowKeys.representations(key), maxBytes);
         new TransactionScan(transaction).read(Long.MAX_VALUE, collector);
         return collector.changes;
     }
 
     private static final class Collector implements TransactionScan.KeyListener {
-        private final List<RowChange> changes = new ArrayList<>();
+        private final List<BinlogChange> changes = new ArrayList<>();
         private final String tableName;
         private final List<String> keys;
         private long remainingBytes;
@@ -53,7 +53,7 @@ public final class RowSearch {
             eventDecoded = true;
             RowsEvent.read(event, Checksum.CRC32, table, change -> {
                 if (!isDone() && !Collections.disjoint(keys, TransactionScan.keysOf(table, change))) {
-                    RowChange found = new RowChange(table, change);
+                    BinlogChange found = new BinlogChange(table, change);
                     remainingBytes -= found.heapBytes();
                     changes.add(found);
                 }

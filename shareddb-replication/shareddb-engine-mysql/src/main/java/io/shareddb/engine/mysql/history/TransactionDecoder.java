@@ -1,8 +1,9 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
 import io.shareddb.engine.mysql.changes.EventCursor;
-import io.shareddb.engine.mysql.history.TransactionOverview.LoggedStatement;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
@@ -52,8 +53,8 @@ public final class TransactionDecoder {
      * @param limit the maximum number of changes to return
      * @param maxBytes the approximate heap limit for the result; fewer changes are returned if it is reached
      */
-    public static List<RowChange> changes(TransactionRecord transaction, long skip, int limit, long maxBytes) {
-        List<RowChange> changes = new ArrayList<>();
+    public static List<BinlogChange> changes(TransactionRecord transaction, long skip, int limit, long maxBytes) {
+        List<BinlogChange> changes = new ArrayList<>();
 
         read(transaction, Long.MAX_VALUE, new Listener() {
             private long seen;
@@ -63,7 +64,7 @@ public final class TransactionDecoder {
             public void onRow(TableMapEvent table, RowsEvent.Change change) {
                 if (seen++ >= skip && !isDone()) {
                     bytes += heapBytes(change.before()) + heapBytes(change.after());
-                    changes.add(new RowChange(table, change));
+                    changes.add(new BinlogChange(table, change));
                 }
             }
 

@@ -1,8 +1,11 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.history.changes.CommitMarker;
+import io.shareddb.engine.history.changes.TableCounts;
+import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
 import io.shareddb.engine.mysql.changes.EventCursor;
-import io.shareddb.engine.mysql.history.TransactionOverview.LoggedStatement;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
@@ -117,7 +120,7 @@ final class TransactionScan {
     private void readStatement(ByteBuf event) {
         String text = QueryEvent.read(event, Checksum.CRC32).text().toString(StandardCharsets.ISO_8859_1);
         if (!text.equals("COMMIT")) {
-            marker = CommitMarker.parse(text); // A marker that is followed by ROLLBACK does not count.
+            marker = MarkerSavepoint.parse(text); // A marker that is followed by ROLLBACK does not count.
         }
         if (statements.size() < MAX_STATEMENTS) {
             TransactionDecoder.decodeStatement(event, statements::add);
@@ -139,7 +142,7 @@ final class TransactionScan {
                 keysOf(table, change).forEach(key -> listener.onKey(key, table, event));
             }
         });
-        counts.merge(name, TableCounts.of(name, kind, rowCount), TableCounts::plus);
+        counts.merge(name, countsOf(name, kind, rowCount), TableCounts::plus);
     }
 
     /** Returns the primary key of the row, or the old and the new key if an update changed it. */
@@ -149,5 +152,13 @@ final class TransactionScan {
         String first = RowKeys.format(table, Objects.requireNonNull(before == null ? after : before));
         String second = before == null || after == null ? first : RowKeys.format(table, after);
         return first.equals(second) ? List.of(first) : List.of(first, second);
+    }
+
+    static TableCounts countsOf(String table, RowsEvent.Kind kind, long rows) {
+        return switch (kind) {
+            case INSERT -> new TableCounts(table, rows, 0, 0);
+            case UPDATE -> new TableCounts(table, 0, rows, 0);
+            case DELETE -> new TableCounts(table, 0, 0, rows);
+        };
     }
 }

@@ -1,6 +1,5 @@
 /**
- * Describes the transactions of the history in readable form: tables, statements, and rows before and after a change.
- * This package reads only from the archive.
+ * Decodes the binlog events of the transaction history, and undoes row changes. Start at {@link BinlogDecoder}.
  */
 @NullMarked
 package io.shareddb.engine.mysql.history;

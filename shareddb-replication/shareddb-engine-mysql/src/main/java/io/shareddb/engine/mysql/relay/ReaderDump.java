@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.shareddb.engine.mysql.changes.ArchiveTail;
+import io.shareddb.engine.history.changes.ArchiveTail;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionRecord;

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.relay;
 
-import io.shareddb.engine.mysql.changes.ArchiveTail;
+import io.shareddb.engine.history.changes.ArchiveTail;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.LogArchive;

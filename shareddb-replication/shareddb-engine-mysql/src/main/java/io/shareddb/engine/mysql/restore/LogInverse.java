@@ -2,12 +2,12 @@ package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.engine.mysql.history.TransactionOverview;
 import io.shareddb.log.io.Sha256;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;

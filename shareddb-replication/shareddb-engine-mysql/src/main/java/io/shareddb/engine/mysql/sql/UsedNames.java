@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
+import io.shareddb.engine.check.NameKey;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.shareddb.engine.mysql.outcome.CommitOutcomes;
-import io.shareddb.engine.mysql.outcome.TrackedTransaction;
+import io.shareddb.engine.history.changes.CommitMarker;
+import io.shareddb.engine.history.outcome.CommitOutcomes;
+import io.shareddb.engine.history.outcome.TrackedTransaction;
+import io.shareddb.engine.history.search.HistoryFilter;
+import io.shareddb.engine.history.search.HistoryIndex;
+import io.shareddb.engine.history.search.HistoryPage;
+import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.ArchiveFixture;
 import io.shareddb.log.archive.Fragment;
@@ -41,6 +46,7 @@ class IndexedHistoryTest {
     @TempDir
     Path directory;
 
+    private final BinlogDecoder decoder = new BinlogDecoder();
     private ArchiveFixture fixture;
     private long seq;
     private long batches;
@@ -59,7 +65,9 @@ class IndexedHistoryTest {
     @Test
     void indexDoesNotChangeResults() throws Exception {
         for (int i = 1; i <= TRANSACTIONS; i++) {
-            commit(insert(i % 1024 == 0 ? "r" : "t", i % 1000, 1), query(i == 4097 ? MARKER.sql() : "SAVEPOINT x"));
+            commit(
+                    insert(i % 1024 == 0 ? "r" : "t", i % 1000, 1),
+                    query(i == 4097 ? MarkerSavepoint.sql(MARKER) : "SAVEPOINT x"));
         }
         HistoryIndex index = index();
         assertSearchResults(index);
@@ -79,7 +87,7 @@ class IndexedHistoryTest {
     }
 
     private void assertSearchResults(HistoryIndex index) throws InterruptedException {
-        TransactionHistory history = new TransactionHistory(fixture.archive, index, SEARCH_TIMEOUT);
+        TransactionHistory history = new TransactionHistory(fixture.archive, decoder, index, SEARCH_TIMEOUT);
         assertThat(searchAllPages(history, filter("d.r", ""), 3)).isEqualTo(newestFirst(i -> i % 1024 == 0));
         assertThat(searchAllPages(history, filter("d.t", ""), 1000)).isEqualTo(newestFirst(i -> i % 1024 != 0));
         assertThat(searchAllPages(history, filter("d.t", "97"), 4)).isEqualTo(newestFirst(i -> i % 1000 == 97));
@@ -94,7 +102,8 @@ class IndexedHistoryTest {
         for (int i = 1; i <= 20; i++) {
             commit(insert("t", i % 7, 1));
         }
-        assertThat(searchAllPages(new TransactionHistory(fixture.archive, Duration.ZERO), filter("d.t", "1"), 50))
+        assertThat(searchAllPages(
+                        new TransactionHistory(fixture.archive, decoder, null, Duration.ZERO), filter("d.t", "1"), 50))
                 .containsExactly(15L, 8L, 1L);
     }
 
@@ -104,9 +113,9 @@ class IndexedHistoryTest {
         for (int i = 0; i < 30; i++) {
             events.writeBytes(insert("t", i * 10_000, 10_000));
         }
-        commit(events, insert("h", 0, 1_000_000), insert("r", 5, 1), query(MARKER.sql()));
+        commit(events, insert("h", 0, 1_000_000), insert("r", 5, 1), query(MarkerSavepoint.sql(MARKER)));
         HistoryIndex index = index();
-        TransactionHistory history = new TransactionHistory(fixture.archive, index, SEARCH_TIMEOUT);
+        TransactionHistory history = new TransactionHistory(fixture.archive, decoder, index, SEARCH_TIMEOUT);
         for (int blocks : List.of(1, 0)) {
             assertThat(searchAllPages(history, filter("d.t", "299999"), 1)).containsExactly(1L);
             assertThat(searchAllPages(history, filter("d.h", ""), 1)).containsExactly(1L);
@@ -121,7 +130,7 @@ class IndexedHistoryTest {
         CommitOutcomes outcomes = new CommitOutcomes(
                 new NodeId("n1"),
                 fixture.archive,
-                new TransactionHistory(fixture.archive, SEARCH_TIMEOUT),
+                new TransactionHistory(fixture.archive, decoder, null, SEARCH_TIMEOUT),
                 new CommitOutcomes.Leader(() -> 1, () -> CompletableFuture.completedFuture(seq)),
                 Runnable::run);
         Function<TrackedTransaction, String> stateOf = transaction -> outcomes.resolve(transaction.token())
@@ -137,15 +146,20 @@ class IndexedHistoryTest {
         transactions.forEach(TrackedTransaction::release);
         assertThat(transactions).map(stateOf).containsOnly("pending");
 
-        commit(insert("t", 1, 1), query(transactions.get(0).token().marker().sql()));
-        commit(insert("t", 2, 1), query(transactions.get(1).token().marker().sql()), query("ROLLBACK"));
+        commit(
+                insert("t", 1, 1),
+                query(MarkerSavepoint.sql(transactions.get(0).token().marker())));
+        commit(
+                insert("t", 2, 1),
+                query(MarkerSavepoint.sql(transactions.get(1).token().marker())),
+                query("ROLLBACK"));
         assertThat(transactions).map(stateOf).containsExactly("committed", "pending", "pending");
         fixture.openEpoch(1, 2, "0-1-2");
         assertThat(transactions).map(stateOf).containsExactly("committed", "rolled back", "rolled back");
     }
 
     private HistoryIndex index() throws IOException {
-        return new HistoryIndex(directory.resolve("history"), fixture.archive);
+        return new HistoryIndex(directory.resolve("history"), fixture.archive, decoder);
     }
 
     private static int update(HistoryIndex index) throws IOException, InterruptedException {

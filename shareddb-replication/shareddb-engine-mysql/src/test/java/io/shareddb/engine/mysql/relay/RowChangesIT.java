@@ -3,12 +3,12 @@ package io.shareddb.engine.mysql.relay;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.history.changes.TableCounts;
+import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
-import io.shareddb.engine.mysql.history.RowChange;
-import io.shareddb.engine.mysql.history.TableCounts;
+import io.shareddb.engine.mysql.history.BinlogChange;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.engine.mysql.history.TransactionOverview;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.RowColumn;
@@ -83,10 +83,11 @@ class RowChangesIT {
                 run(session, "COMMIT");
                 List<List<@Nullable String>> expected = selectRows(session);
 
-                List<RowChange> changes = TransactionDecoder.changes(lastTransaction(fixture), 0, 100, Long.MAX_VALUE);
+                List<BinlogChange> changes =
+                        TransactionDecoder.changes(lastTransaction(fixture), 0, 100, Long.MAX_VALUE);
                 assertThat(changes).hasSize(expected.size());
                 for (int row = 0; row < expected.size(); row++) {
-                    RowChange change = changes.get(row);
+                    BinlogChange change = changes.get(row);
                     assertThat(change.table().name()).isEqualTo("d.r");
                     assertThat(change.table().key()).containsExactly(0);
                     assertThat(change.change().kind()).isEqualTo(RowsEvent.Kind.INSERT);
@@ -102,7 +103,7 @@ class RowChangesIT {
         run(session, "BEGIN", "UPDATE r SET v='new' WHERE id<2", "DELETE FROM r WHERE id=2", "COMMIT");
         TransactionOverview overview = TransactionDecoder.overview(lastTransaction(fixture), Long.MAX_VALUE);
         assertThat(overview.tables()).containsExactly(new TableCounts("d.r", 0, 2, 1));
-        List<RowChange> second = TransactionDecoder.changes(lastTransaction(fixture), 1, 1, Long.MAX_VALUE);
+        List<BinlogChange> second = TransactionDecoder.changes(lastTransaction(fixture), 1, 1, Long.MAX_VALUE);
         assertThat(second).hasSize(1);
         int v = second.get(0).table().columns().stream()
                 .map(RowColumn::name)
@@ -159,7 +160,7 @@ class RowChangesIT {
         }
     }
 
-    private static void assertRowEquals(RowChange change, List<@Nullable String> expected) {
+    private static void assertRowEquals(BinlogChange change, List<@Nullable String> expected) {
         List<@Nullable Object> values = Objects.requireNonNull(change.change().after());
         List<RowColumn> columns = change.table().columns();
         for (int i = 0; i < columns.size(); i++) {

@@ -1,9 +1,9 @@
 package io.shareddb.proxy.mysql.cluster;
 
 import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.archive.LogArchive;
-import io.shareddb.proxy.mysql.history.NodeHistory;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.origin.Origin;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.engine.mysql.origin.Origin;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.history.NodeHistory;
 import io.shareddb.proxy.mysql.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,10 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.engine.mysql.outcome.CommitOutcome;
-import io.shareddb.engine.mysql.outcome.CommitOutcomes;
-import io.shareddb.engine.mysql.outcome.TrackedTransaction;
-import io.shareddb.engine.mysql.outcome.TransactionToken;
+import io.shareddb.engine.history.outcome.CommitOutcome;
+import io.shareddb.engine.history.outcome.CommitOutcomes;
+import io.shareddb.engine.history.outcome.TrackedTransaction;
+import io.shareddb.engine.history.outcome.TransactionToken;
+import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.TextResult;
@@ -80,11 +81,12 @@ public final class TransactionTokens {
         if (transaction == null || request.statement().kind() != Statement.Kind.COMMIT) {
             return false;
         }
-        InternalQuery.run(backend, transaction.token().marker().sql()).thenAccept(answer -> {
-            ErrPacket error = answer.error().orElse(null);
-            prepared = new Prepared(request, error == null ? null : () -> active.fail(error));
-            done.run();
-        });
+        InternalQuery.run(backend, MarkerSavepoint.sql(transaction.token().marker()))
+                .thenAccept(answer -> {
+                    ErrPacket error = answer.error().orElse(null);
+                    prepared = new Prepared(request, error == null ? null : () -> active.fail(error));
+                    done.run();
+                });
         return true;
     }
 

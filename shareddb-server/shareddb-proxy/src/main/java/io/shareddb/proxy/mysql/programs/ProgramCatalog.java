@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.programs;
 
+import io.shareddb.engine.check.NameKey;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.sql.NameKey;
 import io.shareddb.engine.mysql.sql.UsedNames;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.programs;
 
 import io.netty.channel.Channel;
-import io.shareddb.engine.mysql.sql.NameKey;
+import io.shareddb.engine.check.NameKey;
 import io.shareddb.engine.mysql.sql.UsedNames;
 import io.shareddb.proxy.mysql.programs.SessionEffects.Trait;
 import io.shareddb.proxy.mysql.sql.Statement;

@@ -1,0 +1,96 @@
+package io.shareddb.engine.mysql.history;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.history.changes.ChangeStream;
+import io.shareddb.engine.history.changes.RowChange;
+import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.Undo;
+import io.shareddb.engine.mysql.changes.BinlogChangeStream;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/** Decodes the transactions of MariaDB and MySQL. A node needs one instance. Thread-safe. */
+public final class BinlogDecoder implements ChangeDecoder {
+    private final Semaphore largeEventPermit = new Semaphore(1, true);
+
+    @Override
+    public TransactionOverview overview(TransactionRecord transaction, long maxBytes) {
+        try {
+            return TransactionDecoder.overview(transaction, maxBytes);
+        } catch (MalformedPacketException e) {
+            throw unknownFormat(e);
+        }
+    }
+
+    @Override
+    public Scan scan(TransactionRecord transaction, Predicate<String> wantsKeys, BiConsumer<String, String> keys) {
+        TransactionScan scan = new TransactionScan(transaction);
+        TransactionOverview overview = scan.read(Long.MAX_VALUE, new TransactionScan.KeyListener() {
+            @Override
+            public boolean wantsKeys(String table) {
+                return wantsKeys.test(table);
+            }
+
+            @Override
+            public void onKey(String key, TableMapEvent table, ByteBuf event) {
+                keys.accept(table.name(), key);
+            }
+        });
+        return new Scan(overview, scan.marker());
+    }
+
+    @Override
+    public List<String> keyRepresentations(String key) {
+        return RowKeys.representations(key);
+    }
+
+    @Override
+    public List<RowChange> changes(TransactionRecord transaction, long skip, int limit, long maxBytes) {
+        try {
+            return convert(TransactionDecoder.changes(transaction, skip, limit, maxBytes));
+        } catch (MalformedPacketException e) {
+            throw unknownFormat(e);
+        }
+    }
+
+    @Override
+    public List<RowChange> changesOfRow(TransactionRecord transaction, String table, String key, long maxBytes) {
+        return convert(RowSearch.findChanges(transaction, table, key, maxBytes));
+    }
+
+    private static List<RowChange> convert(List<BinlogChange> changes) {
+        return changes.stream().map(BinlogChange::toRowChange).toList();
+    }
+
+    private static UnknownFormatException unknownFormat(MalformedPacketException cause) {
+        return new UnknownFormatException(
+                "this version cannot decode the transaction's binlog events: " + cause.getMessage(), cause);
+    }
+
+    @Override
+    public String summarize(TransactionRecord transaction) {
+        return TransactionSummary.contentOf(transaction);
+    }
+
+    @Override
+    public boolean isSystemTable(String table) {
+        return TransactionUndo.isSystemTable(table);
+    }
+
+    @Override
+    public ChangeStream openStream(String tables) {
+        return new BinlogChangeStream(tables, largeEventPermit);
+    }
+
+    @Override
+    public Optional<Undo> undo() {
+        return Optional.of(TransactionUndo::run);
+    }
+}

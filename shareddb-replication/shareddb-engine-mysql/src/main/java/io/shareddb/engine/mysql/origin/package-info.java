@@ -1,8 +1,0 @@
-/**
- * Records which client ran a transaction. The Raft log does not contain this information, so the node that accepted the
- * commit stores it in local files.
- */
-@NullMarked
-package io.shareddb.engine.mysql.origin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Lets a client that lost its connection find out whether its transaction committed. Start at {@link CommitOutcomes}.
- */
-@NullMarked
-package io.shareddb.engine.mysql.outcome;
-
-import org.jspecify.annotations.NullMarked;

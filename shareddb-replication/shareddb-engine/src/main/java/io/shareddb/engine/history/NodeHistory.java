@@ -1,0 +1,134 @@
+package io.shareddb.engine.history;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.history.origin.Origin;
+import io.shareddb.engine.history.origin.OriginJournal;
+import io.shareddb.engine.history.outcome.CommitOutcomes;
+import io.shareddb.engine.history.search.HistoryIndex;
+import io.shareddb.engine.history.search.TransactionHistory;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.RepeatedTask;
+import io.shareddb.log.position.TransactionId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the transaction history components of one node and their threads. The threads read the log and are never
+ * interrupted. Thread-safe.
+ */
+public final class NodeHistory implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeHistory.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_QUEUED_QUERIES = 1_000;
+    private static final int SHUTDOWN_TIMEOUT_SECONDS = 5;
+
+    private final LogArchive archive;
+    private final boolean recordsStatements;
+    private final HistoryIndex index;
+    private final TransactionHistory transactions;
+    private final OriginJournal origins;
+    private final CommitOutcomes outcomes;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final ScheduledExecutorService maintenanceExecutor =
+            Executors.newScheduledThreadPool(2, new DefaultThreadFactory("history", true));
+    private final ThreadPoolExecutor queryExecutor = new ThreadPoolExecutor(
+            2,
+            2,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
+            new DefaultThreadFactory("outcomes", true));
+
+    /**
+     * Creates the components. No task runs before {@link #start}. The caller must delete {@code directory} whenever the
+     * log is replaced.
+     */
+    public NodeHistory(
+            NodeId localId,
+            Path directory,
+            LogArchive archive,
+            ChangeDecoder decoder,
+            CommitOutcomes.Leader leader,
+            boolean recordsStatements)
+            throws IOException {
+        this.archive = archive;
+        this.recordsStatements = recordsStatements;
+        index = new HistoryIndex(directory.resolve("history"), archive, decoder);
+        transactions = new TransactionHistory(archive, decoder, index, TIMEOUT);
+        origins = new OriginJournal(directory.resolve("origins"));
+        outcomes = new CommitOutcomes(localId, archive, transactions, leader, queryExecutor);
+        queryExecutor.allowCoreThreadTimeOut(true);
+    }
+
+    /** Starts the tasks that keep the index and the origins up to date. The log must already be started. */
+    public void start() {
+        RepeatedTask.schedule(maintenanceExecutor, MAINTENANCE_INTERVAL, "index the history", () -> {
+            Throttle throttle = new Throttle(() -> archive.committed().logIndex(), closed);
+            while (index.update(throttle)) {
+                throttle.run();
+            }
+        });
+        RepeatedTask.schedule(maintenanceExecutor, MAINTENANCE_INTERVAL, "store the origins of transactions", () -> {
+            origins.deleteBefore(archive.firstSeq());
+            origins.flush();
+        });
+    }
+
+    public TransactionHistory transactions() {
+        return transactions;
+    }
+
+    public OriginJournal origins() {
+        return origins;
+    }
+
+    public CommitOutcomes outcomes() {
+        return outcomes;
+    }
+
+    /** Returns whether origins include the text of statements. */
+    public boolean recordsStatements() {
+        return recordsStatements;
+    }
+
+    /**
+     * Records the origin of {@code gtid}, which a client of the local engine has just committed and which is in the
+     * log. Does not block.
+     */
+    public void recordOrigin(TransactionId gtid, Origin origin) {
+        long seq = archive.recentSeq(gtid);
+        if (seq > 0) {
+            origins.record(seq, origin);
+        }
+    }
+
+    /** Stops the threads and flushes the origins. Must be called before the log is closed. */
+    @Override
+    public void close() {
+        maintenanceExecutor.shutdown();
+        closed.countDown();
+        queryExecutor.shutdown();
+        try {
+            if (maintenanceExecutor.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                origins.flush();
+            }
+        } catch (IOException e) {
+            log.warn("the origins of the last transactions are lost: {}", FailureText.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

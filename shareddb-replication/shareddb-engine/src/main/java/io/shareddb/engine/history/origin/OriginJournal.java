@@ -1,0 +1,165 @@
+package io.shareddb.engine.history.origin;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Stores the origins of the transactions that this node accepted. Thread-safe. All methods except {@link #record}
+ * block.
+ */
+public final class OriginJournal {
+    private static final long MAX_PENDING_BYTES = 4 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 64;
+    private static final Pattern FILE_NAME = Pattern.compile("(\\d{1,18})\\.origins");
+
+    private final Path directory;
+    private final Queue<Entry> pending = new ConcurrentLinkedQueue<>();
+    private final AtomicLong pendingBytes = new AtomicLong();
+
+    /**
+     * The intact length of each file in bytes, by base sequence number. The value is negative until the file has been
+     * read.
+     */
+    private final NavigableMap<Long, Long> fileLengths = new ConcurrentSkipListMap<>();
+
+    private record Entry(long seq, Origin origin) {
+        long bytes() {
+            long bytes = ENTRY_OVERHEAD_BYTES;
+            for (String statement : origin.statements()) {
+                bytes += ENTRY_OVERHEAD_BYTES + statement.length();
+            }
+            return bytes;
+        }
+    }
+
+    /**
+     * A page of the transactions of one account.
+     *
+     * @param seqs the sequence numbers, newest first
+     * @param before the lowest sequence number that was searched; 0 if the search is complete
+     */
+    public record Matches(List<Long> seqs, long before) {}
+
+    /** Lists the files in {@code directory}, which must be deleted whenever the log is replaced. */
+    public OriginJournal(Path directory) throws IOException {
+        this.directory = directory;
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> paths = Files.list(directory)) {
+                paths.map(file -> FILE_NAME.matcher(file.getFileName().toString()))
+                        .filter(Matcher::matches)
+                        .forEach(name -> fileLengths.put(Long.parseLong(name.group(1)), -1L));
+            }
+        }
+    }
+
+    /**
+     * Queues an origin for the next {@link #flush}. Drops it if the queue is full, so that commits never wait for the
+     * disk.
+     */
+    public void record(long seq, Origin origin) {
+        if (pendingBytes.get() < MAX_PENDING_BYTES) {
+            Entry entry = new Entry(seq, origin);
+            pendingBytes.addAndGet(entry.bytes());
+            pending.add(entry);
+        }
+    }
+
+    /** Writes the queued origins to their files. */
+    public synchronized void flush() throws IOException {
+        Map<Long, Map<Origin, List<Long>>> byFile = new HashMap<>();
+        long bytes = 0;
+        for (Entry entry = pending.poll(); entry != null; entry = pending.poll()) {
+            bytes += entry.bytes();
+            byFile.computeIfAbsent(OriginFile.baseSeq(entry.seq()), base -> new HashMap<>())
+                    .computeIfAbsent(entry.origin(), origin -> new ArrayList<>())
+                    .add(entry.seq());
+        }
+        pendingBytes.addAndGet(-bytes);
+        for (Map.Entry<Long, Map<Origin, List<Long>>> part : byFile.entrySet()) {
+            long base = part.getKey();
+            long intactBytes = fileLengths.getOrDefault(base, -1L);
+            if (intactBytes < 0) {
+                Files.createDirectories(directory);
+                intactBytes = OriginFile.read(file(base), base, origin -> false, (seq, origin) -> {});
+            }
+            fileLengths.put(base, OriginFile.append(file(base), intactBytes, part.getValue()));
+        }
+    }
+
+    /** Deletes the files that contain only transactions older than {@code seq}. */
+    public synchronized void deleteBefore(long seq) throws IOException {
+        for (long base : fileLengths.headMap(OriginFile.baseSeq(seq)).keySet()) {
+            Files.deleteIfExists(file(base));
+            fileLengths.remove(base);
+        }
+    }
+
+    /**
+     * Returns the recorded origins of {@code seqs}, optionally with their statements. Unknown transactions are omitted.
+     */
+    public Map<Long, Origin> find(Set<Long> seqs, boolean withStatements) throws IOException {
+        flush();
+        Map<Long, Origin> found = new HashMap<>();
+        for (long base : seqs.stream()
+                .map(OriginFile::baseSeq)
+                .distinct()
+                .filter(fileLengths::containsKey)
+                .toList()) {
+            OriginFile.read(file(base), base, origin -> true, (seq, origin) -> {
+                if (seqs.contains(seq)) {
+                    found.put(
+                            seq,
+                            withStatements
+                                    ? origin
+                                    : new Origin(origin.account(), origin.address(), origin.program(), List.of()));
+                }
+            });
+        }
+        return found;
+    }
+
+    /**
+     * Returns the newest transactions of {@code account} that are older than {@code before}. Returns a partial result
+     * if the timeout expires.
+     */
+    public Matches findByAccount(String account, long before, int limit, Duration timeout) throws IOException {
+        flush();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<Long> found = new ArrayList<>();
+        for (long base : fileLengths.headMap(before, false).descendingKeySet()) {
+            OriginFile.read(file(base), base, origin -> origin.account().equals(account), (seq, origin) -> {
+                if (seq < before) {
+                    found.add(seq);
+                }
+            });
+            found.sort(Comparator.reverseOrder());
+            if (found.size() >= limit) {
+                return new Matches(List.copyOf(found.subList(0, limit)), found.get(limit - 1));
+            }
+            if (System.nanoTime() - deadline > 0) {
+                return new Matches(found, base);
+            }
+        }
+        return new Matches(found, 0);
+    }
+
+    private Path file(long base) {
+        return directory.resolve(base + ".origins");
+    }
+}

@@ -1,0 +1,107 @@
+package io.shareddb.engine.history.search;
+
+import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An index from tables and rows to the transactions that changed them. The index is derived from the log, and any part
+ * of it may be missing. Searches read the log for transactions that are not indexed.
+ *
+ * <p>Thread-safe, but only one thread may call {@link #update}.
+ */
+public final class HistoryIndex {
+    private static final Logger log = LoggerFactory.getLogger(HistoryIndex.class);
+
+    private final Path directory;
+    private final LogArchive archive;
+    private final ChangeDecoder decoder;
+    private final NavigableMap<Long, IndexBlock> blocks = new ConcurrentSkipListMap<>();
+    private @Nullable IndexBlockBuilder partialBlock;
+
+    /** Opens the index in {@code directory}. The directory must be deleted whenever the log is replaced. */
+    public HistoryIndex(Path directory, LogArchive archive, ChangeDecoder decoder) throws IOException {
+        this.directory = directory;
+        this.archive = archive;
+        this.decoder = decoder;
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> files = Files.list(directory)) {
+                files.flatMap(file -> IndexBlock.of(file).stream())
+                        .forEach(block -> blocks.put(block.firstSeq(), block));
+            }
+        }
+    }
+
+    /**
+     * Deletes the blocks whose transactions have left the log, and builds the oldest missing block.
+     *
+     * @param throttle called frequently; it may block to slow the work down, or throw to abort it
+     * @return whether a block was completed, in which case more work may remain
+     */
+    public boolean update(Runnable throttle) throws IOException, InterruptedException {
+        long lastSeq = archive.committed().seq();
+        long oldestSeq = archive.firstSeq();
+        long startSeq = oldestSeq;
+        for (IndexBlock block : blocks.values()) {
+            if (block.lastSeq() < oldestSeq) {
+                delete(block);
+            } else if (block.firstSeq() <= startSeq) {
+                startSeq = Math.max(startSeq, block.lastSeq() + 1);
+            }
+        }
+        long endSeq = Objects.requireNonNullElse(blocks.higherKey(startSeq), Long.MAX_VALUE);
+        IndexBlockBuilder builder = partialBlock != null && partialBlock.firstSeq() == startSeq
+                ? partialBlock
+                : new IndexBlockBuilder(startSeq);
+        partialBlock = null;
+        try (HistoryReader reader = new HistoryReader(archive, null)) {
+            while (!builder.isFull() && builder.nextSeq() < endSeq) {
+                if (builder.nextSeq() > lastSeq) {
+                    partialBlock = builder;
+                    return false;
+                }
+                throttle.run();
+                builder.add(reader.transaction(builder.nextSeq()), decoder, throttle);
+            }
+        }
+        Files.createDirectories(directory);
+        blocks.put(startSeq, builder.write(directory));
+        return true;
+    }
+
+    /** Returns the block that covers {@code seq}, or null if there is none. */
+    @Nullable
+    IndexBlock blockOf(long seq) {
+        Map.Entry<Long, IndexBlock> floor = blocks.floorEntry(seq);
+        return floor != null && floor.getValue().lastSeq() >= seq ? floor.getValue() : null;
+    }
+
+    /** Deletes an unreadable block. The next update rebuilds it. */
+    void discardCorrupt(IndexBlock block, IOException cause) {
+        log.info("{} cannot be read and will be recreated: {}", block.file(), FailureText.of(cause));
+        delete(block);
+    }
+
+    private synchronized void delete(IndexBlock block) {
+        if (!block.equals(blocks.get(block.firstSeq()))) {
+            return;
+        }
+        try {
+            Files.deleteIfExists(block.file());
+        } catch (IOException e) {
+            log.warn("cannot delete {}: {}", block.file(), FailureText.of(e));
+        }
+        blocks.remove(block.firstSeq());
+    }
+}

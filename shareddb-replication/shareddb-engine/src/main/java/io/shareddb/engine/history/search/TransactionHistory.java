@@ -1,0 +1,327 @@
+package io.shareddb.engine.history.search;
+
+import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.history.changes.CommitMarker;
+import io.shareddb.engine.history.changes.TableCounts;
+import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the transaction history. Searches use the index where it exists and scan the log elsewhere. Thread-safe;
+ * methods perform blocking file I/O.
+ */
+public final class TransactionHistory {
+    private static final int BATCH_GROWTH_FACTOR = 8;
+    private static final int MAX_BATCH_SIZE = 1024;
+
+    /**
+     * The maximum number of transactions that are read for a chart. If there are more, each bucket is estimated from a
+     * sample.
+     */
+    private static final int MAX_CHART_TRANSACTIONS = 20_000;
+
+    private final LogArchive archive;
+    private final ChangeDecoder decoder;
+    private final Duration timeout;
+
+    private final @Nullable HistoryIndex index;
+
+    /** Restricts a search to a subset of the transactions. */
+    @FunctionalInterface
+    public interface Selection {
+        /**
+         * Returns {@code seq} if it is selected. Otherwise returns the next older sequence number to check, or 0 if
+         * there is none.
+         */
+        long atOrBefore(long seq);
+    }
+
+    /**
+     * Creates a history that uses {@code index}, if it is not null.
+     *
+     * @param timeout the time limit for one query
+     */
+    public TransactionHistory(
+            LogArchive archive, ChangeDecoder decoder, @Nullable HistoryIndex index, Duration timeout) {
+        this.decoder = decoder;
+        this.index = index;
+        this.archive = archive;
+        this.timeout = timeout;
+    }
+
+    public ChangeDecoder decoder() {
+        return decoder;
+    }
+
+    /**
+     * Returns the sequence number of the oldest retained transaction, or {@link #lastSeq} plus one if the history is
+     * empty.
+     */
+    public long firstSeq() {
+        return archive.firstSeq();
+    }
+
+    /** Returns the sequence number of the newest transaction, or 0 if there is none. */
+    public long lastSeq() {
+        return archive.committed().seq();
+    }
+
+    /** Returns the transaction with the given sequence number, or empty if the history does not contain it. */
+    public Optional<TransactionRecord> find(long seq) throws InterruptedException {
+        return find(archive, seq, timeout);
+    }
+
+    /** Returns a transaction of {@code archive}, like {@link #find(long)}. This lookup needs no decoder. */
+    public static Optional<TransactionRecord> find(LogArchive archive, long seq, Duration timeout)
+            throws InterruptedException {
+        if (seq < archive.firstSeq() || seq > archive.committed().seq()) {
+            return Optional.empty();
+        }
+        try (TransactionCursor cursor = archive.read(seq)) {
+            return Optional.ofNullable(cursor.next(timeout));
+        }
+    }
+
+    /** Returns the format description of the epoch in which {@code transaction} was captured. */
+    public ByteBuffer formatOf(TransactionRecord transaction) {
+        return archive.formatOf(transaction.epoch());
+    }
+
+    /**
+     * Returns the newest transactions that match the filter.
+     *
+     * @param beforeSeq the exclusive upper bound on sequence numbers
+     * @param fromMillis the earliest commit time, in milliseconds since 1970
+     * @param limit the maximum number of transactions to return
+     */
+    public HistoryPage findNewest(HistoryFilter filter, long beforeSeq, long fromMillis, int limit)
+            throws InterruptedException {
+        return findNewest(filter, seq -> seq, beforeSeq, fromMillis, limit);
+    }
+
+    /**
+     * Returns the newest transactions in {@code selection} that match the filter.
+     *
+     * @param beforeSeq the exclusive upper bound on sequence numbers
+     * @param fromMillis the earliest commit time, in milliseconds since 1970
+     * @param limit the maximum number of transactions to return
+     */
+    public HistoryPage findNewest(HistoryFilter filter, Selection selection, long beforeSeq, long fromMillis, int limit)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Candidates candidates = new Candidates(index, IndexTerms.forFilter(filter, decoder));
+        List<TransactionOverview> found = new ArrayList<>();
+        long oldest = Math.max(firstSeq(), archive.seqBefore(fromMillis) + 1);
+        long end = Math.min(beforeSeq, lastSeq() + 1);
+        long examined = 0;
+        try (HistoryReader reader = new HistoryReader(archive, index)) {
+            // The log can only be read forward, so the search moves backward in batches. The first batch ignores the
+            // deadline.
+            for (int batchSize = 1;
+                    end > oldest && found.size() < limit;
+                    batchSize = Math.min(MAX_BATCH_SIZE, batchSize * BATCH_GROWTH_FACTOR)) {
+                long candidateLimit = Math.min(batchSize, limit - found.size() + 2 * (examined - found.size()));
+                Deque<Long> seqs = new ArrayDeque<>();
+                long seq = end - 1;
+                do {
+                    long next = candidates.atOrBefore(selection.atOrBefore(seq));
+                    if (next == seq) {
+                        seqs.addFirst(seq);
+                    }
+                    seq = Math.min(next, seq - 1);
+                } while (seq >= oldest
+                        && seqs.size() < candidateLimit
+                        && !isExpired(deadline)
+                        && (seqs.isEmpty() || seqs.getLast() - seq < MAX_BATCH_SIZE));
+                Deque<TransactionOverview> batchMatches = new ArrayDeque<>();
+                for (long candidate : seqs) {
+                    if (batchSize > 1 && isExpired(deadline)) {
+                        return new HistoryPage(found, end, false);
+                    }
+                    reader.overviewIfMatches(candidate, filter, decoder)
+                            .filter(match -> match.timestampMillis() >= fromMillis)
+                            .ifPresent(batchMatches::addFirst);
+                }
+                batchMatches.stream().limit(limit - found.size()).forEach(found::add);
+                examined += seqs.size();
+                end = found.size() == limit ? found.get(limit - 1).seq() : seq + 1;
+                if (isExpired(deadline)) {
+                    break;
+                }
+            }
+        }
+        return new HistoryPage(found, end > oldest ? end : 0, end <= oldest || found.size() == limit);
+    }
+
+    private static boolean isExpired(long deadline) {
+        return System.nanoTime() - deadline > 0;
+    }
+
+    /**
+     * The result of a search for a commit marker.
+     *
+     * @param seq the transaction that contains the marker if it was found, otherwise the first transaction that was not
+     *     examined
+     */
+    public record MarkerSearch(boolean found, long seq) {}
+
+    /**
+     * Searches for the transaction that was committed with {@code marker}, until the timeout expires.
+     *
+     * @param from the first sequence number to examine
+     * @param to the last sequence number to examine, which must be committed
+     * @throws IllegalStateException if the log no longer contains one of these transactions
+     */
+    public MarkerSearch findMarker(CommitMarker marker, long from, long to) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Candidates candidates = new Candidates(index, List.of(IndexTerms.marker(marker)));
+        long seq = from;
+        try (HistoryReader reader = new HistoryReader(archive, index)) {
+            while (seq <= to && (seq == from || !isExpired(deadline))) {
+                long next = candidates.atOrAfter(seq);
+                if (next == seq) {
+                    ChangeDecoder.Scan scan = decoder.scan(reader.transaction(seq), table -> false, (table, key) -> {});
+                    if (scan.marker().equals(Optional.of(marker))) {
+                        return new MarkerSearch(true, seq);
+                    }
+                }
+                seq = Math.max(next, seq + 1);
+            }
+        }
+        return new MarkerSearch(false, Math.min(seq, to + 1));
+    }
+
+    /**
+     * Returns the sequence number of the first transaction that was committed at or after {@code timestampMillis}
+     * (since 1970), or {@link #lastSeq} plus one if there is none.
+     */
+    public long firstSeqSince(long timestampMillis) throws InterruptedException {
+        try (HistoryReader reader = new HistoryReader(archive, index)) {
+            return reader.firstSeqSince(firstSeq(), timestampMillis);
+        }
+    }
+
+    /** Searches {@code archive} like {@link #firstSeqSince(long)}. This lookup needs no decoder. */
+    public static long firstSeqSince(LogArchive archive, long timestampMillis) throws InterruptedException {
+        try (HistoryReader reader = new HistoryReader(archive, null)) {
+            return reader.firstSeqSince(archive.firstSeq(), timestampMillis);
+        }
+    }
+
+    /**
+     * Returns the activity in a time range, divided into buckets of equal duration. If the range has many transactions,
+     * each bucket is estimated from a sample.
+     *
+     * @param table the table as {@code database.table}, or empty for all tables
+     */
+    public List<HistoryBucket> chart(long fromMillis, long toMillis, int bucketCount, Optional<String> table)
+            throws InterruptedException {
+        long total = archive.seqBefore(toMillis) - archive.seqBefore(fromMillis);
+        int sampleSize = total <= MAX_CHART_TRANSACTIONS ? Integer.MAX_VALUE : MAX_CHART_TRANSACTIONS / bucketCount;
+        HistoryFilter filter = new HistoryFilter(table, Optional.empty(), Optional.empty());
+        List<HistoryBucket> buckets = new ArrayList<>(bucketCount);
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try (HistoryReader boundaryReader = new HistoryReader(archive, index);
+                HistoryReader reader = new HistoryReader(archive, index)) {
+            long begin = boundaryReader.firstSeqSince(firstSeq(), fromMillis);
+            boolean readAll = lastSeq() - begin < bucketCount;
+            for (int i = 0; i < bucketCount; i++) {
+                long end = boundaryReader.firstSeqSince(
+                        begin, fromMillis + (toMillis - fromMillis) * (i + 1) / bucketCount);
+                List<TransactionOverview> examined = new ArrayList<>();
+                for (long seq = begin;
+                        seq < end && examined.size() < sampleSize && (readAll || seq == begin || !isExpired(deadline));
+                        seq++) {
+                    examined.add(reader.overview(seq, decoder));
+                }
+                buckets.add(toBucket(examined, end - begin, filter));
+                begin = end;
+            }
+        }
+        return buckets;
+    }
+
+    private static HistoryBucket toBucket(List<TransactionOverview> examined, long transactions, HistoryFilter filter) {
+        long[] sums = new long[4];
+        for (TransactionOverview transaction : examined) {
+            if (!filter.matches(transaction)) {
+                continue;
+            }
+            sums[0]++;
+            for (TableCounts changed : transaction.tables()) {
+                if (filter.table().map(changed.name()::equals).orElse(true)) {
+                    sums[1] += changed.inserted();
+                    sums[2] += changed.updated();
+                    sums[3] += changed.deleted();
+                }
+            }
+        }
+        double scale = examined.isEmpty() ? 0 : (double) transactions / examined.size();
+        return new HistoryBucket(
+                Math.round(sums[0] * scale),
+                Math.round(sums[1] * scale),
+                Math.round(sums[2] * scale),
+                Math.round(sums[3] * scale));
+    }
+
+    /**
+     * The transactions that may contain one of the given terms, according to the index. Not thread-safe; performs
+     * blocking file I/O.
+     */
+    private static final class Candidates {
+        private final @Nullable HistoryIndex index;
+        private final List<Long> terms;
+        private @Nullable IndexBlock loadedBlock;
+        private BitSet hits = new BitSet();
+
+        Candidates(@Nullable HistoryIndex index, List<Long> terms) {
+            this.index = index;
+            this.terms = terms;
+        }
+
+        /** Returns {@code seq} if it is a candidate, otherwise the next older sequence number to check. */
+        long atOrBefore(long seq) {
+            IndexBlock block = load(seq);
+            return block == null ? seq : block.firstSeq() + hits.previousSetBit((int) (seq - block.firstSeq()));
+        }
+
+        /** Returns {@code seq} if it is a candidate, otherwise the next newer sequence number to check. */
+        long atOrAfter(long seq) {
+            IndexBlock block = load(seq);
+            if (block == null) {
+                return seq;
+            }
+            int offset = hits.nextSetBit((int) (seq - block.firstSeq()));
+            return offset < 0 ? block.lastSeq() + 1 : block.firstSeq() + offset;
+        }
+
+        private @Nullable IndexBlock load(long seq) {
+            if (index == null) {
+                return null;
+            }
+            IndexBlock block = index.blockOf(seq);
+            if (block != null && !block.equals(loadedBlock)) {
+                try {
+                    hits = block.find(terms);
+                    loadedBlock = block;
+                } catch (IOException e) {
+                    index.discardCorrupt(block, e);
+                    return null;
+                }
+            }
+            return block;
+        }
+    }
+}
