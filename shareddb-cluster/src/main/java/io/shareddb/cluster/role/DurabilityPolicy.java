@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * Decides when the leader's engine may skip syncing its commits. The Raft log alone then provides durability, because a
  * quorum has each commit on disk. Role thread only.
  *
- * <p>If the machine loses power in this mode, the engine's binlog and data may be inconsistent, so the engine must be
- * reseeded. The boot id detects a power loss: it is stored before the first unsynced commit, and cleared once the
- * engine's files are synced.
+ * <p>If the machine loses power in this mode, the engine's replication log and data may be inconsistent, so the engine
+ * must be reseeded. The boot id detects a power loss: it is stored before the first unsynced commit, and cleared once
+ * the engine's files are synced.
  *
  * <p>Every quorum that may restart must contain an intact engine to reseed from. The leader therefore stops syncing
  * only if the other voters that may be unsynced are fewer than the voter failures that the cluster tolerates. In a
@@ -128,7 +128,10 @@ final class DurabilityPolicy {
      */
     void syncPending() {
         if (hasUnsyncedData()) {
-            parts.engine().sync();
+            parts.engine()
+                    .data()
+                    .orElseThrow(() -> new EngineException("cannot sync the files of an external engine"))
+                    .sync();
             plan.markSynced();
         }
     }

@@ -4,6 +4,7 @@ import io.shareddb.cluster.repair.ReseedException;
 import io.shareddb.cluster.role.health.EngineFailures;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
@@ -200,7 +201,7 @@ final class EngineSupervisor {
         if (started == null) {
             process.kill(); // Clean up any remaining process.
             state = new Down();
-            if (process.hasDiskSpace()) {
+            if (hasDiskSpace()) {
                 engineFailures.recordFailedStart(failure);
             }
             failureReason =
@@ -227,7 +228,7 @@ final class EngineSupervisor {
         String message = "the engine exited" + (exitCode == null ? "" : " with " + exitCode);
         failureReason = message;
         backOff.recordFailure();
-        if (process.hasDiskSpace()) {
+        if (hasDiskSpace()) {
             executor.schedule(SESSION_NOTICE_DELAY, () -> {
                 engineFailures.recordCrash(message, clients.pollLostStatementCount() > 0);
                 wake.run();
@@ -235,6 +236,11 @@ final class EngineSupervisor {
         }
         log.warn("{}; restarting it", failureReason);
         wake.run();
+    }
+
+    /** Returns false if the disk of a managed engine is full. A failure then says nothing about the data. */
+    private boolean hasDiskSpace() {
+        return process.data().map(DataDirectory::hasDiskSpace).orElse(true);
     }
 
     /** Records that the engine is following, which resets the back-off. */
@@ -264,10 +270,10 @@ final class EngineSupervisor {
         }
     }
 
-    /** Wipes the data directory, then starts and prepares the engine. Blocks, so only jobs may call it. */
+    /** Wipes the data of a managed engine, then starts and prepares it. Blocks, so only jobs may call it. */
     Engine wipeAndStart() throws InterruptedException {
         process.kill();
-        process.wipe();
+        process.data().orElseThrow().wipe();
         return startAndPrepare();
     }
 

@@ -5,6 +5,7 @@ import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.IncompleteSnapshotException;
@@ -148,7 +149,7 @@ final class Reseeding {
                         + " Recent changes of that object may be lost; a restore from a backup repairs it",
                 context.parts().selfId(),
                 reason);
-        context.parts().engine().trustData();
+        data().ifPresent(DataDirectory::trustData);
         return true;
     }
 
@@ -176,7 +177,7 @@ final class Reseeding {
                     case NEVER -> false;
                 };
         Optional<FileSnapshots> files = // Try files only once, because the engine may not work with them.
-                backOff.failures() == 0 ? context.parts().engine().files() : Optional.empty();
+                backOff.failures() == 0 ? data().flatMap(DataDirectory::fileSnapshots) : Optional.empty();
         long minSeq =
                 Math.min(stoppedAtSeq + 1, context.parts().archive().committed().seq());
         runner.reload(() -> load(running, useReplay, files, minSeq), this::onFinished);
@@ -195,12 +196,12 @@ final class Reseeding {
         EngineSupervisor runner = context.runner();
         if (useReplay) {
             Engine empty = runner.wipeAndStart();
-            context.parts().engine().trustData();
+            data().ifPresent(DataDirectory::trustData);
             return empty;
         }
         LoadTarget target = new LoadTarget(runner, running, files);
         context.parts().snapshotInstaller().load(target, minSeq, this::reportProgress);
-        context.parts().engine().trustData();
+        data().ifPresent(DataDirectory::trustData);
         return target.engine();
     }
 
@@ -252,6 +253,10 @@ final class Reseeding {
                 && !parts.archive()
                         .resolve(parts.engine().family().parsePosition(""))
                         .dropped();
+    }
+
+    private Optional<DataDirectory> data() {
+        return context.parts().engine().data();
     }
 
     private void reportProgress(String message) {

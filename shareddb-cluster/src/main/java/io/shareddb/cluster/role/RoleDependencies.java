@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  *     role; blocks
  * @param archive the committed transaction history
  * @param captureFactory connects a leader's engine to the log
- * @param relay supplies the address of this operator's running binlog server
+ * @param relay supplies the address of this operator's running relay
  * @param snapshotInstaller loads snapshots from other nodes
  * @param store persists the role's state
  * @param peers supplies the last known status of the other members

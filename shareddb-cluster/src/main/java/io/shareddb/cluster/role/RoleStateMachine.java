@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.engine.DataDirectory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -205,7 +206,7 @@ final class RoleStateMachine {
         if (incomplete != null) {
             return new Decision(RoleState.SNAPSHOT_INCOMPLETE, incomplete);
         }
-        Optional<String> distrusted = role.parts().engine().distrustReason();
+        Optional<String> distrusted = role.parts().engine().data().flatMap(DataDirectory::distrustReason);
         if (distrusted.isPresent()) {
             return new Decision(RoleState.DATA_DISTRUSTED, distrusted.get());
         }

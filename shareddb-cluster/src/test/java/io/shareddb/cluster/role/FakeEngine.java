@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
@@ -22,13 +23,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 
 /**
  * An in-memory engine that fakes the process, the administration interface and the capture. It records the calls that
  * it receives. A test can run an action before each call and can make the call fail.
  */
-final class FakeEngine implements EngineProcess, Engine, CaptureSessionFactory {
+final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureSessionFactory {
     private final EngineFamily family = new ToyFamily();
     private final FakeArchive archive;
     private final ManualRoleExecutor thread;
@@ -121,8 +121,8 @@ final class FakeEngine implements EngineProcess, Engine, CaptureSessionFactory {
     }
 
     @Override
-    public boolean isManaged() {
-        return managed;
+    public Optional<DataDirectory> data() {
+        return managed ? Optional.of(this) : Optional.empty();
     }
 
     @Override
@@ -166,9 +166,6 @@ final class FakeEngine implements EngineProcess, Engine, CaptureSessionFactory {
     public Engine administer() {
         return this;
     }
-
-    @Override
-    public void setCommittedPositionSource(Supplier<EnginePosition> committedPosition) {}
 
     @Override
     public EngineFamily family() {

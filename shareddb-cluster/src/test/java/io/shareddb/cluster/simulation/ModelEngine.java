@@ -1,6 +1,7 @@
 package io.shareddb.cluster.simulation;
 
 import io.shareddb.cluster.role.ToyFamily;
+import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
@@ -31,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The engine outlives the operator process. Calls to it consume virtual time.
  */
-final class ModelEngine implements EngineProcess, Engine {
+final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     private static final String FOLLOWER_ORIGIN = "0-1";
     private static final int DDL_INTERVAL = 5;
 
@@ -333,9 +333,6 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     @Override
-    public void setCommittedPositionSource(Supplier<EnginePosition> committedPosition) {}
-
-    @Override
     public boolean start() {
         crash(); // Kills the process that a previous operator left running.
         operator.sleep(Duration.ofMillis(100 + random.nextInt(500)));
@@ -356,8 +353,8 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     @Override
-    public boolean isManaged() {
-        return true;
+    public Optional<DataDirectory> data() {
+        return Optional.of(this);
     }
 
     @Override
@@ -579,7 +576,7 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     @Override
-    public Optional<FileSnapshots> files() {
+    public Optional<FileSnapshots> fileSnapshots() {
         return Optional.ofNullable(files);
     }
 

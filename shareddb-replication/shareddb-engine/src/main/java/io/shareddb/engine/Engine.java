@@ -38,7 +38,7 @@ public interface Engine {
     void prepare();
 
     /**
-     * Makes the engine a follower. Relaxes durability, makes the engine read-only, disables scheduled events and
+     * Makes the engine a follower. Relaxes durability, makes the engine read-only, disables scheduled jobs and
      * selects serial apply. Then sets the applier's position to {@code from} and starts the applier.
      *
      * @param from the position that the engine holds; it receives all later transactions
@@ -67,11 +67,11 @@ public interface Engine {
      * Makes every commit wait for the capture and sync to disk. The engine stays read-only. The next step is to connect
      * the capture.
      *
-     * @param epoch the epoch to be opened, which makes the engine's new GTIDs unique
+     * @param epoch the epoch to be opened, which makes the ids of the engine's new transactions unique
      */
     void prepareToLead(long epoch);
 
-    /** Allows client writes and scheduled events. The capture must be connected. */
+    /** Allows client writes and scheduled jobs. The capture must be connected. */
     void openForWrites();
 
     /**
@@ -83,27 +83,14 @@ public interface Engine {
     boolean closeForWrites(Duration timeout);
 
     /**
-     * Replicates the values that clients set with {@code SET GLOBAL}: the leader records them, and a follower applies
-     * them. Call this method periodically while the engine leads or follows. It is cheap if nothing has changed.
-     * Failures are logged, and the next call retries.
+     * Replicates the server-wide settings that clients change and that the transactions do not contain: the leader
+     * records them, and a follower applies them. Call this method periodically while the engine leads or follows. It is
+     * cheap if nothing has changed. Failures are logged, and the next call retries.
      */
     default void replicateVariables() {}
 
     /**
-     * Gives a follower's appliers the global variables under which the leader executed the next DDL statement. The
-     * appliers must have applied all earlier transactions. Appliers keep the values that they started with, so they are
-     * restarted after a change. May be called from any thread.
-     *
-     * @param lastChange the result of the previous call since the engine started to follow, or 0 for the first call
-     * @return the number of the newest change that the appliers now have
-     */
-    default long prepareForDdl(long lastChange) {
-        return lastChange;
-    }
-
-    /**
-     * Immediately records the leader's changed global variables and the list of disabled events. Returns when a quorum
-     * has them.
+     * Immediately records the leader's changes for {@link #replicateVariables}. Returns when a quorum has them.
      */
     default void recordVariables() {}
 
@@ -117,16 +104,10 @@ public interface Engine {
 
     /**
      * Sets whether the leader's engine syncs every commit, as it does after {@link #prepareToLead}. Without syncing, a
-     * process crash loses nothing. A power loss, however, may lose the last commits and leave the binlog and the data
-     * inconsistent.
+     * process crash loses nothing. A power loss, however, may lose the last commits and leave the engine's replication
+     * log and its data inconsistent.
      */
     void syncCommits(boolean everyCommit);
-
-    /**
-     * Sets the position of the dump that was loaded into an engine without a binlog. Call this method before
-     * {@link #follow}.
-     */
-    default void assumePosition(EnginePosition position) {}
 
     /** Returns a source that takes consistent snapshots while the engine is in use. */
     SnapshotSource snapshotSource();

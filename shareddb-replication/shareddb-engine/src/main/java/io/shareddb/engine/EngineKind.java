@@ -3,7 +3,7 @@ package io.shareddb.engine;
 /**
  * The product and version of a node's engine, which determine its compatibility with other nodes. Immutable.
  *
- * @param product {@code MariaDB} or {@code MySQL}
+ * @param product the display name, for example {@code MariaDB}
  * @param version the version of that product
  */
 public record EngineKind(String product, EngineVersion version) {

@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * The position of an engine in a form that nodes can compare without the Raft log.
  *
- * @param text the engine's GTID position, for messages
+ * @param text the engine's position, for messages
  * @param counters numbers that only grow along the history of one cluster; a missing counter is zero
  */
 public record EngineProgress(String text, Map<String, Long> counters) {

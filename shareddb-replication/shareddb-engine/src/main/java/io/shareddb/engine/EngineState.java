@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param applied the position that the engine has applied as a follower, read from its own tables; on MySQL it includes
  *     local transactions
- * @param originated the last local transaction in the engine's binlog, whether acknowledged or not; empty if
+ * @param originated the last local transaction in the engine's replication log, whether acknowledged or not; empty if
  *     {@code applied} covers local transactions
  * @param following whether the applier is running
  * @param followError the engine's error message if the applier has stopped

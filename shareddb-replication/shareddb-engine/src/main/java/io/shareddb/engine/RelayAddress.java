@@ -1,7 +1,7 @@
 package io.shareddb.engine;
 
 /**
- * The address at which a follower's engine reaches its operator's binlog server.
+ * The address at which a follower's engine reaches its operator's relay.
  *
  * @param host an address that the engine can reach
  * @param port the TCP port

@@ -1,4 +1,4 @@
-/** The interfaces through which the rest of the code uses a database engine. Start at {@link EngineFamily}. */
+/** The interfaces through which the rest of the code uses a database engine. Start at {@link EngineProcess}. */
 @NullMarked
 package io.shareddb.engine;
 

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.Engine;
+import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class TestEngine implements AutoCloseable {
         return config.port();
     }
 
-    public Engine administration() {
+    public MySqlAdministration administration() {
         return process.family().administer(process.access());
     }
 

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface CaptureSessionFactory {
     /**
-     * Starts connecting as the engine's semi-synchronous replica, from the end of the committed history. The engine
+     * Starts connecting as the engine's synchronous replica, from the end of the committed history. The engine
      * must be read-only. {@link CaptureSession#openEpoch} waits for the connection, and fails if it cannot be
      * established.
      *

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 public interface SnapshotLoader {
     /**
      * Drops the existing data and loads the snapshot, blocking until done. Afterwards, the engine is not replicating
-     * and has no binlog of its own. If this method fails partway, the engine must be loaded again.
+     * and has no replication log of its own. If this method fails partway, the engine must be loaded again.
      *
      * @param in the output of {@link SnapshotSource#writeTo}; not closed by this method
      * @return the position of the snapshot

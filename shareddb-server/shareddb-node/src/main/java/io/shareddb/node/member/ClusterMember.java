@@ -31,6 +31,7 @@ import io.shareddb.cluster.role.loop.SingleThreadRoleExecutor;
 import io.shareddb.cluster.storage.ProbedDisk;
 import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
@@ -286,7 +287,7 @@ public final class ClusterMember implements AutoCloseable {
         if (logStarted && logLock.isLost()) {
             failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
-        engine().ifPresent(EngineProcess::killIfDataIsLost);
+        engine.flatMap(EngineProcess::data).ifPresent(DataDirectory::killIfDataIsLost);
     }
 
     private static ScheduledExecutorService newDaemonScheduler(String name) {
@@ -652,7 +653,7 @@ public final class ClusterMember implements AutoCloseable {
     private static Optional<SnapshotSource> snapshotSource(EngineProcess running, SnapshotFormat format) {
         return switch (format) {
             case ROWS -> Optional.of(running.administer().snapshotSource());
-            case FILES -> running.files().map(FileSnapshots::source);
+            case FILES -> running.data().flatMap(DataDirectory::fileSnapshots).map(FileSnapshots::source);
         };
     }
 

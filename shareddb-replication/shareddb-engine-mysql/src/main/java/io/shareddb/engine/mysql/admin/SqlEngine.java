@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import io.shareddb.log.position.EnginePosition;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The role change steps that all SQL engines share. {@link Terms} supplies the names that differ between flavors. */
-public abstract class SqlEngine implements Engine {
+public abstract class SqlEngine implements MySqlAdministration {
     private static final Logger log = LoggerFactory.getLogger(SqlEngine.class);
     private static final int PARALLEL_APPLIERS = 8;
     /**

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInUseException;
@@ -386,8 +387,8 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     @Override
-    public boolean isManaged() {
-        return false;
+    public Optional<DataDirectory> data() {
+        return Optional.empty();
     }
 
     /** Fences the engine in the background. The engine may hang, and the role change must not wait for it. */
@@ -487,16 +488,6 @@ public final class ExternalEngine implements MySqlProcess {
     @Override
     public MySqlFlavor family() {
         return dialect.flavor();
-    }
-
-    @Override
-    public void wipe() {
-        throw new EngineException("cannot delete the files of the external engine at " + config.address());
-    }
-
-    @Override
-    public void sync() {
-        throw new EngineException("cannot sync the files of the external engine at " + config.address());
     }
 
     /** Disconnects without changing the engine. Call {@link #stop} first. */

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor;
 
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineFamily;
 
 /**
@@ -39,5 +38,5 @@ public interface MySqlFlavor extends EngineFamily {
     DataDirectoryCopier dataDirectoryCopier();
 
     /** Returns the administration interface of a running engine. */
-    Engine administer(EngineAccess access);
+    MySqlAdministration administer(EngineAccess access);
 }

@@ -1,8 +1,9 @@
 package io.shareddb.engine.mysql.flavor;
 
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.log.position.EnginePosition;
+import java.util.function.Supplier;
 
 /** The process of a MariaDB or MySQL server, with its connections and its dialects. Thread-safe. */
 public interface MySqlProcess extends EngineProcess {
@@ -26,11 +27,35 @@ public interface MySqlProcess extends EngineProcess {
      */
     EngineAccess access();
 
+    /**
+     * Sets the source of the committed position. Call this method before the first {@link #start}. A start may truncate
+     * transactions beyond that position, provided that the history supplies them again if they turn out to be
+     * committed.
+     *
+     * @param committedPosition supplies the position that this node knows to be committed, which may lag behind the
+     *     cluster; it is called from any thread and must not block for long
+     */
+    void setCommittedPositionSource(Supplier<EnginePosition> committedPosition);
+
+    /**
+     * Records that the applier is about to receive DDL. After a power loss before {@link #syncDdl}, the data is
+     * distrusted.
+     */
+    default void beforeDdl() {}
+
+    /** Returns whether {@link #syncDdl} is due. */
+    default boolean hasUnsyncedDdl() {
+        return false;
+    }
+
+    /** Makes the DDL that the applier has finished durable. Blocks for as long as the disk takes. */
+    default void syncDdl() {}
+
     @Override
     MySqlFlavor family();
 
     @Override
-    default Engine administer() {
+    default MySqlAdministration administer() {
         return family().administer(access());
     }
 }

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.MachineBoot;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Starting, stopping and wiping are mutually exclusive. {@link #kill} does not wait for a start, so it
  * can abort one that hangs. Methods that only read state never block.
  */
-public final class ManagedEngine implements MySqlProcess {
+public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private static final Logger log = LoggerFactory.getLogger(ManagedEngine.class);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int POLL_MILLIS = 10;
@@ -67,7 +68,7 @@ public final class ManagedEngine implements MySqlProcess {
     private static final long MIN_FREE_BYTES = 128_000_000;
 
     private final ManagedEngineConfig config;
-    private final DataDirectory data;
+    private final ManagedData data;
     private final EngineProgram program;
     private final MySqlFlavor family;
     private final ManagedFileSnapshots snapshots;
@@ -92,7 +93,7 @@ public final class ManagedEngine implements MySqlProcess {
         this.program = EngineProgram.of(config.binaries().product());
         this.family = program.flavor();
         this.committed = () -> family.parsePosition("");
-        this.data = new DataDirectory(config.directory().resolve("data"), config.cache(), config.binaries());
+        this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
         this.lastGoodOptions = new LastGoodOptions(config);
         this.snapshots = new ManagedFileSnapshots(
@@ -274,8 +275,8 @@ public final class ManagedEngine implements MySqlProcess {
         Path directory = config.directory();
         boolean firstStart = lock == null;
         EngineFiles.run("cannot use " + directory + " for an engine", () -> {
-            DataDirectory.createDirectory(directory);
-            DataDirectory.createDirectory(EngineOptions.tempDirectory(directory));
+            ManagedData.createDirectory(directory);
+            ManagedData.createDirectory(EngineOptions.tempDirectory(directory));
             if (firstStart) {
                 lockDirectory();
             }
@@ -306,8 +307,8 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     @Override
-    public boolean isManaged() {
-        return true;
+    public Optional<DataDirectory> data() {
+        return Optional.of(this);
     }
 
     @Override
@@ -429,7 +430,7 @@ public final class ManagedEngine implements MySqlProcess {
     }
 
     @Override
-    public Optional<FileSnapshots> files() {
+    public Optional<FileSnapshots> fileSnapshots() {
         return Optional.of(snapshots);
     }
 

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.relay;
 
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 
@@ -26,7 +26,7 @@ public interface ReplicaProgress {
 
     /**
      * Prepares the engine for DDL, after it has applied all earlier transactions; see
-     * {@link Engine#prepareForDdl}.
+     * {@link MySqlAdministration#prepareForDdl}.
      */
     default long prepareForDdl(long variablesVersion) {
         return variablesVersion;

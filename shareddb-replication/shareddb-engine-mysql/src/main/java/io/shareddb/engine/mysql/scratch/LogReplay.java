@@ -1,13 +1,13 @@
 package io.shareddb.engine.mysql.scratch;
 
 import io.netty.channel.EventLoopGroup;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.relay.BinlogServer;
@@ -47,7 +47,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
      */
     public void replayInto(ScratchEngine scratch, TaskContext taskContext, LongConsumer progress) throws IOException {
         MySqlFlavor flavor = scratch.flavor();
-        Engine engine = flavor.administer(scratch.access());
+        MySqlAdministration engine = flavor.administer(scratch.access());
         BoundedApplier applier = new BoundedApplier(engine, toSeq);
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay =
@@ -110,7 +110,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
     }
 
     /** Stops the relay from sending any transaction after {@code lastSeq}. */
-    private record BoundedApplier(Engine engine, long lastSeq) implements ReplicaProgress {
+    private record BoundedApplier(MySqlAdministration engine, long lastSeq) implements ReplicaProgress {
         @Override
         public boolean awaitApplied(EnginePosition position, Duration timeout) {
             return engine.awaitApplied(position, timeout);

@@ -82,7 +82,7 @@ class FileCopyIT {
             writeSnapshot(follower, snapshot);
             Path half = directory.resolve("half");
             Files.write(half, Arrays.copyOf(Files.readAllBytes(snapshot), (int) Files.size(snapshot) / 2));
-            FileSnapshots files = follower.process().files().orElseThrow();
+            FileSnapshots files = follower.process().fileSnapshots().orElseThrow();
             assertThatThrownBy(() -> receive(files, half)).isInstanceOf(SnapshotFormatException.class);
             assertThatThrownBy(files::install).hasMessageContaining("no copy was received");
             assertThat(directory.resolve("b").resolve(".incoming.building")).doesNotExist();
@@ -157,7 +157,7 @@ class FileCopyIT {
 
     private static void writeSnapshot(TestEngine source, Path snapshot) throws Exception {
         try (OutputStream out = Files.newOutputStream(snapshot)) {
-            source.process().files().orElseThrow().source().writeTo(out, progress -> {});
+            source.process().fileSnapshots().orElseThrow().source().writeTo(out, progress -> {});
         }
     }
 
@@ -168,7 +168,7 @@ class FileCopyIT {
     }
 
     private static EnginePosition load(TestEngine target, Path snapshot) throws Exception {
-        FileSnapshots files = target.process().files().orElseThrow();
+        FileSnapshots files = target.process().fileSnapshots().orElseThrow();
         EnginePosition position = receive(files, snapshot);
         assertThatThrownBy(files::install).hasMessageContaining("its engine is running");
         target.process().kill();

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.mysql.admin.ActivityReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
@@ -9,6 +8,7 @@ import io.shareddb.engine.mysql.flavor.CaptureDialect;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
@@ -102,7 +102,7 @@ public final class MariaDbFlavor implements MySqlFlavor {
     }
 
     @Override
-    public Engine administer(EngineAccess access) {
+    public MySqlAdministration administer(EngineAccess access) {
         return new MariaDbEngine(access);
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The data directory of an engine. It is copied from a template, which is created in the cache once per engine version.
  * Both directories are created atomically. Not thread-safe.
  */
-final class DataDirectory {
+final class ManagedData {
     /** The marker file that exists once the first start has created the accounts. */
     private static final String ACCOUNTS_MARKER = "shareddb-accounts-made";
 
@@ -26,7 +26,7 @@ final class DataDirectory {
     private final EngineBinaries binaries;
     private final EngineProgram program;
 
-    DataDirectory(Path path, Path cache, EngineBinaries binaries) {
+    ManagedData(Path path, Path cache, EngineBinaries binaries) {
         this.path = path.toAbsolutePath();
         this.cache = cache.toAbsolutePath();
         this.binaries = binaries;

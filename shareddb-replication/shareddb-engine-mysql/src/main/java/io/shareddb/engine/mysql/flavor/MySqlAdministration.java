@@ -1,0 +1,23 @@
+package io.shareddb.engine.mysql.flavor;
+
+import io.shareddb.engine.Engine;
+import io.shareddb.log.position.EnginePosition;
+
+/** Administers one running MariaDB or MySQL server. Adds the steps that only a replay of binlog events needs. */
+public interface MySqlAdministration extends Engine {
+    /**
+     * Gives a follower's appliers the global variables under which the leader executed the next DDL statement. The
+     * appliers must have applied all earlier transactions. Appliers keep the values that they started with, so they are
+     * restarted after a change. May be called from any thread.
+     *
+     * @param lastChange the result of the previous call since the engine started to follow, or 0 for the first call
+     * @return the number of the newest change that the appliers now have
+     */
+    long prepareForDdl(long lastChange);
+
+    /**
+     * Sets the position of the dump that was loaded into an engine without a binlog. Call this method before
+     * {@link #follow}.
+     */
+    default void assumePosition(EnginePosition position) {}
+}
