@@ -69,6 +69,14 @@ class DependencyDirectionTest {
     }
 
     @Test
+    void theNodeReachesItsEngineOnlyThroughTheProvider() {
+        forbid("io.shareddb.node.engine..", MYSQL);
+        forbid("io.shareddb.node.config..", MYSQL);
+        forbid("io.shareddb.node.layout..", MYSQL);
+        forbid(LAUNCHER, MYSQL);
+    }
+
+    @Test
     void adminServicesDoNotUseHttp() {
         forbid(
                 "io.shareddb.api.admin..",
@@ -83,7 +91,7 @@ class DependencyDirectionTest {
     void librariesStayInTheirPackages() {
         confine("io.microraft..", "io.shareddb.log.raft..");
         confine("io.undertow..", API);
-        confine("com.mysql..", NODE);
+        confine("com.mysql..", MYSQL, NODE);
         confine("com.zaxxer..", MYSQL);
         confine("io.micrometer..", "io.shareddb.node.admin..");
         confine("io.prometheus..", "io.shareddb.node.admin..");
@@ -151,10 +159,10 @@ class DependencyDirectionTest {
                 .resideInAnyPackage(dependencies));
     }
 
-    private static void confine(String library, String owner) {
+    private static void confine(String library, String... owners) {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackage(owner)
+                .resideOutsideOfPackages(owners)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(library));

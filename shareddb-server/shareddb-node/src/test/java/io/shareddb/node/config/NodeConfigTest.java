@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.storage.StorageLimits;
+import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.node.layout.ClusterSecretFile;
 import java.io.IOException;
 import java.net.URI;
@@ -85,6 +86,20 @@ class NodeConfigTest {
                         "ENGINE_MEMORY", "4GiB")))
                 .containsExactly(
                         "ENGINE_MEMORY: 4GiB (expected: no value, because ENGINE_HOST names an external engine)");
+    }
+
+    @Test
+    void engineFamilyIsMySqlByDefault() {
+        NodeConfig config = NodeConfig.read(SINGLE_NODE, Map.of(Setting.ENGINE_HOST, "engine1"));
+
+        assertThat(config.engineProvider().name()).isEqualTo("mysql");
+        assertThat(config.engine().external()).contains(new EngineConfig.ExternalAddress("engine1", 3306));
+    }
+
+    @Test
+    void engineFamilyMustBeOnTheClassPath() {
+        assertThat(problems(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "ENGINE_FAMILY", "db2")))
+                .containsExactly("ENGINE_FAMILY: db2 (expected: one of the families on the class path: mysql)");
     }
 
     @Test

@@ -4,8 +4,7 @@ import io.shareddb.engine.Credentials;
 import javax.sql.DataSource;
 
 /**
- * Creates connection pools for engines. The modules depend on {@code javax.sql} only; the code that assembles a node
- * chooses the driver and the pool. Thread-safe.
+ * Creates connection pools for engines. Thread-safe.
  */
 @FunctionalInterface
 public interface DataSourceFactory {
