@@ -256,7 +256,7 @@ public final class InFlightCommand implements ResponseStream.Listener {
             backend.expectSettingsRestore(); // The state change comes from DDL that the leader has rewritten.
         }
         storesGlobals = backend.route().local()
-                && (statement.setsGlobals() || statement.changesEvents())
+                && (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
                 && !ok.status().has(StatusFlag.MORE_RESULTS);
         boolean passes = passesGate(committed, seq);
         if (passes && storesGlobals) {
@@ -330,7 +330,7 @@ public final class InFlightCommand implements ResponseStream.Listener {
      * A lagging node applies them later without being asked.
      */
     private CompletionStage<Void> broadcastVariables() {
-        if (!request.statement().setsGlobals()) {
+        if (!request.statement().has(Statement.Effect.SETS_GLOBALS)) {
             return CompletableFuture.completedFuture(null);
         }
         long seq = session.context().cluster().history().committedSeq();

@@ -139,7 +139,7 @@ public final class Request {
                         && responseType != null
                         && statement.kind() == Statement.Kind.MAINTENANCE
                         && statement.removesPins().isEmpty()
-                        && statement.settings().isEmpty());
+                        && !statement.setsVariables());
     }
 
     /**

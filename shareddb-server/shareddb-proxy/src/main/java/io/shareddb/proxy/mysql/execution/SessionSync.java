@@ -192,7 +192,7 @@ final class SessionSync {
             } else {
                 log.info(
                         "closing a session, because its variable {} cannot be restored: {}",
-                        entry.names(),
+                        String.join(",", entry.names()),
                         error.message());
                 state.lost().markSettingLost();
             }

@@ -8,6 +8,7 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.Statement.Effect;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.state.SessionState;
@@ -15,6 +16,7 @@ import io.shareddb.proxy.mysql.state.TrackedChanges;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,22 +28,11 @@ import java.util.regex.Pattern;
  * from the statement text, from the engine's session tracking, or else from a query. Event loop only.
  */
 final class SessionVariableTracker {
-    /** The setting name of {@code SET NAMES}. The engine reports all variables that it sets except the collation. */
-    private static final String NAMES = "names";
-
-    private static final String COLLATION = "collation_connection";
-    /** The setting name of {@code SET SESSION TRANSACTION ISOLATION LEVEL}. The engine reports the value. */
-    private static final String ISOLATION = "tx";
-    /** The setting name of {@code SET SESSION TRANSACTION READ ONLY} and {@code READ WRITE}. */
-    private static final String ACCESS_MODE = "tx access";
-
-    /** The setting name of {@code SET GLOBAL}, which does not change the session. */
-    private static final String GLOBALS = "global";
 
     /** The key under which all {@code session_track_*} variables are recorded. */
-    private static final String TRACKERS = "SESSION_TRACK";
+    private static final List<String> TRACKERS = List.of("session_track");
 
-    private static final Pattern VARIABLE = Pattern.compile("(?!tx$)[a-z0-9_]+");
+    private static final Pattern VARIABLE = Pattern.compile("[a-z0-9_]+");
 
     private final Session session;
     private final SessionState state;
@@ -75,10 +66,10 @@ final class SessionVariableTracker {
                     .keySet()
                     .forEach(this::scheduleQuery); // These variables were set before the failure.
             if (statement.setsComputedValues()) { // An earlier statement in the same query may have set them.
-                statement.settings().forEach(this::scheduleQuery);
+                scheduleQueries(statement, Set.of());
             }
         } else if (!request.sql().isEmpty()) {
-            state.variables().add(statement.detail(), request.sql(), statement.target() == Target.LEADER);
+            state.variables().add(statement.settingNames(), request.sql(), statement.target() == Target.LEADER);
         } else {
             recordReported(command.reported(), statement);
         }
@@ -205,11 +196,7 @@ final class SessionVariableTracker {
             }
         }
         if (setsVariables) {
-            for (String name : statement.settings()) {
-                if (!reported.variables().containsKey(name)) {
-                    scheduleQuery(name);
-                }
-            }
+            scheduleQueries(statement, reported.variables().keySet());
         }
         boolean byTrigger = statement.changesRows() && !reported.explained();
         if (reported.stateChanged() && !statement.hasOwnSettings() && (statement.callsRoutine() || byTrigger)) {
@@ -217,22 +204,31 @@ final class SessionVariableTracker {
         }
     }
 
-    private void scheduleQuery(String setting) {
-        if (setting.equals(GLOBALS)) {
-            return;
+    /** Schedules queries for the session variables that {@code statement} sets and the engine has not reported. */
+    private void scheduleQueries(Statement statement, Set<String> reported) {
+        for (String variable : statement.variables()) {
+            if (!reported.contains(variable)) {
+                scheduleQuery(variable);
+            }
         }
+        if (statement.has(Effect.SETS_CHARSET)) {
+            scheduleQuery("collation_connection"); // The engine reports the character sets, but not the collation.
+        }
+        if (statement.has(Effect.SETS_ACCESS_MODE)) {
+            scheduleQuery(session.context().engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
+        }
+        if (statement.has(Effect.SETS_ISOLATION) && session.isPeer()) {
+            state.markPeerSetting(); // No query is needed, because the engine reports the isolation level.
+        }
+    }
+
+    private void scheduleQuery(String variable) {
         if (session.isPeer()) {
             // The forwarding proxy queries the value and relies on it staying set on this backend.
             state.markPeerSetting();
-            return;
-        }
-        if (setting.equals(NAMES)) {
-            pendingVariables.add(COLLATION);
-        } else if (setting.equals(ACCESS_MODE)) {
-            pendingVariables.add(session.context().engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
-        } else if (VARIABLE.matcher(setting).matches()) {
-            pendingVariables.add(setting);
-        } else if (!setting.equals(ISOLATION)) {
+        } else if (VARIABLE.matcher(variable).matches()) {
+            pendingVariables.add(variable);
+        } else {
             markNotReplayable();
         }
     }

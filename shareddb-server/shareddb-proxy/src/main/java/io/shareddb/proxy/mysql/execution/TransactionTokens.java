@@ -148,7 +148,7 @@ public final class TransactionTokens {
 
     private static boolean mayCommit(Statement statement) {
         return statement.kind() == Statement.Kind.SET
-                ? statement.settings().contains("autocommit")
+                ? statement.variables().contains("autocommit")
                 : statement.mayCommit(true);
     }
 

@@ -22,6 +22,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -87,7 +88,9 @@ final class SessionStarter {
         session.logIn(principal, loginCollation);
         resetState(database == null ? "" : database);
         if (!fitsLogin) {
-            session.state().variables().add("COLLATION_CONNECTION", "SET collation_connection = " + collation, false);
+            session.state()
+                    .variables()
+                    .add(List.of("collation_connection"), "SET collation_connection = " + collation, false);
         }
         boolean loginVerified =
                 principal.account().identity().isEmpty() || context.pool().hasValidRecentLogin(principal);
@@ -141,7 +144,8 @@ final class SessionStarter {
         state.variables().database(database);
         if (session.isReadOnly()) {
             // Reader backends are read-only anyway.
-            state.variables().add("TX ACCESS", "SET SESSION TRANSACTION READ ONLY", true);
+            state.variables()
+                    .add(List.of(Statement.Effect.SETS_ACCESS_MODE.name()), "SET SESSION TRANSACTION READ ONLY", true);
         }
     }
 }

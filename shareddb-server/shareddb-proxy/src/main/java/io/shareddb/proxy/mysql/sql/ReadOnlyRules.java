@@ -19,8 +19,7 @@ public final class ReadOnlyRules {
     private static final String INTO = "INTO";
 
     /** The settings that could make transactions writable again. */
-    private static final Set<String> ACCESS_MODE_SETTINGS =
-            Set.of("tx access", "tx_read_only", "transaction_read_only");
+    private static final Set<String> ACCESS_MODE_VARIABLES = Set.of("tx_read_only", "transaction_read_only");
 
     private ReadOnlyRules() {}
 
@@ -60,6 +59,7 @@ public final class ReadOnlyRules {
         Statement set = StatementClassifier.classify(sql, backslashEscapes);
         return set.kind() == Kind.SET
                 && !set.hasOwnSettings()
-                && set.settings().stream().noneMatch(ACCESS_MODE_SETTINGS::contains);
+                && !set.has(Statement.Effect.SETS_ACCESS_MODE)
+                && set.variables().stream().noneMatch(ACCESS_MODE_VARIABLES::contains);
     }
 }

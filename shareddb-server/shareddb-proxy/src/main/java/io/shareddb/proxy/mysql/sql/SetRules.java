@@ -1,8 +1,10 @@
 package io.shareddb.proxy.mysql.sql;
 
+import io.shareddb.proxy.mysql.sql.Statement.Effect;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -60,13 +62,14 @@ final class SetRules {
                     && rest.stream().anyMatch(token -> token.isWord("ONLY") || token.isWord("WRITE"));
             if (rest.stream().anyMatch(token -> token.isSymbol(","))) {
                 return Statement.of(Kind.OTHER, Target.LEADER)
-                        .withDetail("TX,TX ACCESS"); // A reader needs only the first.
+                        .with(Effect.SETS_ISOLATION)
+                        .with(Effect.SETS_ACCESS_MODE); // A reader needs only the first.
             }
             return Statement.of(Kind.SET, setsAccessMode ? Target.LEADER : Target.ANY)
-                    .withDetail(setsAccessMode ? "TX ACCESS" : "TX");
+                    .with(setsAccessMode ? Effect.SETS_ACCESS_MODE : Effect.SETS_ISOLATION);
         }
         if (rest.size() > 1 && rest.get(0).isWord("GLOBAL") && rest.get(1).isWord("TRANSACTION")) {
-            return Statement.of(Kind.OTHER, Target.LEADER).withDetail(Statement.GLOBALS);
+            return Statement.of(Kind.OTHER, Target.LEADER).with(Effect.SETS_GLOBALS);
         }
         if (rest.isEmpty() || rest.get(0).isWord("TRANSACTION")) {
             return Statement.of(Kind.OTHER, Target.LEADER).addingPins(SessionPin.Reason.NEXT_TRANSACTION);
@@ -105,12 +108,12 @@ final class SetRules {
         Set<SessionPin> pins = new HashSet<>(PinDetector.detect(tokens));
         Target target = Target.ANY;
         boolean computed = ReadRules.callsUnknownFunction(tokens);
-        boolean setsGlobals = false;
+        Set<Effect> effects = EnumSet.noneOf(Effect.class);
         boolean globalScope = false; // A scope applies until the next scope keyword.
         int index = 0;
         while (index < tokens.size()) {
             if (isCharsetClause(tokens, index)) {
-                names.add("NAMES");
+                effects.add(Effect.SETS_CHARSET);
                 computed |= !tokens.get(index).isWord("NAMES") // The default database also affects the result.
                         || tokens.get(index + 1).isWord("DEFAULT");
                 index = endOfValue(tokens, index) + 1;
@@ -151,12 +154,9 @@ final class SetRules {
                     && NEXT_TRANSACTION_VARIABLES.contains(variable)) {
                 pins.add(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
             } else if ((globalScope && name.isName()) || SystemVariableNames.isGlobal(variable)) {
-                setsGlobals = true;
-                if (!names.contains(Statement.GLOBALS)) {
-                    names.add(Statement.GLOBALS);
-                }
+                effects.add(Effect.SETS_GLOBALS);
             } else {
-                names.add(variable);
+                names.add(variable.toLowerCase(Locale.ROOT));
                 computed |= !isConstant(value)
                         || variable.startsWith(TRACKER_PREFIX)
                         || PARTIALLY_ASSIGNED.contains(variable);
@@ -167,16 +167,16 @@ final class SetRules {
                         : target;
             }
         }
-        String detail = String.join(",", names);
-        if (setsGlobals || !pins.isEmpty()) {
-            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).withDetail(detail);
+        if (effects.contains(Effect.SETS_GLOBALS) || !pins.isEmpty()) {
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).with(names, effects);
         }
-        boolean mixed = target == Target.LEADER && names.size() > 1; // A reader needs only some of these settings.
+        // A reader needs only some of these settings.
+        boolean mixed = target == Target.LEADER && names.size() + effects.size() > 1;
         if (computed || mixed) {
             return Statement.of(Kind.OTHER, ReadRules.stricter(target, targetOfValues(tokens)))
-                    .withDetail(detail);
+                    .with(names, effects);
         }
-        return Statement.of(Kind.SET, target).withDetail(detail);
+        return Statement.of(Kind.SET, target).with(names, effects);
     }
 
     /** Returns the target on which all inputs of the assigned values are correct. */

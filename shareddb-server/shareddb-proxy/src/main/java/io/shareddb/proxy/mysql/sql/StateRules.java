@@ -140,7 +140,7 @@ final class StateRules {
         Set<SessionPin> pins = new HashSet<>(inner.addsPins());
         pins.add(preparedStatementPin(tokens, 1));
         boolean hasRemovablePins = inner.addsPins().stream().anyMatch(pin -> REMOVABLE_PINS.contains(pin.reason()));
-        if (hasRemovablePins || !inner.detail().isEmpty() || name.text().isEmpty()) {
+        if (hasRemovablePins || inner.hasEffects() || name.text().isEmpty()) {
             pins.add(SessionPin.of(Reason.UNKNOWN_STATEMENT)); // Each execution creates the state again.
         }
         return base.addingPins(pins);
@@ -150,7 +150,7 @@ final class StateRules {
         Statement inner = tokens.size() == 3 ? classifyLiteral(tokens.get(2)) : Statement.UNKNOWN;
         return Statement.of(Kind.OTHER, Target.LEADER)
                 .addingPins(inner.addsPins())
-                .withDetail(inner.detail());
+                .with(inner.variables(), inner.effects());
     }
 
     /** Classifies the SQL in a string literal. */

@@ -1,8 +1,8 @@
 package io.shareddb.proxy.mysql.sql;
 
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -13,11 +13,17 @@ import java.util.stream.Stream;
  * @param target where it may run while no transaction is open
  * @param addsPins the state that it may leave in its engine session and that cannot be recreated on another connection
  * @param removesPins the state that it removes if it succeeds
- * @param detail the comma-separated names of the variables that it sets, in order; may be empty
+ * @param variables the session variables that it assigns by name, in lower case and in order
+ * @param effects its other effects on settings
  */
 public record Statement(
-        Kind kind, Target target, Set<SessionPin> addsPins, Set<SessionPin> removesPins, String detail) {
-    /** The effect of a statement. */
+        Kind kind,
+        Target target,
+        Set<SessionPin> addsPins,
+        Set<SessionPin> removesPins,
+        List<String> variables,
+        Set<Effect> effects) {
+    /** The category of a statement. */
     public enum Kind {
         /** Returns rows, and neither changes nor commits anything. */
         READ,
@@ -52,14 +58,20 @@ public record Statement(
         OTHER
     }
 
-    /** The marker in {@link #detail} for a statement that sets global variables. */
-    static final String GLOBALS = "GLOBAL";
-
-    /** The marker in {@link #detail} for a statement that creates, alters or drops an event. */
-    static final String EVENTS = "EVENT DEFINITION";
-
-    /** The marker in {@link #detail} for a statement with settings that apply only while it runs. */
-    private static final String OWN_SETTINGS = "STATEMENT";
+    /** An effect on settings that names no single session variable. */
+    public enum Effect {
+        /** {@code SET NAMES} or {@code SET CHARACTER SET}. */
+        SETS_CHARSET,
+        /** {@code SET SESSION TRANSACTION ISOLATION LEVEL}. */
+        SETS_ISOLATION,
+        /** {@code SET SESSION TRANSACTION READ ONLY} or {@code READ WRITE}. */
+        SETS_ACCESS_MODE,
+        SETS_GLOBALS,
+        /** The statement creates, alters or drops an event. */
+        CHANGES_EVENTS,
+        /** {@code SET STATEMENT … FOR}, whose settings apply only while the statement runs. */
+        OWN_SETTINGS
+    }
 
     /** The engines on which a statement may run while no transaction is open. */
     public enum Target {
@@ -80,11 +92,13 @@ public record Statement(
     public Statement {
         addsPins = Set.copyOf(addsPins);
         removesPins = Set.copyOf(removesPins);
+        variables = List.copyOf(variables);
+        effects = Set.copyOf(effects);
     }
 
     /** Returns a statement that neither adds nor removes pins. */
     public static Statement of(Kind kind, Target target) {
-        return new Statement(kind, target, Set.of(), Set.of(), "");
+        return new Statement(kind, target, Set.of(), Set.of(), List.of(), Set.of());
     }
 
     /** Returns a copy that also adds a pin for {@code reason}. */
@@ -98,12 +112,12 @@ public record Statement(
         }
         Set<SessionPin> all = new HashSet<>(addsPins);
         all.addAll(added);
-        return new Statement(kind, target, all, removesPins, detail);
+        return new Statement(kind, target, all, removesPins, variables, effects);
     }
 
     /** Returns a copy that is known to need no disk space. */
     Statement asMaintenance() {
-        return new Statement(Kind.MAINTENANCE, target, addsPins, removesPins, detail);
+        return new Statement(Kind.MAINTENANCE, target, addsPins, removesPins, variables, effects);
     }
 
     /** Returns a copy that removes {@code pin} if it succeeds. */
@@ -112,12 +126,12 @@ public record Statement(
     }
 
     Statement removingPins(Set<SessionPin> removed) {
-        return new Statement(kind, target, addsPins, removed, detail);
+        return new Statement(kind, target, addsPins, removed, variables, effects);
     }
 
     /** Returns the classification of this statement inside {@code SET STATEMENT … FOR}. */
     Statement withOwnSettings() {
-        return detail.isEmpty() ? withDetail(OWN_SETTINGS) : this;
+        return hasEffects() ? this : with(Effect.OWN_SETTINGS);
     }
 
     /**
@@ -125,11 +139,27 @@ public record Statement(
      * longer apply to the next statement.
      */
     public boolean hasOwnSettings() {
-        return detail.equals(OWN_SETTINGS);
+        return has(Effect.OWN_SETTINGS) && effects.size() == 1 && variables.isEmpty();
     }
 
-    Statement withDetail(String newDetail) {
-        return new Statement(kind, target, addsPins, removesPins, newDetail);
+    /** Returns a copy that has {@code effect} too. */
+    Statement with(Effect effect) {
+        Set<Effect> all = EnumSet.of(effect);
+        all.addAll(effects);
+        return with(variables, all);
+    }
+
+    Statement with(List<String> newVariables, Set<Effect> newEffects) {
+        return new Statement(kind, target, addsPins, removesPins, newVariables, newEffects);
+    }
+
+    public boolean has(Effect effect) {
+        return effects.contains(effect);
+    }
+
+    /** Returns whether the statement assigns a variable or has any other {@link Effect}. */
+    boolean hasEffects() {
+        return !variables.isEmpty() || !effects.isEmpty();
     }
 
     /** Returns whether the statement may pin the session to the connection that executes it. */
@@ -139,17 +169,19 @@ public record Statement(
 
     /** Returns whether the statement sets variables to values that only the engine knows. */
     public boolean setsComputedValues() {
-        return kind == Kind.OTHER && !settings().isEmpty() && !hasOwnSettings();
+        return kind == Kind.OTHER && setsVariables();
     }
 
-    /** Returns whether the statement sets at least one global variable. */
-    public boolean setsGlobals() {
-        return !detail.isEmpty() && settings().contains(GLOBALS.toLowerCase(Locale.ROOT));
+    /** Returns whether the statement sets session variables or global variables. */
+    public boolean setsVariables() {
+        return setsSessionVariables() || has(Effect.SETS_GLOBALS);
     }
 
-    /** Returns whether the statement may enable or disable an event. */
-    public boolean changesEvents() {
-        return detail.contains(EVENTS);
+    boolean setsSessionVariables() {
+        return !variables.isEmpty()
+                || has(Effect.SETS_CHARSET)
+                || has(Effect.SETS_ISOLATION)
+                || has(Effect.SETS_ACCESS_MODE);
     }
 
     /** Returns whether the statement changes rows, and may therefore fire triggers. */
@@ -167,17 +199,10 @@ public record Statement(
         return changesRows() || (kind == Kind.OTHER && !setsComputedValues());
     }
 
-    /**
-     * Returns the variables that the statement sets, in lower case. The entries {@code names}, {@code tx} and
-     * {@code global} stand for groups of variables.
-     */
-    public List<String> settings() {
-        return detail.isEmpty()
-                ? List.of()
-                : Stream.of(detail.split(",", -1))
-                        .filter(name -> !name.equals(EVENTS))
-                        .map(name -> name.toLowerCase(Locale.ROOT))
-                        .toList();
+    /** Returns the names of the variables and the effects. Two statements with equal lists set the same things. */
+    public List<String> settingNames() {
+        return Stream.concat(variables.stream(), effects.stream().sorted().map(Effect::name))
+                .toList();
     }
 
     /**

@@ -2,9 +2,11 @@ package io.shareddb.proxy.mysql.sql;
 
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TokenIndex;
+import io.shareddb.proxy.mysql.sql.Statement.Effect;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import java.util.AbstractList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,8 +45,7 @@ public final class StatementClassifier {
         }
         for (List<Token> statementTokens : statements) {
             if (changesEvent(statementTokens)) {
-                return statement.withDetail(
-                        statement.detail().isEmpty() ? Statement.EVENTS : statement.detail() + "," + Statement.EVENTS);
+                return statement.with(Effect.CHANGES_EVENTS);
             }
         }
         return statement;
@@ -63,17 +64,17 @@ public final class StatementClassifier {
         if (dml && !multiStatements && !tokens.sawExecutableComment()) {
             return Statement.of(Kind.DML, Target.LEADER).addingPins(SessionPin.Reason.LONG_STATEMENT);
         }
-        Set<String> changed = new LinkedHashSet<>();
+        Set<Effect> effects = EnumSet.noneOf(Effect.class);
         while (tokens.advance() != SqlTokens.Kind.END) {
             if (tokens.is("GLOBAL") || tokens.is("PERSIST") || tokens.is("PERSIST_ONLY")) {
-                changed.add(Statement.GLOBALS);
+                effects.add(Effect.SETS_GLOBALS);
             } else if (tokens.is("EVENT")) {
-                changed.add(Statement.EVENTS);
+                effects.add(Effect.CHANGES_EVENTS);
             }
         }
         return Statement.of(Kind.OTHER, Target.LEADER)
                 .addingPins(SessionPin.Reason.LONG_STATEMENT)
-                .withDetail(String.join(",", changed));
+                .with(List.of(), effects);
     }
 
     /**
@@ -112,7 +113,7 @@ public final class StatementClassifier {
         if (tokens.executableComments() && statement.kind() != Kind.OTHER) {
             return Statement.of(Kind.OTHER, Target.LEADER)
                     .addingPins(statement.addsPins())
-                    .withDetail(statement.detail());
+                    .with(statement.variables(), statement.effects());
         }
         return statement;
     }
@@ -123,14 +124,14 @@ public final class StatementClassifier {
      */
     private static Statement combine(Iterable<Statement> statements) {
         Set<SessionPin> pins = new HashSet<>();
-        Set<String> settings = new LinkedHashSet<>();
+        Set<String> variables = new LinkedHashSet<>();
+        Set<Effect> effects = EnumSet.noneOf(Effect.class);
         for (Statement statement : statements) {
             pins.addAll(statement.addsPins());
-            if (!statement.detail().isEmpty()) {
-                settings.add(statement.detail());
-            }
+            variables.addAll(statement.variables());
+            effects.addAll(statement.effects());
         }
-        return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).withDetail(String.join(",", settings));
+        return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).with(List.copyOf(variables), effects);
     }
 
     /**
@@ -202,7 +203,8 @@ public final class StatementClassifier {
             case "TABLE", "VALUES" -> onLeader(Kind.READ, tokens);
             case "SIGNAL", "CACHE" -> Statement.of(Kind.OTHER, Target.LEADER);
             case "RESET" ->
-                Statement.of(Kind.OTHER, Target.LEADER).withDetail(second.isWord("PERSIST") ? Statement.GLOBALS : "");
+                Statement.of(Kind.OTHER, Target.LEADER)
+                        .with(List.of(), second.isWord("PERSIST") ? Set.of(Effect.SETS_GLOBALS) : Set.of());
             case "XA" -> StateRules.classifyXa(second);
             case "DROP", "TRUNCATE", "CHECKSUM", "LOCK", "UNLOCK", "FLUSH", "PREPARE", "DEALLOCATE" ->
                 StateRules.classify(tokens).asMaintenance();
@@ -273,9 +275,7 @@ public final class StatementClassifier {
             return classifySetStatement(tokens);
         }
         Statement set = SetRules.classify(tokens);
-        boolean computesSessionValues =
-                set.setsComputedValues() && !set.detail().equals(Statement.GLOBALS);
-        return set.kind() == Kind.OTHER && !computesSessionValues ? set.asMaintenance() : set;
+        return set.kind() == Kind.OTHER && !set.setsSessionVariables() ? set.asMaintenance() : set;
     }
 
     /**

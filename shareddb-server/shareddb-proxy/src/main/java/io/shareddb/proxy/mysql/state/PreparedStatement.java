@@ -209,7 +209,7 @@ public final class PreparedStatement {
                         + longDataBytes
                         + (types == null ? 0 : types.length)
                         + SessionPin.retainedBytes(statement.addsPins())
-                        + statement.detail().length();
+                        + SessionSettings.retainedBytes(statement.variables());
         return countedBytes - before;
     }
 

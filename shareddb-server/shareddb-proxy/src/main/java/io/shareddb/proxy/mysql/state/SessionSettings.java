@@ -1,11 +1,10 @@
 package io.shareddb.proxy.mysql.state;
 
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -24,6 +23,7 @@ public final class SessionSettings {
     private static final int NEARLY_FULL_ENTRIES = 64;
 
     private static final long ENTRY_BYTES = 128;
+    private static final long NAME_BYTES = 48;
     private static final int MAX_ENTRIES = 2 * NEARLY_FULL_ENTRIES;
     private static final Set<String> ACCESS_MODE_VARIABLES = Set.of("tx_read_only", "transaction_read_only");
     private static final Pattern VARIABLE_NAME = Pattern.compile("[a-z0-9_]+");
@@ -47,14 +47,14 @@ public final class SessionSettings {
      * One recorded setting.
      *
      * @param version its position in the order, from 1
-     * @param names the variables that it sets
+     * @param names the {@linkplain Statement#settingNames names} of the settings that it changes
      * @param sql the statement
      * @param leaderOnly whether it is a transaction setting, which must not be replayed on a read-only connection
      */
-    public record Entry(long version, String names, String sql, boolean leaderOnly) {}
+    public record Entry(long version, List<String> names, String sql, boolean leaderOnly) {}
 
     /** Adds a statement that succeeded. */
-    public void add(String names, String sql, boolean leaderOnly) {
+    public void add(List<String> names, String sql, boolean leaderOnly) {
         entries.removeIf(entry -> entry.names().equals(names));
         if (entries.size() == MAX_ENTRIES) {
             overflowed = true;
@@ -63,14 +63,13 @@ public final class SessionSettings {
         }
         retainedBytes = entries.stream()
                 .mapToLong(entry ->
-                        ENTRY_BYTES + entry.names().length() + entry.sql().length())
+                        ENTRY_BYTES + retainedBytes(entry.names()) + entry.sql().length())
                 .sum();
-        List<String> variables = Arrays.asList(names.split(",", -1));
-        if (variables.contains("WAIT_TIMEOUT")) {
+        if (names.contains("wait_timeout")) {
             Matcher seconds = WAIT_TIMEOUT.matcher(sql);
             waitTimeout = seconds.find() ? Duration.ofSeconds(Long.parseLong(seconds.group(1))) : null;
         }
-        if (variables.contains("SQL_AUTO_IS_NULL")) {
+        if (names.contains("sql_auto_is_null")) {
             autoIsNull = AUTO_IS_NULL.matcher(sql).find();
         }
     }
@@ -91,7 +90,7 @@ public final class SessionSettings {
         boolean disablesAutocommit = variable.equals("autocommit") && !(text.equals("ON") || text.equals("1"));
         String sql = "SET SESSION " + variable + " = "
                 + (isNull ? "NULL" : numeric ? text : "'" + text.replace("'", "''") + "'");
-        add(variable.toUpperCase(Locale.ROOT), sql, disablesAutocommit || ACCESS_MODE_VARIABLES.contains(variable));
+        add(List.of(variable), sql, disablesAutocommit || ACCESS_MODE_VARIABLES.contains(variable));
         return true;
     }
 
@@ -165,5 +164,14 @@ public final class SessionSettings {
 
     long retainedBytes() {
         return retainedBytes;
+    }
+
+    /** Returns an estimate of the heap that {@code names} occupy, in bytes. */
+    static long retainedBytes(List<String> names) {
+        long bytes = 0;
+        for (String name : names) {
+            bytes += NAME_BYTES + name.length();
+        }
+        return bytes;
     }
 }

@@ -2,9 +2,14 @@ package io.shareddb.proxy.mysql.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.proxy.mysql.sql.Statement.Effect;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -309,44 +314,42 @@ class StatementClassifierTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    SET NAMES utf8mb4 COLLATE utf8mb4_bin                       | ANY    | NAMES
-                    SET autocommit = 1, NAMES utf8mb4                           | ANY    | AUTOCOMMIT,NAMES
-                    SET character_set_results = NULL                            | ANY    | CHARACTER_SET_RESULTS
-                    SET SESSION sql_mode = 'ANSI', @@session.time_zone = '+0:00' | ANY   | SQL_MODE,TIME_ZONE
-                    SET @@lock_wait_timeout := -1;                              | ANY    | LOCK_WAIT_TIMEOUT
-                    SET max_statement_time = 0.5, foreign_key_checks = off      | ANY    | MAX_STATEMENT_TIME,FOREIGN_KEY_CHECKS
-                    SET autocommit = 1                                          | ANY    | AUTOCOMMIT
-                    SET autocommit = 0                                          | LEADER | AUTOCOMMIT
-                    SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED      | ANY    | TX
-                    SET SESSION TRANSACTION READ WRITE                          | LEADER | TX ACCESS
-                    SET SESSION transaction_read_only = 0                       | LEADER | TRANSACTION_READ_ONLY
-                    SET @@session.tx_isolation = 'SERIALIZABLE'                 | ANY    | TX_ISOLATION
-                    SET transaction_isolation = 'SERIALIZABLE'                  | ANY    | TRANSACTION_ISOLATION
+                    SET NAMES utf8mb4 COLLATE utf8mb4_bin                       | ANY    | SETS_CHARSET
+                    SET autocommit = 1, NAMES utf8mb4                           | ANY    | autocommit,SETS_CHARSET
+                    SET character_set_results = NULL                            | ANY    | character_set_results
+                    SET SESSION sql_mode = 'ANSI', @@session.time_zone = '+0:00' | ANY   | sql_mode,time_zone
+                    SET @@lock_wait_timeout := -1;                              | ANY    | lock_wait_timeout
+                    SET max_statement_time = 0.5, foreign_key_checks = off      | ANY    | max_statement_time,foreign_key_checks
+                    SET autocommit = 1                                          | ANY    | autocommit
+                    SET autocommit = 0                                          | LEADER | autocommit
+                    SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED      | ANY    | SETS_ISOLATION
+                    SET SESSION TRANSACTION READ WRITE                          | LEADER | SETS_ACCESS_MODE
+                    SET SESSION transaction_read_only = 0                       | LEADER | transaction_read_only
+                    SET @@session.tx_isolation = 'SERIALIZABLE'                 | ANY    | tx_isolation
+                    SET transaction_isolation = 'SERIALIZABLE'                  | ANY    | transaction_isolation
                     """)
     void constantSettingsCanBeReplayed(String sql, Target target, String names) {
-        assertThat(StatementClassifier.classify(sql))
-                .isEqualTo(Statement.of(Kind.SET, target).withDetail(names));
+        assertThat(StatementClassifier.classify(sql)).isEqualTo(setting(Kind.SET, target, names));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    SET sql_mode = CONCAT(@@sql_mode, ',ANSI'), NAMES utf8mb4   | ANY    | SQL_MODE,NAMES
-                    SET NAMES utf8mb4, autocommit = 0                           | LEADER | NAMES,AUTOCOMMIT
-                    SET innodb_strict_mode = DEFAULT                            | LEADER | INNODB_STRICT_MODE
-                    SET autocommit = 1 - @@autocommit                           | LEADER | AUTOCOMMIT
-                    SET lock_wait_timeout = @@GLOBAL.lock_wait_timeout          | LEADER | LOCK_WAIT_TIMEOUT
-                    SET sql_mode = my_function()                                | LEADER | SQL_MODE
-                    SET optimizer_switch = 'mrr=on'                             | ANY    | OPTIMIZER_SWITCH
-                    SET CHARACTER SET utf8mb4                                   | ANY    | NAMES
-                    SET sql_mode = DEFAULT                                      | ANY    | SQL_MODE
-                    SET GLOBAL sort_buffer_size = 1, SESSION sql_mode = ''      | LEADER | GLOBAL,SQL_MODE
-                    SET session_track_schema = 1                                | ANY    | SESSION_TRACK_SCHEMA
-                    /*!40101 SET time_zone = '+00:00' */                        | LEADER | TIME_ZONE
-                    SET NAMES utf8; SET time_zone = '+00:00'; SELECT 1          | LEADER | NAMES,TIME_ZONE
+                    SET sql_mode = CONCAT(@@sql_mode, ',ANSI'), NAMES utf8mb4   | ANY    | sql_mode,SETS_CHARSET
+                    SET NAMES utf8mb4, autocommit = 0                           | LEADER | SETS_CHARSET,autocommit
+                    SET innodb_strict_mode = DEFAULT                            | LEADER | innodb_strict_mode
+                    SET autocommit = 1 - @@autocommit                           | LEADER | autocommit
+                    SET lock_wait_timeout = @@GLOBAL.lock_wait_timeout          | LEADER | lock_wait_timeout
+                    SET sql_mode = my_function()                                | LEADER | sql_mode
+                    SET optimizer_switch = 'mrr=on'                             | ANY    | optimizer_switch
+                    SET CHARACTER SET utf8mb4                                   | ANY    | SETS_CHARSET
+                    SET sql_mode = DEFAULT                                      | ANY    | sql_mode
+                    SET GLOBAL sort_buffer_size = 1, SESSION sql_mode = ''      | LEADER | SETS_GLOBALS,sql_mode
+                    SET session_track_schema = 1                                | ANY    | session_track_schema
+                    /*!40101 SET time_zone = '+00:00' */                        | LEADER | time_zone
+                    SET NAMES utf8; SET time_zone = '+00:00'; SELECT 1          | LEADER | SETS_CHARSET,time_zone
                     """)
     void computedSettingsAreNotReplayed(String sql, Target target, String names) {
-        assertThat(StatementClassifier.classify(sql))
-                .isEqualTo(Statement.of(Kind.OTHER, target).withDetail(names));
+        assertThat(StatementClassifier.classify(sql)).isEqualTo(setting(Kind.OTHER, target, names));
     }
 
     @Test
@@ -390,5 +393,17 @@ class StatementClassifierTest {
                 .isFalse();
         assertThat(StatementClassifier.classify("select \"a\\\"b\";").mayCommit(true))
                 .isFalse();
+    }
+
+    /** Returns a statement that sets {@code names}: variables in lower case, and effects in upper case. */
+    private static Statement setting(Kind kind, Target target, String names) {
+        Map<Boolean, List<String>> isEffect = Stream.of(names.split(",", -1))
+                .collect(Collectors.partitioningBy(name -> Character.isUpperCase(name.charAt(0))));
+        return Statement.of(kind, target)
+                .with(
+                        isEffect.getOrDefault(false, List.of()),
+                        isEffect.getOrDefault(true, List.of()).stream()
+                                .map(Effect::valueOf)
+                                .collect(Collectors.toSet()));
     }
 }
