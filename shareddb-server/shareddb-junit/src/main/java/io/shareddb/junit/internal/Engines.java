@@ -1,6 +1,7 @@
 package io.shareddb.junit.internal;
 
 import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -42,10 +43,10 @@ public final class Engines {
                     + " ordinal_position,"
                     + " column_type, is_nullable, column_default, collation_name, extra) FROM"
                     + " information_schema.columns WHERE"
-                    + " table_schema NOT IN " + Content.SYSTEM_DATABASES,
+                    + " table_schema NOT IN " + Catalog.SYSTEM_DATABASES,
             "SELECT CONCAT_WS('.', 'index', table_schema, table_name, index_name, seq_in_index),"
                     + " CONCAT_WS('|', column_name, non_unique, sub_part) FROM information_schema.statistics"
-                    + " WHERE table_schema NOT IN " + Content.SYSTEM_DATABASES,
+                    + " WHERE table_schema NOT IN " + Catalog.SYSTEM_DATABASES,
             "SELECT CONCAT('event ', event_schema, '.', event_name),"
                     + " CONCAT_WS('|', event_definition, interval_value, interval_field) FROM"
                     + " information_schema.events");

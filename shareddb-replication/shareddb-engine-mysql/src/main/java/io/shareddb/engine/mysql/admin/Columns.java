@@ -1,13 +1,13 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes how to copy the column values of a table without loss. Values are exported and loaded in the engine's own
@@ -39,17 +39,12 @@ public record Columns(
         Builder columns = new Builder();
         boolean hasPeriodColumns = false;
         String generated = "";
-        for (Map<String, @Nullable String> row :
-                session.rows("SELECT column_name AS n, data_type AS t, generation_expression AS g FROM"
-                        + " information_schema.columns WHERE table_schema=" + Quoting.string(table.database())
-                        + " AND table_name=" + Quoting.string(table.name()) + " ORDER BY ordinal_position")) {
-            String generation = AdminSession.text(row, "g");
-            boolean isPeriodColumn = generation.matches("(?i)ROW (START|END)");
-            hasPeriodColumns |= isPeriodColumn;
-            if (isPeriodColumn || generation.isEmpty()) {
-                columns.add(Quoting.identifier(AdminSession.text(row, "n")), AdminSession.text(row, "t"));
+        for (Column column : Catalog.of(session).columns(table.database(), table.name())) {
+            hasPeriodColumns |= column.isPeriod();
+            if (column.isPeriod() || !column.isGenerated()) {
+                columns.add(Quoting.identifier(column.name()), column.dataType());
             } else {
-                generated = Quoting.identifier(AdminSession.text(row, "n"));
+                generated = Quoting.identifier(column.name());
             }
         }
         if (table.isVersioned() && !hasPeriodColumns) {

@@ -1,15 +1,19 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.Catalog.Program;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.log.io.Sha256;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +29,8 @@ public final class EventStates {
     private static final Logger log = LoggerFactory.getLogger(EventStates.class);
 
     private static final String PREFIX = "EVENT ";
+    private static final String ENABLED = "ENABLED";
     private static final String DISABLED = "DISABLED";
-    private static final String SELECT_INACTIVE_EVENTS =
-            "SELECT event_schema AS es, event_name AS en, definer AS d, status AS s,"
-                    + " CONCAT('" + PREFIX + "', SHA2(CONCAT(HEX(event_schema), '.', HEX(event_name)), 256)) AS k"
-                    + " FROM information_schema.events WHERE status <> 'ENABLED'";
 
     /**
      * Records the changed event states and returns when a quorum has them. Does nothing unless the event scheduler runs
@@ -40,7 +41,7 @@ public final class EventStates {
             return; // The states are still those that the applier set.
         }
         Map<String, String> stale = recordedStates(session);
-        toStateMap(session.rows(SELECT_INACTIVE_EVENTS)).forEach((key, status) -> {
+        currentStates(session).forEach((key, status) -> {
             if (!status.equals(stale.remove(key))) {
                 session.execute("REPLACE INTO " + GlobalVariables.TABLE + " (name, value, changed) VALUES ("
                         + Quoting.string(key) + ", " + Quoting.string(status) + ", 0)");
@@ -62,7 +63,13 @@ public final class EventStates {
 
     /** Returns the rows that a leader would record for the current event states. */
     public static Map<String, String> currentStates(AdminSession session) {
-        return toStateMap(session.rows(SELECT_INACTIVE_EVENTS));
+        Map<String, String> states = new HashMap<>();
+        for (Program event : Catalog.of(session).events()) {
+            if (!event.status().equals(ENABLED)) {
+                states.put(key(event), event.status());
+            }
+        }
+        return states;
     }
 
     /**
@@ -70,11 +77,10 @@ public final class EventStates {
      * called only if needed.
      */
     public static void restore(AdminSession session, Supplier<Map<String, String>> rows) {
-        List<Map<String, @Nullable String>> events =
-                session.rows(SELECT_INACTIVE_EVENTS + " AND status <> '" + DISABLED + "'");
+        List<Program> events = disabledByApplier(session);
         Map<String, String> recorded = events.isEmpty() ? Map.of() : rows.get();
-        for (Map<String, @Nullable String> event : events) {
-            String status = recorded.get(AdminSession.text(event, "k"));
+        for (Program event : events) {
+            String status = recorded.get(key(event));
             if (status == null) {
                 alter(session, event, "ENABLE");
             } else if (status.equals(DISABLED)) {
@@ -87,11 +93,10 @@ public final class EventStates {
      * Alters an event. The statement names the definer, because {@code ALTER EVENT} would otherwise make the current
      * user the definer.
      */
-    private static void alter(AdminSession session, Map<String, @Nullable String> event, String change) {
-        String name = quotedName(event);
+    private static void alter(AdminSession session, Program event, String change) {
+        String name = event.quoted();
         try {
-            session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name
-                    + " " + change);
+            session.executeRaw("ALTER DEFINER=" + Quoting.account(event.definer()) + " EVENT " + name + " " + change);
         } catch (SQLException e) { // A single event must not block writes to the cluster.
             log.warn("cannot {} event {}: error {} {}", change, name, e.getErrorCode(), e.getMessage());
         }
@@ -102,25 +107,32 @@ public final class EventStates {
      */
     public static Set<String> enabledOnLeader(AdminSession session) {
         Map<String, String> recorded = recordedStates(session);
-        return session.rows(SELECT_INACTIVE_EVENTS + " AND status <> '" + DISABLED + "'").stream()
-                .filter(event -> !recorded.containsKey(AdminSession.text(event, "k")))
-                .map(EventStates::quotedName)
+        return disabledByApplier(session).stream()
+                .filter(event -> !recorded.containsKey(key(event)))
+                .map(Program::quoted)
                 .collect(Collectors.toSet());
     }
 
-    private static String quotedName(Map<String, @Nullable String> event) {
-        return Quoting.identifier(AdminSession.text(event, "es")) + "."
-                + Quoting.identifier(AdminSession.text(event, "en"));
+    private static List<Program> disabledByApplier(AdminSession session) {
+        return Catalog.of(session).events().stream()
+                .filter(event ->
+                        !event.status().equals(ENABLED) && !event.status().equals(DISABLED))
+                .toList();
+    }
+
+    /** Returns the name of the row that records the state of {@code event}. */
+    private static String key(Program event) {
+        return PREFIX + Sha256.hex(hex(event.database()) + "." + hex(event.name()));
+    }
+
+    private static String hex(String name) {
+        return HexFormat.of().withUpperCase().formatHex(name.getBytes(StandardCharsets.UTF_8));
     }
 
     private static Map<String, String> recordedStates(AdminSession session) {
-        return toStateMap(session.rows(
-                "SELECT name AS k, value AS s FROM " + GlobalVariables.TABLE + " WHERE name LIKE '" + PREFIX + "%'"));
-    }
-
-    private static Map<String, String> toStateMap(List<Map<String, @Nullable String>> rows) {
         Map<String, String> states = new HashMap<>();
-        rows.forEach(row -> states.put(AdminSession.text(row, "k"), AdminSession.text(row, "s")));
+        session.rows("SELECT name, value FROM " + GlobalVariables.TABLE + " WHERE name LIKE '" + PREFIX + "%'")
+                .forEach(row -> states.put(AdminSession.text(row, "name"), AdminSession.text(row, "value")));
         return states;
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.Quoting;
@@ -82,9 +83,7 @@ public final class GlobalVariables {
     }
 
     public static boolean hasTable(AdminSession session) {
-        return session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND table_name='"
-                        + TABLE_NAME + "'")
-                .isPresent();
+        return Catalog.of(session).hasTable("mysql", TABLE_NAME);
     }
 
     /** Creates the table without writing to the binlog, because every engine creates its own. */

@@ -143,7 +143,10 @@ public final class Catalog<E extends Exception> {
         return query(TABLE_COLUMNS + allTables()).stream().map(Catalog::toTable).toList();
     }
 
-    /** Returns the status of each of {@link #tables()}. This is slower, because the engine opens every table. */
+    /**
+     * Returns the status of each of {@link #tables()}. This is slower, because the engine opens every table. MariaDB
+     * reports no storage engine for a table that it cannot open.
+     */
     public List<TableStatus> tableStatuses() throws E {
         return query(STATUS_COLUMNS + allTables()).stream()
                 .map(Catalog::toStatus)

@@ -1,6 +1,7 @@
 /**
- * Streams rows to and from an engine in chunks of bounded size, regardless of the length of their values. Start at
- * {@link io.shareddb.engine.mysql.client.BulkConnection}.
+ * The operator's own connections to an engine. {@link io.shareddb.engine.mysql.client.AdminSession} runs short
+ * statements through JDBC. {@link io.shareddb.engine.mysql.client.BulkConnection} streams rows in chunks of bounded
+ * size, regardless of the length of their values.
  */
 @NullMarked
 package io.shareddb.engine.mysql.client;

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.IncompleteSnapshotException;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 
 /**
@@ -29,9 +30,7 @@ public final class LoadMarker {
 
     /** Returns whether a snapshot load was started and not finished. */
     public static boolean exists(AdminSession session) {
-        return session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND"
-                        + " table_name='shareddb_loading'")
-                .isPresent();
+        return Catalog.of(session).hasTable("mysql", "shareddb_loading");
     }
 
     /** Throws an exception if the engine must be reseeded before it may serve. */

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
@@ -149,7 +149,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             ddlExecutor.reset();
             report("removing the old data");
             session.execute("COMMIT");
-            for (String database : Content.databases(session)) {
+            for (String database : Catalog.of(session).databases()) {
                 session.execute("DROP DATABASE " + Quoting.identifier(database));
             }
             dialect.clear(session);

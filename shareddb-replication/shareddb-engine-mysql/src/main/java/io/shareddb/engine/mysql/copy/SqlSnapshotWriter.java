@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.mysql.admin.Columns;
-import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -121,7 +121,7 @@ public final class SqlSnapshotWriter implements SnapshotSink {
         List<SnapshotFrame> frames = new ArrayList<>();
         for (Map<String, @Nullable String> row : session.rows(
                 "SELECT trigger_schema AS ts, trigger_name AS tn FROM information_schema.triggers WHERE trigger_schema"
-                        + " NOT IN " + Content.SYSTEM_DATABASES + " ORDER BY event_object_schema, event_object_table,"
+                        + " NOT IN " + Catalog.SYSTEM_DATABASES + " ORDER BY event_object_schema, event_object_table,"
                         + " action_timing, event_manipulation, action_order")) {
             String database = AdminSession.text(row, "ts");
             String name = Quoting.identifier(database) + "." + Quoting.identifier(AdminSession.text(row, "tn"));

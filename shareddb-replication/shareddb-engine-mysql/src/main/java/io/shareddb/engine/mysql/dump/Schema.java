@@ -3,6 +3,8 @@ package io.shareddb.engine.mysql.dump;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.Catalog.Program;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -72,24 +74,14 @@ public final class Schema {
         try (AdminSession session = AdminSession.open(engine)) {
             prepare(session);
             Schema schema = new Schema();
-            Content.databases(session).stream()
-                    .filter(databaseFilter)
-                    .forEach(database -> schema.add(readObject(session, Kind.DATABASE, database, "", "")));
+            Catalog<RuntimeException> catalog = Catalog.of(session);
+            List<String> databases =
+                    catalog.databases().stream().filter(databaseFilter).toList();
+            databases.forEach(database -> schema.add(readObject(session, Kind.DATABASE, database, "", "")));
             schema.addTables(session, databaseFilter);
-            schema.addPrograms(
-                    session,
-                    databaseFilter,
-                    "SELECT routine_type k, routine_schema d, routine_name n, routine_name t"
-                            + " FROM information_schema.routines");
-            schema.addPrograms(
-                    session,
-                    databaseFilter,
-                    "SELECT 'TRIGGER' k, trigger_schema d, trigger_name n, event_object_table t"
-                            + " FROM information_schema.triggers ORDER BY action_order, trigger_name");
-            schema.addPrograms(
-                    session,
-                    databaseFilter,
-                    "SELECT 'EVENT' k, event_schema d, event_name n, event_name t FROM information_schema.events");
+            schema.addPrograms(session, databases, catalog.routines());
+            schema.addPrograms(session, databases, catalog.triggers());
+            schema.addPrograms(session, databases, catalog.events());
             return schema;
         }
     }
@@ -111,10 +103,8 @@ public final class Schema {
                     .allMatch(table -> table.hasSameDdl(readObject(
                                     session, Kind.TABLE, tableCopy(table).table()))
                             && triggers(table).size()
-                                    == session.rows("SELECT 1 FROM information_schema.triggers WHERE"
-                                                    + " event_object_schema="
-                                                    + Quoting.string(table.database())
-                                                    + " AND event_object_table=" + Quoting.string(table.name()))
+                                    == Catalog.of(session)
+                                            .triggerNames(table.database(), table.name())
                                             .size());
         }
     }
@@ -169,7 +159,7 @@ public final class Schema {
     private void addTables(AdminSession session, Predicate<String> databaseFilter) {
         Map<String, TableSize> sizes = Content.sizes(session);
         List<SchemaObject> views = new ArrayList<>();
-        for (TableName table : Content.tables(session)) {
+        for (TableName table : Catalog.of(session).tables()) {
             if (!databaseFilter.test(table.database())) {
                 continue;
             }
@@ -237,13 +227,11 @@ public final class Schema {
                         AdminSession.text(state, "increment").startsWith("-") ? next.negate() : next));
     }
 
-    private void addPrograms(AdminSession session, Predicate<String> databaseFilter, String query) {
-        List<String> databases = Content.databases(session);
-        for (Map<String, @Nullable String> row : session.rows(query)) {
-            String database = AdminSession.text(row, "d");
-            if (databases.contains(database) && databaseFilter.test(database)) {
-                Kind kind = Kind.valueOf(AdminSession.text(row, "k").replace(' ', '_'));
-                add(readObject(session, kind, database, AdminSession.text(row, "n"), AdminSession.text(row, "t")));
+    private void addPrograms(AdminSession session, List<String> databases, List<Program> programs) {
+        for (Program program : programs) {
+            if (databases.contains(program.database())) {
+                Kind kind = Kind.valueOf(program.kind().replace(' ', '_'));
+                add(readObject(session, kind, program.database(), program.name(), program.table()));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.dump;
 
+import io.shareddb.engine.mysql.catalog.TableDefinition;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.math.BigInteger;
 import java.util.Locale;
@@ -61,6 +62,11 @@ public record SchemaObject(Kind kind, String database, String name, String table
     /** Returns the statement that drops this object. */
     public String dropStatement() {
         return "DROP " + kind.keyword() + " IF EXISTS " + quoted();
+    }
+
+    /** Returns the keys in the statement of a table. */
+    public TableDefinition definition() {
+        return new TableDefinition(database, name, sql);
     }
 
     /** Returns the next {@code AUTO_INCREMENT} value of a table, or 1 if its definition names none. */

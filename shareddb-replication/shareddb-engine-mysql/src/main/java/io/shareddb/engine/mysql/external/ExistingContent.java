@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
@@ -35,7 +36,7 @@ final class ExistingContent {
                     + String.join(", ", nonEmpty) + " (give this node an empty engine; to import the databases, dump"
                     + " them and load the dump through the cluster)"));
         }
-        List<String> empty = new ArrayList<>(Content.databases(session));
+        List<String> empty = new ArrayList<>(Catalog.of(session).databases());
         empty.removeAll(nonEmpty);
         return empty;
     }

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInUseException;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.spi.EngineOwner;
@@ -20,9 +21,10 @@ record OwnerMarker(String cluster, String node, List<String> voters) {
 
     /** Returns the engine's marker, or empty if no node has claimed the engine. */
     static Optional<OwnerMarker> read(AdminSession session) {
-        return session.row("SELECT 1 FROM information_schema.tables"
-                        + " WHERE table_schema='mysql' AND table_name='shareddb_node'")
-                .flatMap(exists -> session.row("SELECT * FROM " + TABLE))
+        if (!Catalog.of(session).hasTable("mysql", "shareddb_node")) {
+            return Optional.empty();
+        }
+        return session.row("SELECT * FROM " + TABLE)
                 .map(row -> new OwnerMarker(
                         AdminSession.text(row, "cluster_id"),
                         AdminSession.text(row, "node_id"),

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.sql.Quoting;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,35 +22,30 @@ import org.jspecify.annotations.Nullable;
  * changes. Immutable.
  */
 final class CascadeDetector {
-    private static final String NAME = "`(?:[^`]|``)+`";
-    private static final Pattern REFERENCE =
-            Pattern.compile(" REFERENCES (" + NAME + "\\.)?(" + NAME + ") \\((.*`)\\)(.*)");
-
     private final Set<String> onDelete = new HashSet<>();
-    private final Map<String, String> onUpdate = new HashMap<>(); // the referenced columns, by parent table
+    private final Map<String, Set<String>> onUpdate = new HashMap<>(); // the referenced columns, by parent table
 
     CascadeDetector(Schema schema) {
         for (SchemaObject child : schema.objects(SchemaObject.Kind.TABLE)) {
-            REFERENCE.matcher(child.sql()).results().forEach(key -> {
-                String parent =
-                        lower(Objects.requireNonNullElse(key.group(1), Quoting.identifier(child.database()) + ".")
-                                + key.group(2));
-                if (key.group(4).matches(".*ON DELETE (CASCADE|SET).*")) {
+            for (ForeignKey key : child.definition().foreignKeys()) {
+                String parent = lower(Quoting.qualified(key.parentDatabase(), key.parentTable()));
+                if (key.propagatesDelete()) {
                     onDelete.add(parent);
                 }
-                if (key.group(4).matches(".*ON UPDATE (CASCADE|SET).*")) {
-                    onUpdate.merge(parent, lower(key.group(3)), String::concat);
+                if (key.propagatesUpdate()) {
+                    Set<String> columns = onUpdate.computeIfAbsent(parent, unused -> new HashSet<>());
+                    key.parentColumns().forEach(column -> columns.add(lower(Quoting.identifier(column))));
                 }
-            });
+            }
         }
     }
 
     /** Returns a predicate that tests whether a change of {@code table} may have cascaded. */
     Predicate<RowsEvent.Change> forTable(TableMapEvent table) {
-        String name = lower(Quoting.identifier(table.database()) + "." + Quoting.identifier(table.table()));
+        String name = lower(Quoting.qualified(table.database(), table.table()));
         List<String> columns = LoggedColumns.quotedNames(table);
         List<Integer> referenced = IntStream.range(0, columns.size())
-                .filter(index -> onUpdate.getOrDefault(name, "").contains(lower(columns.get(index))))
+                .filter(index -> onUpdate.getOrDefault(name, Set.of()).contains(lower(columns.get(index))))
                 .boxed()
                 .toList();
         return change -> {

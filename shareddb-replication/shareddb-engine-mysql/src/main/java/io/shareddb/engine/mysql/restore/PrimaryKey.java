@@ -5,6 +5,7 @@ import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -14,10 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The key on which two versions of a table are merged. Both the engine and this class order numbers by value and all
@@ -27,7 +25,6 @@ import java.util.stream.Stream;
  * @param positions the indexes of the key columns in {@code table}
  */
 record PrimaryKey(TableCopy table, List<Integer> positions) {
-    private static final Pattern KEY_CLAUSE = Pattern.compile("(?m)^  PRIMARY KEY \\((`.*?`)(?: DESC)?\\)");
     private static final Set<String> INEXACT_TYPES = Set.of("float", "double", Columns.GENERATED);
     private static final Set<String> ORDERED_BY_BYTES = Set.of("binary", "varbinary", "date", "datetime", "timestamp");
     private static final int MAX_BYTES = 4096;
@@ -36,15 +33,16 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
      * Returns the table's key, or empty if individual rows cannot be identified exactly or cannot be changed in a
      * transaction.
      */
-    static Optional<PrimaryKey> of(SchemaObject definition, TableCopy table) {
-        Matcher key = KEY_CLAUSE.matcher(definition.sql());
-        if (!key.find()
+    static Optional<PrimaryKey> of(SchemaObject object, TableCopy table) {
+        List<String> key = object.definition().primaryKey();
+        if (key.isEmpty()
                 || !table.table().isTransactional()
                 || table.table().isVersioned()
-                || definition.sql().contains(" WITHOUT OVERLAPS")) {
+                || object.sql().contains(" WITHOUT OVERLAPS")) {
             return Optional.empty();
         }
-        List<Integer> positions = Stream.of(key.group(1).split("(?: DESC)?,"))
+        List<Integer> positions = key.stream()
+                .map(Quoting::identifier)
                 .map(table.columns().names()::indexOf)
                 .toList();
         boolean exact = positions.stream()

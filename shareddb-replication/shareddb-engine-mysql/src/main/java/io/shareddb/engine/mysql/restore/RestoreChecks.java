@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.restore;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.RestorePreview;
 import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
@@ -10,9 +11,11 @@ import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +28,6 @@ import java.util.regex.Pattern;
  * @param warnings the problems that do not prevent it
  */
 record RestoreChecks(List<String> obstacles, List<String> warnings) {
-    private static final Pattern FOREIGN_KEY = Pattern.compile("(?m)^  CONSTRAINT (`.*`) FOREIGN KEY ");
     private static final Pattern ROW_COLUMN = Pattern.compile(
             "(?iU)(?<![\\w.])(?<!FROM |INTO |JOIN |UPDATE |CALL )(?:NEW|OLD)\\.(?:`([^`]+)`|([\\w$]+))");
 
@@ -45,12 +47,16 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 checks.obstacles.add("The source has no database or table " + name + " that can be restored.");
             }
         }
+        Map<SchemaObject, List<ForeignKey>> liveKeys = new LinkedHashMap<>();
+        plan.live()
+                .objects(Kind.TABLE)
+                .forEach(table -> liveKeys.put(table, table.definition().foreignKeys()));
         for (SchemaObject object : created) {
             checks.checkDefinition(object, accounts, policy);
             if (object.kind() == Kind.TRIGGER) {
                 checks.checkTrigger(object, plan);
             } else if (object.kind() == Kind.TABLE) {
-                checks.checkTable(object, plan);
+                checks.checkTable(object, plan, liveKeys);
             }
             Optional<Account> original =
                     plan.source().find(object).map(SchemaObject::sql).flatMap(Account::definerOf);
@@ -67,7 +73,7 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
                 .filter(view -> view.isInvalidView() && plan.scope().includes(view))
                 .forEach(view ->
                         checks.warnings.add("The " + view.label() + " is invalid in the source, and is not restored."));
-        checks.checkForeignKeys(plan);
+        checks.checkForeignKeys(plan, liveKeys);
         return new RestoreChecks(
                 checks.obstacles.stream().distinct().toList(),
                 checks.warnings.stream().distinct().toList());
@@ -128,42 +134,47 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
         return code.append(sql, copied, sql.length()).toString();
     }
 
-    private void checkTable(SchemaObject table, RestorePlan plan) {
+    private void checkTable(SchemaObject table, RestorePlan plan, Map<SchemaObject, List<ForeignKey>> liveKeys) {
         if (LOST_CHARACTER.matcher(table.sql()).find()) {
             warnings.add("The " + table.label()
                     + " has a question mark in a label or a default. If that was an emoji, correct it with"
                     + " ALTER TABLE afterwards.");
         }
-        FOREIGN_KEY.matcher(table.sql()).results().forEach(key -> plan.live().objects(Kind.TABLE).stream()
-                .filter(other -> other.database().equals(table.database())
-                        && other.sql().contains(key.group())
-                        && !plan.dropped().contains(other))
-                .forEach(other -> obstacles.add("The " + table.label() + " needs the name of the foreign key "
-                        + key.group(1) + " of the " + other.label() + ". Drop it there first.")));
-    }
-
-    private void checkForeignKeys(RestorePlan plan) {
-        Set<SchemaObject> inside = new LinkedHashSet<>(plan.affectedTables());
-        List<SchemaObject> outside = plan.live().objects(Kind.TABLE).stream()
-                .filter(table -> !inside.contains(table))
-                .toList();
-        for (SchemaObject table : inside) {
-            boolean redefined =
-                    plan.source().find(table).filter(table::hasSameDdl).isEmpty();
-            for (SchemaObject other : outside) {
-                if (redefined && references(other, table)) {
-                    obstacles.add("The definition of the " + table.label() + " changes, and the " + other.label()
-                            + " refers to it. Restore both, or drop that foreign key.");
-                } else if (references(other, table) || references(table, other)) {
-                    warnings.add("A foreign key joins the " + table.label() + " and the " + other.label()
-                            + ", which is not restored. Child rows may lose their parent rows.");
+        for (ForeignKey key : table.definition().foreignKeys()) {
+            liveKeys.forEach((other, keys) -> {
+                if (other.database().equals(table.database())
+                        && keys.stream().anyMatch(used -> used.name().equals(key.name()))
+                        && !plan.dropped().contains(other)) {
+                    obstacles.add("The " + table.label() + " needs the name of the foreign key "
+                            + Quoting.identifier(key.name()) + " of the " + other.label() + ". Drop it there first.");
                 }
-            }
+            });
         }
     }
 
-    private static boolean references(SchemaObject child, SchemaObject parent) {
-        String name = child.database().equals(parent.database()) ? Quoting.identifier(parent.name()) : parent.quoted();
-        return child.sql().contains(" REFERENCES " + name + " (");
+    private void checkForeignKeys(RestorePlan plan, Map<SchemaObject, List<ForeignKey>> liveKeys) {
+        Set<SchemaObject> inside = new LinkedHashSet<>(plan.affectedTables());
+        Map<SchemaObject, List<ForeignKey>> outside = new LinkedHashMap<>(liveKeys);
+        outside.keySet().removeAll(inside);
+        for (SchemaObject table : inside) {
+            boolean redefined =
+                    plan.source().find(table).filter(table::hasSameDdl).isEmpty();
+            List<ForeignKey> keys = table.definition().foreignKeys();
+            outside.forEach((other, otherKeys) -> {
+                if (redefined && references(otherKeys, table)) {
+                    obstacles.add("The definition of the " + table.label() + " changes, and the " + other.label()
+                            + " refers to it. Restore both, or drop that foreign key.");
+                } else if (references(otherKeys, table) || references(keys, other)) {
+                    warnings.add("A foreign key joins the " + table.label() + " and the " + other.label()
+                            + ", which is not restored. Child rows may lose their parent rows.");
+                }
+            });
+        }
+    }
+
+    private static boolean references(List<ForeignKey> keys, SchemaObject parent) {
+        return keys.stream()
+                .anyMatch(key -> key.parentDatabase().equals(parent.database())
+                        && key.parentTable().equals(parent.name()));
     }
 }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +27,6 @@ import java.util.stream.Stream;
  * added after the rename.
  */
 final class Staging {
-
-    private static final Pattern FOREIGN_KEY = Pattern.compile(",\\n  (CONSTRAINT `.*` FOREIGN KEY .*[^,\\n])");
 
     private final BulkConnection session;
     private final BulkConnection source;
@@ -86,11 +83,7 @@ final class Staging {
             session.execute("CREATE DATABASE " + database);
             stagingDatabases.put(table.database(), database);
         }
-        new RestoreStep(
-                        database,
-                        table.settings(),
-                        FOREIGN_KEY.matcher(table.sql()).replaceAll(""))
-                .execute(session);
+        new RestoreStep(database, table.settings(), table.definition().sqlWithoutForeignKeys()).execute(session);
         session.execute(Row.SETTINGS);
         TableName copy = new TableName(
                 database, table.name(), rows.table().type(), rows.table().engine());
@@ -113,11 +106,8 @@ final class Staging {
     }
 
     static Stream<RestoreStep> foreignKeySteps(SchemaObject table) {
-        return FOREIGN_KEY
-                .matcher(table.sql())
-                .results()
-                .map(key ->
-                        RestoreStep.create(table.withSql("ALTER TABLE " + table.quoted() + " ADD " + key.group(1))));
+        return table.definition().foreignKeyClauses().stream()
+                .map(key -> RestoreStep.create(table.withSql("ALTER TABLE " + table.quoted() + " ADD " + key)));
     }
 
     List<RestoreStep> cleanupSteps() {

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.scratch;
 
-import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.dump.Schema;
@@ -58,9 +58,9 @@ public record ClusterContext(Supplier<DataSource> engine) {
     String createDatabaseSql(String database) {
         try (AdminSession session = AdminSession.open(engine.get())) {
             return "CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database)
-                    + session.row("SELECT default_collation_name AS c FROM information_schema.schemata"
-                                    + " WHERE schema_name = " + Quoting.string(database))
-                            .map(row -> " COLLATE " + AdminSession.text(row, "c"))
+                    + Catalog.of(session)
+                            .databaseCollation(database)
+                            .map(collation -> " COLLATE " + collation)
                             .orElse("");
         }
     }
@@ -68,7 +68,7 @@ public record ClusterContext(Supplier<DataSource> engine) {
     /** Returns the cluster's tables and views that the engine's {@code error} about a missing object may refer to. */
     List<TableName> tablesNamedIn(String error) {
         try (AdminSession session = AdminSession.open(engine.get())) {
-            return Content.tables(session).stream()
+            return Catalog.of(session).tables().stream()
                     .filter(table -> error.contains("'" + table.database() + "." + table.name() + "'")
                             || error.endsWith("database '" + table.database() + "'"))
                     .toList();
@@ -81,12 +81,8 @@ public record ClusterContext(Supplier<DataSource> engine) {
      */
     Optional<String> placeholderViewSql(TableName table) {
         try (AdminSession session = AdminSession.open(engine.get())) {
-            String columns = session
-                    .rows("SELECT column_name AS c FROM information_schema.columns WHERE table_schema = "
-                            + Quoting.string(table.database()) + " AND table_name = " + Quoting.string(table.name())
-                            + " ORDER BY ordinal_position")
-                    .stream()
-                    .map(row -> "NULL AS " + Quoting.identifier(AdminSession.text(row, "c")))
+            String columns = Catalog.of(session).columns(table.database(), table.name()).stream()
+                    .map(column -> "NULL AS " + Quoting.identifier(column.name()))
                     .collect(Collectors.joining(", "));
             return columns.isEmpty()
                     ? Optional.empty()
@@ -98,8 +94,7 @@ public record ClusterContext(Supplier<DataSource> engine) {
     /** Returns the cluster's database that the engine's {@code error} reports as unknown. */
     Optional<String> databaseNamedIn(String error) {
         try (AdminSession session = AdminSession.open(engine.get())) {
-            return session.rows("SELECT schema_name AS n FROM information_schema.schemata").stream()
-                    .map(row -> AdminSession.text(row, "n"))
+            return Catalog.of(session).hiding(List.of()).databases().stream()
                     .filter(name -> error.endsWith("database '" + name + "'"))
                     .findFirst();
         }

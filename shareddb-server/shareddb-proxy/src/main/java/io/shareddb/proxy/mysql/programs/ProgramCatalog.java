@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.programs;
 
 import io.shareddb.engine.check.NameKey;
-import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.sql.UsedNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -55,7 +55,7 @@ final class ProgramCatalog {
         try (Statement statement = connection.createStatement()) {
             statement.setFetchSize(Integer.MIN_VALUE); // Streams the result row by row.
             try (ResultSet rows = statement.executeQuery(String.format(Locale.ROOT, query, MAX_BODY_CHARS) + " NOT IN "
-                    + Content.SYSTEM_DATABASES + " LIMIT " + Long.MAX_VALUE)) {
+                    + Catalog.SYSTEM_DATABASES + " LIMIT " + Long.MAX_VALUE)) {
                 while (rows.next()) {
                     String database = NameKey.of(rows.getString(1));
                     String name = NameKey.of(rows.getString(2));

@@ -1,6 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +39,10 @@ final class EngineRequirements {
                 || session.value("SELECT @@GLOBAL.gtid_binlog_pos").contains(",")) {
             problems.add("the engine uses several GTID domains (expected: domain 0 only)");
         }
-        String engine = session.value("SELECT engine FROM information_schema.tables"
-                + " WHERE table_schema='mysql' AND table_name='gtid_slave_pos'");
+        String engine = Catalog.of(session)
+                .table("mysql", "gtid_slave_pos")
+                .map(TableName::engine)
+                .orElseThrow(() -> new EngineException("the table mysql.gtid_slave_pos is missing"));
         if (!engine.equalsIgnoreCase("InnoDB")) {
             problems.add("mysql.gtid_slave_pos is " + engine + " (expected: InnoDB)");
         }

@@ -1,8 +1,11 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProgress;
 import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.external.EngineProblem;
 import io.shareddb.engine.mysql.external.ExternalDialect;
@@ -129,8 +132,10 @@ public final class MariaDbExternalDialect implements ExternalDialect {
             }
         }
         checkGtidDomains(session, problems);
-        String storageEngine = session.value("SELECT engine FROM information_schema.tables"
-                + " WHERE table_schema='mysql' AND table_name='gtid_slave_pos'");
+        String storageEngine = Catalog.of(session)
+                .table("mysql", "gtid_slave_pos")
+                .map(TableName::engine)
+                .orElseThrow(() -> new EngineException("the table mysql.gtid_slave_pos is missing"));
         if (!storageEngine.equalsIgnoreCase("InnoDB")) {
             problems.add(new EngineProblem("mysql.gtid_slave_pos uses " + storageEngine
                     + " (run SET sql_log_bin=0; ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB)"));

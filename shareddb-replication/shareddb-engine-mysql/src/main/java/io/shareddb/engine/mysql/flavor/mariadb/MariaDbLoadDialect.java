@@ -40,8 +40,8 @@ final class MariaDbLoadDialect implements LoadDialect {
 
     @Override
     public void clear(AdminSession session) {
-        for (String name : Catalog.SYSTEM_TABLES) {
-            session.execute("DELETE FROM mysql." + name + " WHERE " + Catalog.userRowsCondition(name));
+        for (String name : MariaDbSystemTables.NAMES) {
+            session.execute("DELETE FROM mysql." + name + " WHERE " + MariaDbSystemTables.userRowsCondition(name));
         }
     }
 

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.flavor.mariadb;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -146,9 +147,9 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         }
 
         private MariaDbPosition writeSnapshot(boolean following) throws IOException, SchemaChangedException {
-            String fingerprint = Catalog.fingerprint(admin);
+            String fingerprint = MariaDbSystemTables.fingerprint(admin);
             MariaDbPosition position = beginConsistentRead(following);
-            List<TableName> tables = Content.tables(admin);
+            List<TableName> tables = Catalog.of(admin).tables();
             sizes = Content.sizes(admin);
             List<SnapshotFrame> schema = readSchema(tables);
             target.begin(new SnapshotFrame.Header(
@@ -157,9 +158,11 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                     position.text(),
                     Content.totalBytes(sizes)));
             target.write(schema);
-            for (String name : Catalog.SYSTEM_TABLES) {
+            for (String name : MariaDbSystemTables.NAMES) {
                 TableName table = new TableName("mysql", name, "BASE TABLE", "Aria");
-                target.copyRows(nonTransactionalReader, tableCopy(table, " WHERE " + Catalog.userRowsCondition(name)));
+                target.copyRows(
+                        nonTransactionalReader,
+                        tableCopy(table, " WHERE " + MariaDbSystemTables.userRowsCondition(name)));
             }
             List<TableCopy> transactional = new ArrayList<>();
             for (TableName table : tables) {
@@ -172,7 +175,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                     target.copyRows(nonTransactionalReader, tableCopy(table, ""));
                 }
             }
-            if (!Catalog.fingerprint(admin).equals(fingerprint)) {
+            if (!MariaDbSystemTables.fingerprint(admin).equals(fingerprint)) {
                 throw new SchemaChangedException("definitions changed while they were read");
             }
             readers.read(transactional, this::copyRows);
@@ -251,7 +254,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
 
         private List<SnapshotFrame> readSchema(List<TableName> tables) {
             List<SnapshotFrame> frames = new ArrayList<>();
-            for (String database : Content.databases(admin)) {
+            for (String database : Catalog.of(admin).databases()) {
                 frames.add(SqlSnapshotWriter.databaseFrame(admin, database));
             }
             for (TableName table : tables) {

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.sql.Quoting;
@@ -31,13 +31,13 @@ record GrantPlaceholders(List<SnapshotFrame> create, List<SnapshotFrame> drop) {
     static GrantPlaceholders of(AdminSession session) {
         List<SnapshotFrame> create = new ArrayList<>();
         List<SnapshotFrame> drop = new ArrayList<>();
-        Set<String> databases = new LinkedHashSet<>(Content.databases(session));
+        Set<String> databases = new LinkedHashSet<>(Catalog.of(session).databases());
         for (Map<String, @Nullable String> row :
                 session.rows("SELECT DISTINCT p.Db AS d, p.Table_name AS t FROM mysql.tables_priv p LEFT JOIN"
                         + " information_schema.tables i ON i.table_schema=p.Db AND i.table_name=p.Table_name"
                         + " WHERE i.table_name IS NULL AND p." + MySqlAccounts.CLIENT_ACCOUNT_CONDITION
                         + " AND p.Db NOT IN "
-                        + Content.SYSTEM_DATABASES + " ORDER BY 1, 2")) {
+                        + Catalog.SYSTEM_DATABASES + " ORDER BY 1, 2")) {
             String database = Quoting.identifier(AdminSession.text(row, "d"));
             String table = database + "." + Quoting.identifier(AdminSession.text(row, "t"));
             if (databases.add(AdminSession.text(row, "d"))) {

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
@@ -48,7 +48,7 @@ final class MySqlFileStage implements DataDirectoryCopier {
                 .isEmpty()) {
             throw new EngineException("the engine's plugin 'clone' is not loaded");
         }
-        for (TableName table : Content.tables(session)) {
+        for (TableName table : Catalog.of(session).tables()) {
             if (table.type().equals("BASE TABLE") && !table.isTransactional()) {
                 throw new EngineException(table.quoted() + " is not an InnoDB table, so the copy would omit it");
             }

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.copy.LoadDialect;
 import io.shareddb.engine.mysql.copy.LoadMarker;
@@ -101,13 +102,11 @@ final class MySqlLoadDialect implements LoadDialect {
     @Override
     public void afterRows(AdminSession session) {
         String disable = usesLegacySyntax(session) ? " DISABLE ON SLAVE" : " DISABLE ON REPLICA";
-        for (Map<String, @Nullable String> event :
-                session.rows("SELECT event_schema AS es, event_name AS en, definer AS d FROM information_schema.events"
-                        + " WHERE status='ENABLED'")) {
-            session.execute("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT "
-                    + Quoting.identifier(AdminSession.text(event, "es")) + "."
-                    + Quoting.identifier(AdminSession.text(event, "en"))
-                    + disable);
+        for (Catalog.Program event : Catalog.of(session).events()) {
+            if (event.status().equals("ENABLED")) {
+                session.execute(
+                        "ALTER DEFINER=" + Quoting.account(event.definer()) + " EVENT " + event.quoted() + disable);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -93,7 +94,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 }
                 readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
                 position = MySqlPosition.executed(admin);
-                tables = Content.tables(admin);
+                tables = Catalog.of(admin).tables();
                 sizes = Content.sizes(admin);
                 target.begin(new SnapshotFrame.Header(
                         MySqlPosition.FAMILY,
@@ -157,7 +158,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
          */
         private void stopApplier() {
             boolean drain =
-                    Content.tables(admin).stream().anyMatch(table -> hasRows(table) && !table.isTransactional());
+                    Catalog.of(admin).tables().stream().anyMatch(table -> hasRows(table) && !table.isTransactional());
             if (!drain) {
                 admin.execute("STOP REPLICA SQL_THREAD");
                 return;
@@ -201,7 +202,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
 
         private void writeSchema(List<TableName> tables) throws IOException {
             List<SnapshotFrame> frames = new ArrayList<>();
-            for (String database : Content.databases(admin)) {
+            for (String database : Catalog.of(admin).databases()) {
                 frames.add(SqlSnapshotWriter.databaseFrame(admin, database));
             }
             for (TableName table : tables) {
@@ -240,7 +241,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         private void writeRoutines() throws IOException {
             for (Map<String, @Nullable String> row :
                     admin.rows("SELECT routine_schema AS rs, routine_name AS rn, routine_type AS rt FROM"
-                            + " information_schema.routines WHERE routine_schema NOT IN " + Content.SYSTEM_DATABASES
+                            + " information_schema.routines WHERE routine_schema NOT IN " + Catalog.SYSTEM_DATABASES
                             + " ORDER BY 1, 3, 2")) {
                 String type = AdminSession.text(row, "rt");
                 String database = AdminSession.text(row, "rs");
@@ -256,7 +257,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         private void writeEvents() throws IOException {
             for (Map<String, @Nullable String> row :
                     admin.rows("SELECT event_schema AS es, event_name AS en FROM information_schema.events"
-                            + " WHERE event_schema NOT IN " + Content.SYSTEM_DATABASES + " ORDER BY 1, 2")) {
+                            + " WHERE event_schema NOT IN " + Catalog.SYSTEM_DATABASES + " ORDER BY 1, 2")) {
                 String database = AdminSession.text(row, "es");
                 String name = Quoting.identifier(database) + "." + Quoting.identifier(AdminSession.text(row, "en"));
                 Map<String, @Nullable String> showCreate =

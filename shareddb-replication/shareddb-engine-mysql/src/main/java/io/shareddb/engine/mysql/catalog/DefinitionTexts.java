@@ -1,0 +1,138 @@
+package io.shareddb.engine.mysql.catalog;
+
+import static io.shareddb.engine.mysql.catalog.Catalog.SYSTEM_DATABASES;
+
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.sql.Quoting;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads definitions as text that is only hashed or compared. Nodes of different versions compare these hashes, so the
+ * results of the queries must not change. Stateless.
+ */
+public final class DefinitionTexts {
+
+    private static final String AUTO_INCREMENT = " AUTO_INCREMENT=\\d+";
+    private static final String WHERE_TABLE = " WHERE table_schema=%1$s AND table_name=%2$s";
+
+    /** Queries that each return object names and the text of their definitions. */
+    private static final List<String> DIGEST_QUERIES = List.of(
+            "SELECT CONCAT('database ', schema_name) AS name, default_collation_name AS text FROM"
+                    + " information_schema.schemata WHERE schema_name NOT IN " + SYSTEM_DATABASES,
+            "SELECT CONCAT('view ', table_schema, '.', table_name) AS name, CONCAT_WS('|', view_definition,"
+                    + " definer) AS text FROM information_schema.views WHERE table_schema NOT IN "
+                    + SYSTEM_DATABASES,
+            "SELECT CONCAT('trigger ', trigger_schema, '.', trigger_name) AS name, CONCAT_WS('|', event_manipulation,"
+                    + " event_object_table, action_timing, action_statement, definer) AS text FROM"
+                    + " information_schema.triggers"
+                    + " WHERE trigger_schema NOT IN " + SYSTEM_DATABASES,
+            "SELECT CONCAT(LOWER(routine_type), ' ', routine_schema, '.', routine_name) AS name, CONCAT_WS('|',"
+                    + " routine_definition, definer, dtd_identifier) AS text FROM information_schema.routines"
+                    + " WHERE routine_schema NOT IN " + SYSTEM_DATABASES,
+            "SELECT CONCAT('event ', event_schema, '.', event_name) AS name, CONCAT_WS('|', event_definition,"
+                    + " interval_value,"
+                    + " interval_field, execute_at) AS text FROM information_schema.events WHERE event_schema NOT IN "
+                    + SYSTEM_DATABASES);
+
+    /**
+     * The queries that read a definition, by kind of object. {@code SHOW CREATE} is unsuitable, because its text
+     * contains counters and changes when a table is copied.
+     */
+    private static final Map<String, List<String>> CHECK_QUERIES = Map.of(
+            "database",
+            List.of("SELECT default_collation_name FROM information_schema.schemata WHERE schema_name=%2$s"),
+            "table",
+            List.of(
+                    "SELECT table_type, engine FROM information_schema.tables" + WHERE_TABLE,
+                    "SELECT ordinal_position, column_name, column_type, is_nullable, column_default, collation_name,"
+                            + " INSTR(extra, 'auto_increment')>0 FROM information_schema.columns" + WHERE_TABLE,
+                    "SELECT index_name, seq_in_index, column_name, non_unique, sub_part"
+                            + " FROM information_schema.statistics" + WHERE_TABLE,
+                    "SELECT column_name, referenced_table_name, referenced_column_name"
+                            + " FROM information_schema.key_column_usage" + WHERE_TABLE,
+                    // Each engine runs cascades itself. RESTRICT and NO ACTION are equivalent, and a snapshot may swap
+                    // them.
+                    "SELECT referenced_table_name, REPLACE(CONCAT(update_rule, delete_rule), 'NO ACTION', 'RESTRICT')"
+                            + " FROM information_schema.referential_constraints"
+                            + " WHERE constraint_schema=%1$s AND table_name=%2$s",
+                    "SELECT trigger_name, event_manipulation, action_timing, action_statement, definer"
+                            + " FROM information_schema.triggers"
+                            + " WHERE event_object_schema=%1$s AND event_object_table=%2$s"),
+            "view",
+            List.of("SELECT view_definition, definer, security_type FROM information_schema.views" + WHERE_TABLE),
+            "routine",
+            List.of("SELECT routine_type, routine_definition, definer, security_type"
+                    + " FROM information_schema.routines WHERE routine_schema=%1$s AND routine_name=%2$s"),
+            "event",
+            List.of("SELECT event_definition, interval_value, interval_field"
+                    + " FROM information_schema.events WHERE event_schema=%1$s AND event_name=%2$s"),
+            "account",
+            List.of("SELECT plugin FROM mysql.user WHERE CONCAT(user, '@', host)=%2$s"));
+
+    /** Queries whose results change with every DDL statement on a database, table, view or trigger of MariaDB. */
+    private static final List<String> CHANGE_QUERIES = List.of(
+            "SELECT schema_name, default_collation_name, schema_comment FROM information_schema.schemata"
+                    + " WHERE schema_name NOT IN " + SYSTEM_DATABASES + " ORDER BY 1",
+            "SELECT table_schema, table_name, table_type, create_time, create_options, table_collation,"
+                    + " table_comment"
+                    + " FROM information_schema.tables WHERE table_schema NOT IN " + SYSTEM_DATABASES
+                    + " ORDER BY 1, 2",
+            "SELECT table_schema, table_name, MD5(view_definition), definer, security_type"
+                    + " FROM information_schema.views WHERE table_schema NOT IN " + SYSTEM_DATABASES
+                    + " ORDER BY 1, 2",
+            "SELECT trigger_schema, trigger_name, event_object_table, created, action_order, MD5(action_statement)"
+                    + " FROM information_schema.triggers WHERE trigger_schema NOT IN " + SYSTEM_DATABASES
+                    + " ORDER BY 1, 2");
+
+    private DefinitionTexts() {}
+
+    /** Returns the definitions of all client objects except tables, keyed by labels such as {@code view shop.sums}. */
+    public static Map<String, String> allExceptTables(AdminSession session) {
+        Map<String, String> texts = new HashMap<>();
+        for (String sql : DIGEST_QUERIES) {
+            session.rows(sql).forEach(row -> texts.put(AdminSession.text(row, "name"), AdminSession.text(row, "text")));
+        }
+        return texts;
+    }
+
+    /** Returns the statement that creates a table, without its {@code AUTO_INCREMENT} counter. */
+    public static String ofTable(AdminSession session, TableName table) {
+        return session.row("SHOW CREATE TABLE " + table.quoted())
+                .map(row -> AdminSession.text(row, "create table").replaceFirst(AUTO_INCREMENT, ""))
+                .orElse("");
+    }
+
+    /**
+     * Returns the lines that describe one object, in any order, or no lines if the object does not exist.
+     *
+     * @param kind {@code database}, {@code table}, {@code view}, {@code routine}, {@code event} or {@code account}
+     * @param database the containing database; empty for a database and for an account
+     */
+    public static List<String> ofObject(BulkConnection connection, String kind, String database, String name)
+            throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (String template : CHECK_QUERIES.getOrDefault(kind, List.of())) {
+            connection
+                    .rows(template.formatted(Quoting.string(database), Quoting.string(name)))
+                    .forEach(row -> lines.add(row.toString()));
+        }
+        if (kind.equals("account") && !lines.isEmpty()) {
+            connection.rows("SHOW GRANTS FOR " + Quoting.account(name)).forEach(row -> lines.add(row.toString()));
+        }
+        return lines;
+    }
+
+    /** Returns a text that changes whenever a database, table, view or trigger of a MariaDB engine changes. */
+    public static String changeMarker(AdminSession session) {
+        StringBuilder marker = new StringBuilder();
+        for (String sql : CHANGE_QUERIES) {
+            session.values(sql).forEach(row -> marker.append(row).append('\n'));
+        }
+        return marker.toString();
+    }
+}
