@@ -12,15 +12,11 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.engine.mysql.flavor.EngineAccess;
-import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.RepeatedTask;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +33,9 @@ public final class BackupFeature implements AutoCloseable {
     private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
 
     private final BackupHost host;
+    private final ClusterMonitor monitor;
+    private final BackupJob.Runner jobs;
+    private final BackupCatalog catalog;
     private final RestorePointResolver resolver;
     private final PointInTimeInstances instances;
     private final PointInTimeCache cache;
@@ -50,20 +49,23 @@ public final class BackupFeature implements AutoCloseable {
     /** Deletes the files that an earlier process left, and starts the schedule. */
     public BackupFeature(BackupHost host, ClusterMonitor monitor, NodeRequests nodes, OperationRegistry operations) {
         this.host = host;
+        this.monitor = monitor;
         DirectoryStore directory =
                 new DirectoryStore(monitor.localMember().name(), host.settings().directory());
-        deleteLeftovers(directory, host.scratchDirectory());
+        deleteLeftovers(host, directory);
+        jobs = new BackupJob.Runner(host.scratchDirectory(), host::reserveBytes);
+        catalog = new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name);
         resolver = new RestorePointResolver(
-                host,
-                new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name),
-                monitor);
-        instances = new PointInTimeInstances(resolver);
+                catalog, host::archive, host::startedEmpty, () -> monitor.view().id());
+        instances = new PointInTimeInstances(
+                resolver, host::scratchProgram, () -> host.settings().codec());
         cache = new PointInTimeCache(instances);
-        backups = new Backups(resolver, instances);
-        restores = new Restores(resolver, cache, backups);
+        backups = new Backups(host, catalog, resolver, instances, monitor);
+        restores = new Restores(host, resolver, cache, backups, monitor);
         branches = new Branches(instances, directory.name());
-        starter = new BackupStarter(resolver, backups, operations);
-        BackupScheduler scheduler = new BackupScheduler(resolver, starter);
+        starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
+        BackupScheduler scheduler =
+                new BackupScheduler(() -> host.settings().schedule(), host::isLeader, catalog, monitor, starter);
         RepeatedTask.schedule(executor, TICK_INTERVAL, "complete a restore", restores::recover);
         RepeatedTask.schedule(executor, TICK_INTERVAL, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
@@ -72,15 +74,32 @@ public final class BackupFeature implements AutoCloseable {
         });
     }
 
-    private static void deleteLeftovers(DirectoryStore directory, Path scratch) {
+    private static void deleteLeftovers(BackupHost host, DirectoryStore directory) {
         try {
-            ScratchEngine.deleteLeftovers(scratch);
+            host.deleteScratchLeftovers();
             directory.deleteUnfinished();
         } catch (IOException | EngineException e) {
             log.warn("cannot delete the files of unfinished backups and restores: {}", FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    public BackupSchedule schedule() {
+        return host.settings().schedule();
+    }
+
+    /** Fails with a {@link ProblemException} if this node cannot run scratch engines. */
+    public void requireScratchProgram() {
+        var unused = host.scratchProgram();
+    }
+
+    public BackupJob.Runner jobs() {
+        return jobs;
+    }
+
+    public BackupCatalog catalog() {
+        return catalog;
     }
 
     public RestorePointResolver resolver() {
@@ -116,19 +135,18 @@ public final class BackupFeature implements AutoCloseable {
             String seq = String.valueOf(point.seq().orElse(0));
             PointInTimeCache.Lease lease = runJob(job -> cache.lease(point, job));
             try {
-                EngineAccess engine = lease.instance().engine().access();
                 Caller reader = new Caller(
                         caller.name(),
                         Scope.READ,
                         caller.address(),
                         new Caller.Login(lease.reader().user(), lease.reader().password()));
                 SqlSession session = host.connect(
-                        new InetSocketAddress(engine.host(), engine.port()),
+                        lease.instance().engine().address(),
                         reader,
                         new SqlConnections.Options(options.database(), false, "", options.limit()));
                 return new PointInTimeSession(
                         session,
-                        new SqlSession.Origin(resolver.monitor().localMember().name(), "branch", seq),
+                        new SqlSession.Origin(monitor.localMember().name(), "branch", seq),
                         lease,
                         new AtomicBoolean());
             } catch (SQLException | RuntimeException e) {
@@ -140,7 +158,7 @@ public final class BackupFeature implements AutoCloseable {
 
     private <T> T runJob(BackupJob.Body<T> work) {
         try {
-            return BackupJob.run(host, Optional.empty(), work);
+            return jobs.run(Optional.empty(), work);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ProblemException(Problem.unavailable("this node is shutting down"));

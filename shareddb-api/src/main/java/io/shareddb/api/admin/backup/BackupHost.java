@@ -1,23 +1,20 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.admin.Caller;
-import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.engine.sql.SqlSession;
-import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.admin.Caller;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.restore.RestoreTarget;
-import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.backup.BackupEngine;
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
 
 /**
- * The services that backups need from their node. Methods fail with a {@code ProblemException} if a service is
- * currently unavailable. Thread-safe.
+ * The backup feature's view of its node. Methods fail with a {@code ProblemException} if the node is not in the
+ * required state, or if the engine's family lacks the feature. Thread-safe.
  */
 public interface BackupHost {
     BackupSettings settings();
@@ -43,17 +40,23 @@ public interface BackupHost {
      * Returns the node's engine. Fails if the engine's data is incomplete or the node is about to become the leader,
      * because a promotion must not wait for a backup.
      */
-    MySqlProcess engine();
+    EngineProcess engine();
+
+    BackupEngine backupEngine();
+
+    RestoreEngine restoreEngine();
 
     /** Returns a server program of the same series as the node's engine. */
-    ScratchEngine.LaunchConfig scratchProgram();
+    BackupEngine.ScratchProgram scratchProgram();
 
     /** Returns whether this node is the leader and accepts writes. */
     boolean isLeader();
 
-    RestoreFence fence();
+    /** Returns whether an interrupted restore may still have to be completed or undone. */
+    boolean hasUnfinishedRestore();
 
-    RestoreTarget restoreTarget();
+    /** Stops and deletes the scratch engines that a killed process has left. */
+    void deleteScratchLeftovers() throws IOException, InterruptedException;
 
     /** Opens a session for API queries on a server outside the cluster. */
     SqlSession connect(InetSocketAddress server, Caller caller, SqlConnections.Options options) throws SQLException;

@@ -3,14 +3,11 @@ package io.shareddb.api.admin.backup;
 import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.api.admin.operation.Task;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.backup.DumpException;
-import io.shareddb.engine.backup.RestoreException;
-import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.DumpException;
-import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.backup.RestoreException;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -19,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The context of a long-running backup task. It reports progress, and stops the task on cancellation or when disk space
@@ -27,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 public final class BackupJob {
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final BackupHost host;
+    private final Runner runner;
     private final Optional<Progress> progress;
     private final Thread owner = Thread.currentThread();
     private volatile long nextReportNanos = System.nanoTime();
@@ -39,27 +37,36 @@ public final class BackupJob {
         T run(BackupJob job) throws IOException, InterruptedException;
     }
 
-    private BackupJob(BackupHost host, Optional<Progress> progress) {
-        this.host = host;
-        this.progress = progress;
-    }
+    /**
+     * Runs jobs, and converts their failures to a {@link ProblemException}.
+     *
+     * @param scratchDirectory the directory for scratch engines and temporary files
+     * @param reserveBytes supplies the free disk space below which a job stops
+     */
+    public record Runner(Path scratchDirectory, LongSupplier reserveBytes) {
 
-    /** Returns a task that runs {@code body} as an operation. */
-    public static Task task(BackupHost host, Body<?> body) {
-        return progress -> run(host, Optional.of(progress), body);
-    }
-
-    /** Runs {@code body} on the calling thread, and converts its failures to a {@link ProblemException}. */
-    public static <T> T run(BackupHost host, Optional<Progress> progress, Body<T> body) throws InterruptedException {
-        try {
-            Files.createDirectories(host.scratchDirectory());
-            return body.run(new BackupJob(host, progress));
-        } catch (IOException | EngineException e) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException(e.getMessage());
-            }
-            throw new ProblemException(toProblem(e));
+        /** Returns a task that runs {@code body} as an operation. */
+        public Task task(Body<?> body) {
+            return progress -> run(Optional.of(progress), body);
         }
+
+        /** Runs {@code body} on the calling thread. */
+        public <T> T run(Optional<Progress> progress, Body<T> body) throws InterruptedException {
+            try {
+                Files.createDirectories(scratchDirectory);
+                return body.run(new BackupJob(this, progress));
+            } catch (IOException | EngineException e) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException(e.getMessage());
+                }
+                throw new ProblemException(toProblem(e));
+            }
+        }
+    }
+
+    private BackupJob(Runner runner, Optional<Progress> progress) {
+        this.runner = runner;
+        this.progress = progress;
     }
 
     private static Problem toProblem(Exception failure) {
@@ -78,7 +85,7 @@ public final class BackupJob {
 
     /** Returns the context for work that writes to the scratch directory. */
     TaskContext taskContext() {
-        return new TaskContext(host.scratchDirectory(), phase -> report(phase, host.scratchDirectory()));
+        return new TaskContext(runner.scratchDirectory(), phase -> report(phase, runner.scratchDirectory()));
     }
 
     /**
@@ -89,9 +96,10 @@ public final class BackupJob {
     void report(String phase, Path directory) throws IOException {
         checkCancelled();
         long freeBytes = directory.toFile().getUsableSpace();
-        if (freeBytes < host.reserveBytes()) {
+        long reserveBytes = runner.reserveBytes().getAsLong();
+        if (freeBytes < reserveBytes) {
             throw new IOException("the disk of " + directory + " has " + freeBytes / 1_000_000
-                    + " MB free (expected: at least " + host.reserveBytes() / 1_000_000 + " MB, twice DISK_REFUSE)");
+                    + " MB free (expected: at least " + reserveBytes / 1_000_000 + " MB, twice DISK_REFUSE)");
         }
         if (progress.isPresent() && System.nanoTime() - nextReportNanos >= 0) {
             nextReportNanos = System.nanoTime() + REPORT_INTERVAL_NANOS;

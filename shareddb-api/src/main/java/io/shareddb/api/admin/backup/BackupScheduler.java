@@ -1,14 +1,18 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.S3Store;
 import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,25 +24,36 @@ final class BackupScheduler {
     private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(30);
 
-    private final RestorePointResolver resolver;
+    private final Supplier<BackupSchedule> currentSchedule;
+    private final BooleanSupplier isLeader;
+    private final BackupCatalog catalog;
+    private final ClusterMonitor monitor;
     private final BackupStarter starter;
     private @Nullable BackupSchedule lastSchedule;
     private Instant nextPoll = Instant.MIN;
     private Instant lastCompleted = Instant.MIN;
     private Instant lastAttempt = Instant.MIN;
 
-    BackupScheduler(RestorePointResolver resolver, BackupStarter starter) {
-        this.resolver = resolver;
+    BackupScheduler(
+            Supplier<BackupSchedule> currentSchedule,
+            BooleanSupplier isLeader,
+            BackupCatalog catalog,
+            ClusterMonitor monitor,
+            BackupStarter starter) {
+        this.currentSchedule = currentSchedule;
+        this.isLeader = isLeader;
+        this.catalog = catalog;
+        this.monitor = monitor;
         this.starter = starter;
     }
 
     void tick(Instant now) throws IOException {
-        BackupSchedule schedule = resolver.host().settings().schedule();
+        BackupSchedule schedule = currentSchedule.get();
         Optional<Instant> due = schedule.previous(now);
         if (due.isEmpty()) {
             return;
         }
-        if (resolver.monitor().operations().stream()
+        if (monitor.operations().stream()
                 .anyMatch(operation -> operation.running()
                         && operation.kind().equals("backup")
                         && Instant.parse(operation.startedAt()).isAfter(due.get()))) {
@@ -50,14 +65,14 @@ final class BackupScheduler {
         }
         lastSchedule = schedule;
         nextPoll = now.plus(POLL_INTERVAL);
-        List<StoredBackup> scheduled = resolver.catalog().list().items().stream()
-                .filter(item ->
-                        item.backup().kind() == Backup.Kind.scheduled && resolver.isFromThisCluster(item.backup()))
+        List<StoredBackup> scheduled = catalog.list().items().stream()
+                .filter(item -> item.backup().kind() == Backup.Kind.scheduled
+                        && item.backup().belongsTo(monitor.view().id()))
                 .toList();
         if (scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
             lastCompleted = due.get();
         }
-        if (!resolver.host().isLeader()) {
+        if (!isLeader.getAsBoolean()) {
             return;
         }
         if (lastCompleted.isBefore(due.get())

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.JsonBytes;
 import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.operation.Task;
@@ -21,13 +22,22 @@ import java.util.Optional;
 public final class BackupStarter {
     private static final Caller SCHEDULER_CALLER = new Caller("schedule", Scope.ADMIN, "127.0.0.1", null);
 
-    private final RestorePointResolver resolver;
     private final Backups backups;
+    private final BackupJob.Runner jobs;
+    private final ClusterMonitor monitor;
+    private final NodeRequests nodes;
     private final OperationRegistry operations;
 
-    BackupStarter(RestorePointResolver resolver, Backups backups, OperationRegistry operations) {
-        this.resolver = resolver;
+    BackupStarter(
+            Backups backups,
+            BackupJob.Runner jobs,
+            ClusterMonitor monitor,
+            NodeRequests nodes,
+            OperationRegistry operations) {
         this.backups = backups;
+        this.jobs = jobs;
+        this.monitor = monitor;
+        this.nodes = nodes;
         this.operations = operations;
     }
 
@@ -36,7 +46,7 @@ public final class BackupStarter {
      * most free disk space, which spreads backups over the nodes, or the leader if no follower is available.
      */
     public NodeView selectDonor(String requestedNode) {
-        return resolver.monitor().view().nodes().stream()
+        return monitor.view().nodes().stream()
                 .filter(node -> node.serves() && !node.kind().equals("witness"))
                 .filter(node -> requestedNode.isEmpty()
                         || requestedNode.equals(node.name())
@@ -52,13 +62,12 @@ public final class BackupStarter {
 
     /** Returns the task that creates a backup on this node. */
     public Task task(Backups.BackupRequest request, boolean verify) {
-        return BackupJob.task(
-                resolver.host(), job -> backups.create(request, verify, job).view());
+        backups.requireSupport();
+        return jobs.task(job -> backups.create(request, verify, job).view());
     }
 
     /** Starts a scheduled backup. Blocks until the donor has responded, but not until the backup is complete. */
     void startScheduled(boolean verify) {
-        NodeRequests nodes = resolver.catalog().nodes();
         NodeId donor = new NodeId(selectDonor("").memberId());
         if (donor.equals(nodes.localId())) {
             Backups.BackupRequest request = new Backups.BackupRequest(

@@ -10,13 +10,11 @@ import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
-import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.backup.DumpException;
-import io.shareddb.engine.mysql.dump.DumpWriter;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.io.Sha256;
 import io.shareddb.log.position.EnginePosition;
 import java.io.BufferedInputStream;
@@ -39,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Creates, receives and verifies backups on this node. Thread-safe; methods block. */
 public final class Backups {
     private static final int COPY_BUFFER_BYTES = 256 << 10;
+    private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(200);
 
     private final BackupHost host;
     private final BackupCatalog catalog;
@@ -50,12 +49,22 @@ public final class Backups {
     /** A request for a backup, with the name of the user who made it. */
     public record BackupRequest(String name, Backup.Kind kind, String requestedBy) {}
 
-    Backups(RestorePointResolver resolver, PointInTimeInstances instances) {
-        this.host = resolver.host();
-        this.catalog = resolver.catalog();
-        this.monitor = resolver.monitor();
+    Backups(
+            BackupHost host,
+            BackupCatalog catalog,
+            RestorePointResolver resolver,
+            PointInTimeInstances instances,
+            ClusterMonitor monitor) {
+        this.host = host;
+        this.catalog = catalog;
+        this.monitor = monitor;
         this.resolver = resolver;
         this.instances = instances;
+    }
+
+    /** Fails with a {@link ProblemException} if the engine's family has no backups. */
+    void requireSupport() {
+        var unused = host.backupEngine();
     }
 
     /** Dumps this node's engine and records the outcome as a cluster event. */
@@ -81,18 +90,17 @@ public final class Backups {
     private Backup dump(BackupRequest request, BackupJob job) throws IOException, InterruptedException {
         dumpLock.lockInterruptibly();
         try (PendingFile file = new PendingFile(request)) {
-            MySqlProcess engine = host.engine();
+            Engine engine = host.engine().administer();
             TaskContext taskContext = new TaskContext(host.scratchDirectory(), phase -> {
                 var unused = host.engine(); // Throws if this node is about to become the leader.
                 job.report(phase, catalog.directory().directory());
             });
-            Engine engineAdmin = engine.administer();
             EnginePosition committed = host.archive().committed().position();
-            while (!host.isLeader() && !hasApplied(engineAdmin, committed)) {
+            while (!host.isLeader() && !engine.awaitApplied(committed, CATCH_UP_INTERVAL)) {
                 taskContext.report("Waiting for the engine to catch up");
             }
-            DumpWriter.Result dump = DumpWriter.dump(engine, () -> file.begin(true, true), taskContext, job::percent);
-            EngineInfo info = engineAdmin.info();
+            BackupEngine.Dump dump = host.backupEngine().dump(() -> file.begin(true, true), taskContext, job::percent);
+            EngineInfo info = engine.info();
             Backup.Source source = new Backup.Source(
                     String.valueOf(monitor.view().id()),
                     EngineKind.of(info.product(), info.version()).describe(),
@@ -105,11 +113,11 @@ public final class Backups {
         }
     }
 
-    private static boolean hasApplied(Engine engine, EnginePosition position) {
-        return engine.awaitApplied(position, Duration.ofMillis(200));
-    }
-
-    /** Stores an uploaded file unchanged, except that it is encrypted if a key is configured. */
+    /**
+     * Stores an uploaded file unchanged, except that it is encrypted if a key is configured.
+     *
+     * @param database the database for content that names none; empty for the cluster's initial database
+     */
     public StoredBackup receive(BackupRequest request, String database, InputStream body, BackupJob job)
             throws IOException {
         try (PendingFile file = new PendingFile(request);
@@ -126,7 +134,11 @@ public final class Backups {
                 out.write(chunk);
             }
             return storedLocally(file.finish(
-                    layer + (encrypt ? host.settings().codec().suffix() : ""), null, null, database, List.of()));
+                    layer + (encrypt ? host.settings().codec().suffix() : ""),
+                    null,
+                    null,
+                    database.isEmpty() ? host.defaultDatabase() : database,
+                    List.of()));
         }
     }
 
@@ -228,7 +240,7 @@ public final class Backups {
                     seq,
                     source,
                     database,
-                    id + ".sql" + suffix,
+                    id + host.backupEngine().fileSuffix() + suffix,
                     Files.size(path),
                     HexFormat.of().formatHex(digest.digest()),
                     Duration.between(startTime, now()).toMillis() / 1000.0,

@@ -1,9 +1,8 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.metadata.MetadataStore;
-import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,18 +50,17 @@ public final class Branches {
         PointInTimeInstance instance = null;
         try {
             instance = instances.build(point, job);
-            Credentials account = instance.engine().addAccount("branch", "ALL");
-            instance.engine().execute("DROP DATABASE IF EXISTS " + MetadataStore.DATABASE);
+            Credentials account = instance.engine().openAsBranch();
             job.beginUncancellable("Opening the branch");
-            EngineAccess access = instance.engine().access();
+            InetSocketAddress address = instance.engine().address();
             String id = "branch-" + UUID.randomUUID().toString().substring(0, 6);
             running.add(new RunningBranch(
                     new Branch(
                             id,
                             node,
                             point.seqText(),
-                            access.host(),
-                            access.port(),
+                            address.getHostString(),
+                            address.getPort(),
                             account.user(),
                             account.password(),
                             Instant.now()

@@ -65,11 +65,7 @@ final class PointInTimeCache {
         closeInstance(entry);
         PointInTimeInstance instance = instances.build(point, job);
         try {
-            built = new Lease(
-                    instance,
-                    instance.engine().addAccount("shareddb_reader", "SELECT, SHOW VIEW"),
-                    () -> release(entry));
-            instance.engine().execute("SET GLOBAL TRANSACTION READ ONLY");
+            built = new Lease(instance, instance.engine().openForReading(), () -> release(entry));
         } catch (EngineException e) {
             instance.close();
             throw e;

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
-import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param warning a warning about statements of the dump that were skipped
  * @param release the action that closes the instance; called once
  */
-record PointInTimeInstance(ScratchEngine engine, List<TableChecksum> tables, Optional<String> warning, Runnable release)
+record PointInTimeInstance(
+        ScratchInstance engine, List<TableChecksum> tables, Optional<String> warning, Runnable release)
         implements AutoCloseable {
     @Override
     public void close() {

@@ -1,18 +1,17 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.engine.backup.BackupEngine.ScratchProgram;
 import io.shareddb.engine.backup.DumpException;
+import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
-import io.shareddb.engine.mysql.dump.Account;
-import io.shareddb.engine.mysql.scratch.ClusterContext;
-import io.shareddb.engine.mysql.scratch.DumpLoader;
-import io.shareddb.engine.mysql.scratch.LogReplay;
-import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,14 +34,16 @@ final class PointInTimeInstances implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PointInTimeInstances.class);
 
     private final RestorePointResolver resolver;
-    private final BackupHost host;
+    private final Supplier<ScratchProgram> program;
+    private final Supplier<BackupCodec> codec;
     private final Semaphore permits = new Semaphore(MAX_ENGINES);
-    private final Set<ScratchEngine> running = ConcurrentHashMap.newKeySet();
+    private final Set<ScratchInstance> running = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    PointInTimeInstances(RestorePointResolver resolver) {
+    PointInTimeInstances(RestorePointResolver resolver, Supplier<ScratchProgram> program, Supplier<BackupCodec> codec) {
         this.resolver = resolver;
-        this.host = resolver.host();
+        this.program = program;
+        this.codec = codec;
     }
 
     /** Builds a writable instance that the caller owns. Falls back to an older backup if a backup cannot be loaded. */
@@ -60,7 +62,7 @@ final class PointInTimeInstances implements AutoCloseable {
             throw RestorePointResolver.notCovered("no backup and transaction history cover " + point.label());
         }
         job.taskContext().report("Starting a scratch engine");
-        ScratchEngine engine = start();
+        ScratchInstance engine = start(job.taskContext().directory());
         try {
             if (closed) {
                 throw new InterruptedIOException("this node is shutting down");
@@ -69,13 +71,12 @@ final class PointInTimeInstances implements AutoCloseable {
                     ? load(point.base().get(), engine, job)
                     : new PointInTimeInstance(engine, List.of(), Optional.empty(), () -> stop(engine));
             if (point.replay().isPresent()) {
-                LogReplay replay = point.replay().get();
+                ScratchInstance.HistoryRange replay = point.replay().get();
                 long from = point.base()
                         .map(base -> RestorePointResolver.seqOf(base.backup()))
                         .orElse(0L);
-                Account.listAll(host.engine().access().administration()).forEach(engine::addDefiner);
-                replay.replayInto(
-                        engine,
+                engine.replay(
+                        replay,
                         job.taskContext(),
                         seq -> job.percent(100.0 * (seq - from) / (replay.toSeq() - from + 1)));
             }
@@ -86,19 +87,14 @@ final class PointInTimeInstances implements AutoCloseable {
         }
     }
 
-    private PointInTimeInstance load(StoredBackup stored, ScratchEngine engine, BackupJob job) throws IOException {
+    private PointInTimeInstance load(StoredBackup stored, ScratchInstance engine, BackupJob job) throws IOException {
         Backup backup = stored.manifest();
         boolean createdByCluster = backup.kind() != Backup.Kind.uploaded;
         MessageDigest digest = Sha256.newDigest();
         InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));
         Optional<String> warning;
-        try (InputStream sql = host.settings().codec().decode(new DigestInputStream(file, digest))) {
-            warning = (createdByCluster
-                            ? DumpLoader.ofOwnDump(engine)
-                            : DumpLoader.ofUpload(engine, new ClusterContext(() -> host.engine()
-                                    .access()
-                                    .administration())))
-                    .load(sql, backup.database(), job.taskContext());
+        try (InputStream dump = codec.get().decode(new DigestInputStream(file, digest))) {
+            warning = engine.load(dump, createdByCluster, backup.database(), job.taskContext());
         } catch (DumpException e) {
             throw new DumpException((createdByCluster ? backup.file() : backup.name()) + ": " + e.getMessage(), e);
         }
@@ -118,14 +114,14 @@ final class PointInTimeInstances implements AutoCloseable {
         return new PointInTimeInstance(engine, tables, warning, () -> stop(engine));
     }
 
-    private ScratchEngine start() throws IOException, InterruptedException {
-        ScratchEngine.LaunchConfig launchConfig = host.scratchProgram();
+    private ScratchInstance start(Path directory) throws IOException, InterruptedException {
+        ScratchProgram scratchProgram = program.get();
         if (!permits.tryAcquire()) {
             throw new IOException(
                     "this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
         }
         try {
-            ScratchEngine engine = ScratchEngine.start(launchConfig, host.scratchDirectory());
+            ScratchInstance engine = scratchProgram.start(directory);
             running.add(engine);
             return engine;
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -134,7 +130,7 @@ final class PointInTimeInstances implements AutoCloseable {
         }
     }
 
-    private void stop(ScratchEngine engine) {
+    private void stop(ScratchInstance engine) {
         engine.close();
         if (running.remove(engine)) {
             permits.release();

@@ -2,7 +2,7 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.StoredBackup;
-import io.shareddb.engine.mysql.scratch.LogReplay;
+import io.shareddb.engine.backup.ScratchInstance.HistoryRange;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     later transactions
  * @param seq the sequence number of the state; empty for an uploaded dump or a backup of another cluster
  */
-public record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> replay, OptionalLong seq, Instant time) {
+public record RestorePoint(Optional<StoredBackup> base, Optional<HistoryRange> replay, OptionalLong seq, Instant time) {
     /** Returns a human-readable label. Equal states have equal labels. */
     public String label() {
         return base.filter(stored -> replay.isEmpty())

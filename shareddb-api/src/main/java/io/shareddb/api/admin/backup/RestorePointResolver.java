@@ -3,13 +3,11 @@ package io.shareddb.api.admin.backup;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.StoredBackup;
-import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.backup.ScratchInstance.HistoryRange;
 import io.shareddb.engine.history.search.TransactionHistory;
-import io.shareddb.engine.mysql.managed.ManagedEngine;
-import io.shareddb.engine.mysql.scratch.LogReplay;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.position.EnginePosition;
@@ -24,18 +22,37 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the backup and the range of the transaction history that reconstruct a past state. Thread-safe; methods block
  * and may be interrupted.
  */
-public record RestorePointResolver(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) {
+public final class RestorePointResolver {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Pattern SEQ_PATTERN = Pattern.compile("\\d{1,18}");
 
+    private final BackupCatalog catalog;
+    private final Supplier<LogArchive> archive;
+    private final BooleanSupplier startedEmpty;
+    private final Supplier<@Nullable String> clusterId;
+
     /** The earliest restorable point. Every transaction from this point on can be restored. */
     public record Coverage(String from, String fromSeq) {}
+
+    RestorePointResolver(
+            BackupCatalog catalog,
+            Supplier<LogArchive> archive,
+            BooleanSupplier startedEmpty,
+            Supplier<@Nullable String> clusterId) {
+        this.catalog = catalog;
+        this.archive = archive;
+        this.startedEmpty = startedEmpty;
+        this.clusterId = clusterId;
+    }
 
     /** Resolves a sequence number, a time, or the id or name of a backup. */
     public RestorePoint resolve(String text) throws InterruptedException {
@@ -46,7 +63,7 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
     }
 
     public RestorePoint latest() throws InterruptedException {
-        return atSeq(host.archive().committed().seq());
+        return atSeq(archive.get().committed().seq());
     }
 
     public RestorePoint ofBackup(StoredBackup stored) {
@@ -54,7 +71,7 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
         return new RestorePoint(
                 Optional.of(stored),
                 Optional.empty(),
-                isFromThisCluster(backup) ? OptionalLong.of(seqOf(backup)) : OptionalLong.empty(),
+                backup.belongsTo(clusterId.get()) ? OptionalLong.of(seqOf(backup)) : OptionalLong.empty(),
                 backup.time());
     }
 
@@ -70,15 +87,15 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
             throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
         }
         long seq = readOnSeparateThread(
-                () -> TransactionHistory.firstSeqSince(host.archive(), time.toEpochMilli() + 1) - 1);
-        if (seq < host.archive().firstSeq()) {
+                () -> TransactionHistory.firstSeqSince(archive.get(), time.toEpochMilli() + 1) - 1);
+        if (seq < archive.get().firstSeq()) {
             throw notCovered("the transaction history starts after " + text);
         }
         return atSeq(seq);
     }
 
     public RestorePoint atSeq(String text) throws InterruptedException {
-        long last = host.archive().committed().seq();
+        long last = archive.get().committed().seq();
         if (!SEQ_PATTERN.matcher(text).matches() || Long.parseLong(text) < 1 || Long.parseLong(text) > last) {
             throw new ProblemException(
                     Problem.badRequest("sequence number: " + text + " (expected: 1 to " + last + ")"));
@@ -107,33 +124,33 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
             if (!backup.time().isBefore(baseBefore)) {
                 continue;
             }
-            if (seqOf(backup) == seq && seq < host.archive().firstSeq()) {
+            if (seqOf(backup) == seq && seq < archive.get().firstSeq()) {
                 return ofBackup(base);
             }
             if (seqOf(backup) <= seq && historyContinuesFrom(positionOf(backup), seqOf(backup))) {
                 return withReplay(Optional.of(base), positionOf(backup), seq);
             }
         }
-        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
+        if (startedEmpty.getAsBoolean() && historyContinuesFrom("", 0)) {
             return withReplay(Optional.empty(), "", seq);
         }
-        if (seq + 1 >= host.archive().firstSeq()) {
+        if (seq + 1 >= archive.get().firstSeq()) {
             return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
         }
         throw notCovered(("the transaction history starts at transaction "
-                        + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq
+                        + archive.get().firstSeq() + ", and no backup exists between that transaction and " + seq
                         + ". " + String.join(" ", listing.warnings()))
                 .strip());
     }
 
     private RestorePoint withReplay(Optional<StoredBackup> base, String from, long seq) throws InterruptedException {
-        LogArchive archive = host.archive();
-        LogReplay replay = new LogReplay(archive, from, readOnSeparateThread(() -> archive.positionAt(seq)), seq);
+        LogArchive history = archive.get();
+        HistoryRange replay = new HistoryRange(history, from, readOnSeparateThread(() -> history.positionAt(seq)), seq);
         return new RestorePoint(base, Optional.of(replay), OptionalLong.of(seq), timeOf(seq));
     }
 
     public Optional<Coverage> coverage(BackupCatalog.Listing listing) throws InterruptedException {
-        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
+        if (startedEmpty.getAsBoolean() && historyContinuesFrom("", 0)) {
             return Optional.of(new Coverage(timeOf(1).toString(), "1"));
         }
         List<StoredBackup> bases = usableBackups(listing);
@@ -146,10 +163,14 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
         return Optional.empty();
     }
 
+    /** Returns whether the current state could be restored later without a new backup. */
+    boolean coversCurrentState() throws InterruptedException {
+        return coverage(catalog.list()).isPresent();
+    }
+
     /** Returns the sequence number of the last transaction that an engine at {@code position} has applied. */
     long seqAt(EnginePosition position) throws InterruptedException {
-        PositionResolution resolution =
-                readOnSeparateThread(() -> host.archive().resolve(position));
+        PositionResolution resolution = readOnSeparateThread(() -> archive.get().resolve(position));
         if (resolution.diverged() || resolution.dropped()) {
             throw new EngineException(
                     "the engine's position " + position.text() + " is not in the transaction history");
@@ -157,14 +178,9 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
         return resolution.nextSeq() - 1;
     }
 
-    boolean isFromThisCluster(Backup backup) {
-        return backup.source() != null
-                && backup.source().cluster().equals(monitor.view().id());
-    }
-
     private List<StoredBackup> usableBackups(BackupCatalog.Listing listing) {
         return listing.items().stream()
-                .filter(item -> isFromThisCluster(item.backup())
+                .filter(item -> item.backup().belongsTo(clusterId.get())
                         && !item.backup().verification().failed())
                 .toList();
     }
@@ -174,17 +190,14 @@ public record RestorePointResolver(BackupHost host, BackupCatalog catalog, Clust
      * same test before it receives transactions.
      */
     private boolean historyContinuesFrom(String position, long seq) throws InterruptedException {
-        LogArchive archive = host.archive();
-        return seq + 1 >= archive.firstSeq()
-                && readOnSeparateThread(() -> ManagedEngine.flavors().stream()
-                        .filter(family ->
-                                family.name().equals(archive.committed().family()))
-                        .anyMatch(family -> archive.resolve(family.parsePosition(position))
-                                .equals(new PositionResolution(seq + 1, false, false))));
+        LogArchive history = archive.get();
+        return seq + 1 >= history.firstSeq()
+                && readOnSeparateThread(() -> history.parsePosition(position).map(history::resolve))
+                        .equals(Optional.of(new PositionResolution(seq + 1, false, false)));
     }
 
     private Instant timeOf(long seq) throws InterruptedException {
-        return readOnSeparateThread(() -> TransactionHistory.find(host.archive(), seq, READ_TIMEOUT))
+        return readOnSeparateThread(() -> TransactionHistory.find(archive.get(), seq, READ_TIMEOUT))
                 .map(found -> Instant.ofEpochMilli(found.timestampMillis()))
                 .orElseGet(Instant::now);
     }

@@ -2,14 +2,13 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.backup.NotInvertibleException;
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.backup.RestorePreview;
 import io.shareddb.engine.backup.RestoreResult;
 import io.shareddb.engine.backup.TableChange;
-import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.mysql.restore.LogRollback;
-import io.shareddb.engine.mysql.restore.NotInvertibleException;
-import io.shareddb.engine.mysql.restore.Restore;
-import io.shareddb.engine.mysql.restore.RestoreScope;
 import java.io.IOException;
 import java.util.Deque;
 import java.util.List;
@@ -37,6 +36,7 @@ public final class Restores {
     private final RestorePointResolver resolver;
     private final PointInTimeCache cache;
     private final Backups backups;
+    private final ClusterMonitor monitor;
     private final ReentrantLock restoreLock = new ReentrantLock();
     private final ReentrantLock rollbackLock = new ReentrantLock();
 
@@ -68,17 +68,94 @@ public final class Restores {
 
     public record RestoreResponse(String seq, String undoSeq, List<TableChange> tables, List<String> definitions) {}
 
-    Restores(RestorePointResolver resolver, PointInTimeCache cache, Backups backups) {
-        this.host = resolver.host();
+    Restores(
+            BackupHost host,
+            RestorePointResolver resolver,
+            PointInTimeCache cache,
+            Backups backups,
+            ClusterMonitor monitor) {
+        this.host = host;
         this.resolver = resolver;
         this.cache = cache;
         this.backups = backups;
+        this.monitor = monitor;
     }
 
+    /** Fails with a {@link ProblemException} if the engine's family has no restores. */
+    public void requireSupport() {
+        var unused = host.restoreEngine();
+    }
+
+    /**
+     * Restores a state that {@link RestorePointResolver} has resolved.
+     *
+     * @param selection names of the form {@code database} or {@code database.table}; empty for all objects
+     */
+    public RestoreResponse restore(RestorePoint point, List<String> selection, String requestedBy, BackupJob job)
+            throws IOException, InterruptedException {
+        if (!restoreLock.tryLock()) {
+            throw new IOException("another restore is in progress");
+        }
+        try {
+            recover();
+            createSafetyBackupIfNeeded(requestedBy, job);
+            Optional<RestoreResult> rolledBack =
+                    tryRollback(point, selection, job, plan -> plan.apply(job::beginUncancellable));
+            if (rolledBack.isPresent()) {
+                return report(point, rolledBack.get(), requestedBy);
+            }
+            recover(); // The attempted rollback may have made changes that must be undone.
+            RestoreResult result;
+            try (PointInTimeCache.Lease source = cache.lease(point, job)) { // Materializes the earlier state.
+                RestoreEngine.Plan plan = planRestore(point, source, selection, job);
+                result = plan.apply(job::beginUncancellable);
+            }
+            return report(point, result, requestedBy);
+        } finally {
+            restoreLock.unlock();
+            cache.evictIdle(0);
+        }
+    }
+
+    /** Creates a backup if the restore could not be undone otherwise. */
+    private void createSafetyBackupIfNeeded(String requestedBy, BackupJob job)
+            throws IOException, InterruptedException {
+        if (!resolver.coversCurrentState()) {
+            backups.create(
+                    new Backups.BackupRequest("before-restore", Backup.Kind.manual, requestedBy),
+                    hasScratchProgram(),
+                    job);
+        }
+    }
+
+    private RestoreEngine.Plan planRestore(
+            RestorePoint point, PointInTimeCache.Lease source, List<String> selection, BackupJob job) {
+        return host.restoreEngine()
+                .planRestore(source.instance().engine(), selection, point.coversAllDatabases(), job.taskContext());
+    }
+
+    /** Records a completed restore as a cluster event, and returns its summary. */
+    private RestoreResponse report(RestorePoint point, RestoreResult result, String requestedBy) {
+        monitor.recordEvent(
+                "restore",
+                "warn",
+                null,
+                requestedBy + " restored " + point.label(),
+                "To undo it, restore to transaction " + result.undoSeq() + ".");
+        return new RestoreResponse(
+                String.valueOf(result.seq()),
+                String.valueOf(result.undoSeq()),
+                truncate(result.tables().stream()
+                        .map(TableChange::withoutExamples)
+                        .toList()),
+                truncate(result.definitions()));
+    }
+
+    /** Returns the changes that {@link #restore} would make, and keeps them for {@link #findPreview}. */
     public PreviewResponse preview(RestorePoint point, List<String> selection, BackupJob job)
             throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        Optional<RestorePreview> fromHistory = tryFromHistory(point, selection, job, LogRollback::preview);
+        Optional<RestorePreview> fromHistory = tryRollback(point, selection, job, RestoreEngine.Plan::preview);
         if (fromHistory.isPresent()) {
             return savePreview(
                     point,
@@ -90,19 +167,19 @@ public final class Restores {
             long builtNanos = System.nanoTime();
             Preview.Builder checks = new Preview.Builder();
             lease.instance().warning().ifPresent(checks::warn);
-            return savePreview(point, newRestore(point, lease, selection, job).preview(), checks, builtNanos);
+            return savePreview(point, planRestore(point, lease, selection, job).preview(), checks, builtNanos);
         }
     }
 
     private interface RollbackAction<T> {
-        T run(LogRollback rollback) throws IOException;
+        T run(RestoreEngine.Plan plan) throws IOException;
     }
 
     /**
      * Runs {@code action} using only the transaction history. Returns empty if a scratch engine is needed. Only one
      * attempt runs at a time, to limit memory use.
      */
-    private <T> Optional<T> tryFromHistory(
+    private <T> Optional<T> tryRollback(
             RestorePoint point, List<String> selection, BackupJob job, RollbackAction<T> action)
             throws IOException, InterruptedException {
         if (!point.isInHistory()) {
@@ -110,12 +187,8 @@ public final class Restores {
         }
         rollbackLock.lockInterruptibly();
         try {
-            return Optional.of(action.run(new LogRollback(
-                    host.restoreTarget(),
-                    host.archive(),
-                    point.seq().orElseThrow(),
-                    new RestoreScope(selection, true),
-                    job.taskContext())));
+            return Optional.of(action.run(
+                    host.restoreEngine().planRollback(point.seq().orElseThrow(), selection, job.taskContext())));
         } catch (NotInvertibleException e) {
             if (!point.canBeBuilt()) {
                 throw RestorePointResolver.notCovered("no backup covers " + point.label()
@@ -176,71 +249,25 @@ public final class Restores {
             checks.warn("Client writes fail with error 1290 while the restore is applied.");
         }
         return checks.ok(
-                        canBeUndone()
+                        resolver.coversCurrentState()
                                 ? "The restore is added to the transaction history, so you can undo it."
                                 : "The cluster creates a backup first, so you can undo the restore.")
                 .build();
     }
 
-    public RestoreResponse apply(RestorePoint point, List<String> selection, String requestedBy, BackupJob job)
-            throws IOException, InterruptedException {
-        if (!restoreLock.tryLock()) {
-            throw new IOException("another restore is in progress");
-        }
-        try {
-            recover();
-            if (!canBeUndone()) {
-                backups.create(
-                        new Backups.BackupRequest("before-restore", Backup.Kind.manual, requestedBy),
-                        hasScratchProgram(),
-                        job);
-            }
-            Optional<RestoreResult> fromHistory =
-                    tryFromHistory(point, selection, job, rollback -> rollback.apply(job::beginUncancellable));
-            RestoreResult result =
-                    fromHistory.isPresent() ? fromHistory.get() : fromScratchEngine(point, selection, job);
-            resolver.monitor()
-                    .recordEvent(
-                            "restore",
-                            "warn",
-                            null,
-                            requestedBy + " restored " + point.label(),
-                            "To undo it, restore to transaction " + result.undoSeq() + ".");
-            return new RestoreResponse(
-                    String.valueOf(result.seq()),
-                    String.valueOf(result.undoSeq()),
-                    truncate(result.tables().stream()
-                            .map(TableChange::withoutExamples)
-                            .toList()),
-                    truncate(result.definitions()));
-        } finally {
-            restoreLock.unlock();
-            cache.evictIdle(0);
-        }
-    }
-
-    private RestoreResult fromScratchEngine(RestorePoint point, List<String> selection, BackupJob job)
-            throws IOException, InterruptedException {
-        recover(); // The attempt with the transaction history may have dropped triggers.
-        try (PointInTimeCache.Lease lease = cache.lease(point, job)) {
-            return newRestore(point, lease, selection, job).apply(job::beginUncancellable);
-        }
-    }
-
     /** Completes or undoes an interrupted restore, if there is one and this node is the leader. */
     void recover() throws IOException {
-        if (host.fence().isUnfinished() && host.isLeader() && restoreLock.tryLock()) {
+        if (host.hasUnfinishedRestore() && host.isLeader() && restoreLock.tryLock()) {
             try {
-                List<String> failures = host.restoreTarget().recover();
-                resolver.monitor()
-                        .recordEvent(
-                                "restore",
-                                failures.isEmpty() ? "warn" : "error",
-                                null,
-                                "An interrupted restore was completed or undone",
-                                failures.isEmpty()
-                                        ? "Run the restore as a dry run to see the current state."
-                                        : String.join("; ", failures));
+                List<String> failures = host.restoreEngine().recover();
+                monitor.recordEvent(
+                        "restore",
+                        failures.isEmpty() ? "warn" : "error",
+                        null,
+                        "An interrupted restore was completed or undone",
+                        failures.isEmpty()
+                                ? "Run the restore as a dry run to see the current state."
+                                : String.join("; ", failures));
             } finally {
                 restoreLock.unlock();
             }
@@ -254,19 +281,6 @@ public final class Restores {
         } catch (ProblemException e) {
             return false;
         }
-    }
-
-    private boolean canBeUndone() throws InterruptedException {
-        return resolver.coverage(resolver.catalog().list()).isPresent();
-    }
-
-    private Restore newRestore(
-            RestorePoint point, PointInTimeCache.Lease lease, List<String> selection, BackupJob job) {
-        return new Restore(
-                host.restoreTarget(),
-                lease.instance().engine(),
-                new RestoreScope(selection, point.coversAllDatabases()),
-                job.taskContext());
     }
 
     private static <T> List<T> truncate(List<T> all) {

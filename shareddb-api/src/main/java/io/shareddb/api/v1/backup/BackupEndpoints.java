@@ -1,12 +1,12 @@
 package io.shareddb.api.v1.backup;
 
+import static io.shareddb.api.v1.backup.PeerBackupHandlers.dispatch;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.admin.JsonBytes;
-import io.shareddb.api.admin.backup.BackupHost;
-import io.shareddb.api.admin.backup.BackupJob;
+import io.shareddb.api.admin.backup.BackupFeature;
 import io.shareddb.api.admin.backup.BackupSchedule;
-import io.shareddb.api.admin.backup.BackupStarter;
 import io.shareddb.api.admin.backup.Backups;
 import io.shareddb.api.admin.backup.RestorePointResolver;
 import io.shareddb.api.admin.backup.store.Backup;
@@ -46,14 +46,11 @@ import org.jspecify.annotations.Nullable;
 final class BackupEndpoints implements EndpointGroup {
     private static final String BACKUPS_PATH = "/v1/backups";
     private static final String BACKUP_PATH = BACKUPS_PATH + "/{id}";
-    private static final String FILE_MEDIA_TYPE = "application/octet-stream";
+
     private static final Pattern VALID_NAME = Pattern.compile("[^\\p{C}]{0,100}");
 
-    private final BackupHost host;
+    private final BackupFeature feature;
     private final BackupCatalog catalog;
-    private final RestorePointResolver restorePoints;
-    private final Backups backups;
-    private final BackupStarter starter;
     private final OperationEndpoints operations;
     private final Endpoint changeSettings;
 
@@ -69,17 +66,9 @@ final class BackupEndpoints implements EndpointGroup {
             RestorePointResolver.@Nullable Coverage coverage,
             List<String> warnings) {}
 
-    BackupEndpoints(
-            RestorePointResolver restorePoints,
-            Backups backups,
-            BackupStarter starter,
-            OperationEndpoints operations,
-            Endpoint changeSettings) {
-        this.host = restorePoints.host();
-        this.catalog = restorePoints.catalog();
-        this.restorePoints = restorePoints;
-        this.backups = backups;
-        this.starter = starter;
+    BackupEndpoints(BackupFeature feature, OperationEndpoints operations, Endpoint changeSettings) {
+        this.feature = feature;
+        this.catalog = feature.catalog();
         this.operations = operations;
         this.changeSettings = changeSettings;
     }
@@ -91,15 +80,25 @@ final class BackupEndpoints implements EndpointGroup {
 
     @Override
     public List<Endpoint> endpoints() {
+        PeerBackupHandlers peer = new PeerBackupHandlers(catalog.directory());
         return List.of(
-                Endpoint.of("GET", BACKUPS_PATH, Scope.READ, this::list),
+                Endpoint.of("GET", BACKUPS_PATH, Scope.READ, dispatch(peer::list, this::list)),
                 Endpoint.of("POST", BACKUPS_PATH, Scope.OPERATE, this::create),
                 Endpoint.of("PUT", BACKUPS_PATH + "/schedule", Scope.ADMIN, this::updateSchedule)
                         .routedTo(Routing.LEADER),
                 Endpoint.of("POST", BACKUPS_PATH + "/upload", Scope.ADMIN, (Endpoint.UploadHandler) this::upload),
-                Endpoint.of("GET", BACKUP_PATH, Scope.ADMIN, translateStoreErrors(this::manifest)),
-                Endpoint.of("DELETE", BACKUP_PATH, Scope.ADMIN, translateStoreErrors(this::delete)),
-                Endpoint.of("GET", BACKUP_PATH + "/file", Scope.ADMIN, translateStoreErrors(this::download)),
+                Endpoint.of(
+                        "GET",
+                        BACKUP_PATH,
+                        Scope.ADMIN,
+                        translateStoreErrors(dispatch(peer::manifest, this::manifest))),
+                Endpoint.of(
+                        "DELETE", BACKUP_PATH, Scope.ADMIN, translateStoreErrors(dispatch(peer::delete, this::delete))),
+                Endpoint.of(
+                        "GET",
+                        BACKUP_PATH + "/file",
+                        Scope.ADMIN,
+                        translateStoreErrors(dispatch(peer::read, this::download))),
                 Endpoint.of("POST", BACKUP_PATH + "/verify", Scope.OPERATE, this::verify));
     }
 
@@ -116,11 +115,8 @@ final class BackupEndpoints implements EndpointGroup {
     }
 
     private Response list(Request request) throws IOException, InterruptedException {
-        if (request.flag(PeerStore.LOCAL_ONLY_PARAMETER)) {
-            return Response.json(catalog.directory().list());
-        }
         BackupCatalog.Listing listing = catalog.list();
-        BackupSchedule schedule = host.settings().schedule();
+        BackupSchedule schedule = feature.schedule();
         String times = schedule.times().stream().map(Object::toString).collect(Collectors.joining(","));
         return Response.json(new Overview(
                 listing.items().stream().map(StoredBackup::view).toList(),
@@ -134,7 +130,7 @@ final class BackupEndpoints implements EndpointGroup {
                                 .mapToLong(item -> item.backup().bytes())
                                 .sum(),
                         catalog.directory().freeBytes()),
-                restorePoints.coverage(listing).orElse(null),
+                feature.resolver().coverage(listing).orElse(null),
                 listing.warnings()));
     }
 
@@ -150,7 +146,7 @@ final class BackupEndpoints implements EndpointGroup {
                 validatedName(body.path("name").asText(""), kind.name()),
                 kind,
                 request.caller().name());
-        NodeView node = starter.selectDonor(body.path("node").asText(""));
+        NodeView node = feature.starter().selectDonor(body.path("node").asText(""));
         if (request.dryRun()) {
             return Response.preview(node.name() + " will create and store the backup. Writes continue.");
         }
@@ -166,7 +162,8 @@ final class BackupEndpoints implements EndpointGroup {
                                 "backup",
                                 "Backup " + backupRequest.name(),
                                 null,
-                                starter.task(backupRequest, body.path("verify").asBoolean()))
+                                feature.starter()
+                                        .task(backupRequest, body.path("verify").asBoolean()))
                         : forward(id, BACKUPS_PATH, request, JsonBytes.of(body.put("node", id.value()))));
     }
 
@@ -186,15 +183,15 @@ final class BackupEndpoints implements EndpointGroup {
                 validatedName(request.query("name").orElse(""), "dump"),
                 Backup.Kind.uploaded,
                 request.caller().name());
-        String database = validatedName(request.query("database").orElse(""), host.defaultDatabase());
-        var unused = host.scratchProgram(); // Fails early, before the client sends the file.
+        String database = validatedName(request.query("database").orElse(""), "");
+        feature.requireScratchProgram(); // Fails early, before the client sends the file.
         if (request.dryRun()) {
             // Drain the body, or the client may miss the response.
             request.body().transferTo(OutputStream.nullOutputStream());
             return Response.preview("The file will be stored and verified, but not restored.");
         }
-        StoredBackup received = BackupJob.run(
-                host, Optional.empty(), job -> backups.receive(backupRequest, database, request.body(), job));
+        StoredBackup received = feature.jobs()
+                .run(Optional.empty(), job -> feature.backups().receive(backupRequest, database, request.body(), job));
         try {
             Request canonical = request.withBody(JsonBytes.of(received.backup().bytes()));
             Optional<Response> repeated = operations.findRetried(canonical, "upload", null);
@@ -207,7 +204,8 @@ final class BackupEndpoints implements EndpointGroup {
                     "upload",
                     "Verify " + backupRequest.name(),
                     null,
-                    BackupJob.task(host, job -> backups.accept(received, job).view()));
+                    feature.jobs()
+                            .task(job -> feature.backups().accept(received, job).view()));
         } catch (ProblemException e) {
             received.delete(); // No operation would verify the file, and retention would never delete it.
             throw e;
@@ -222,38 +220,20 @@ final class BackupEndpoints implements EndpointGroup {
     }
 
     private Response manifest(Request request) throws IOException {
-        if (request.flag(PeerStore.LOCAL_ONLY_PARAMETER)) {
-            return Response.json(catalog.directory().manifest(request.path("id")));
-        }
         StoredBackup stored = catalog.find(request.path("id"));
         return Response.json(stored.view().putPOJO("tables", stored.manifest().tables()));
     }
 
     private Response delete(Request request) throws IOException {
-        String id = request.path("id");
-        List<StoredBackup> found = request.flag(PeerStore.LOCAL_ONLY_PARAMETER)
-                ? catalog.directory().list().stream()
-                        .filter(backup -> backup.id().equals(id))
-                        .map(backup -> new StoredBackup(backup, List.of(catalog.directory())))
-                        .toList()
-                : List.of(catalog.find(id));
+        StoredBackup stored = catalog.find(request.path("id"));
         if (request.dryRun()) {
-            return Response.preview("The backup will be deleted from all locations.");
+            return Response.preview(PeerBackupHandlers.DELETE_PREVIEW);
         }
-        for (StoredBackup stored : found) {
-            stored.delete();
-        }
+        stored.delete();
         return Response.noContent();
     }
 
     private Response download(Request request) throws IOException {
-        if (request.flag(PeerStore.LOCAL_ONLY_PARAMETER)) {
-            Backup backup = catalog.directory().manifest(request.path("id"));
-            long offset =
-                    ByteRange.of(request, backup.bytes()).map(ByteRange::from).orElse(0L);
-            return new Response.Buffered(
-                    200, FILE_MEDIA_TYPE, catalog.directory().read(backup, offset), Map.of());
-        }
         StoredBackup stored = catalog.find(request.path("id"));
         Backup backup = stored.backup();
         Optional<ByteRange> requestedRange = ByteRange.of(request, backup.bytes());
@@ -266,7 +246,7 @@ final class BackupEndpoints implements EndpointGroup {
         requestedRange.ifPresent(part ->
                 headers.put("Content-Range", "bytes " + part.from() + "-" + (part.to() - 1) + "/" + backup.bytes()));
         return new Response.Streamed(
-                FILE_MEDIA_TYPE, headers, out -> stored.open(range.from(), range.to(), offset -> {})
+                PeerBackupHandlers.FILE_MEDIA_TYPE, headers, out -> stored.open(range.from(), range.to(), offset -> {})
                         .transferTo(out));
     }
 
@@ -276,14 +256,16 @@ final class BackupEndpoints implements EndpointGroup {
             return forward(
                     peerStore.node(), BACKUPS_PATH + "/" + stored.backup().id() + "/verify", request, new byte[0]);
         }
-        var unused = host.scratchProgram();
+        feature.requireScratchProgram();
         if (request.dryRun()) {
             return Response.preview(
                     "The backup will be loaded into a scratch engine. The cluster's data does not change.");
         }
         return operations.start(
-                request, "verify", "Verify " + stored.backup().name(), null, BackupJob.task(host, job -> backups.verify(
-                                stored, job)
-                        .view()));
+                request,
+                "verify",
+                "Verify " + stored.backup().name(),
+                null,
+                feature.jobs().task(job -> feature.backups().verify(stored, job).view()));
     }
 }

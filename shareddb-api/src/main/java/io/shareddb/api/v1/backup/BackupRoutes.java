@@ -18,8 +18,6 @@ public final class BackupRoutes {
     public static List<EndpointGroup> of(
             BackupFeature feature, OperationEndpoints operations, Endpoint changeSettings) {
         return List.of(
-                new BackupEndpoints(
-                        feature.resolver(), feature.backups(), feature.starter(), operations, changeSettings),
-                new RestoreEndpoints(feature.resolver(), feature.restores(), feature.branches(), operations));
+                new BackupEndpoints(feature, operations, changeSettings), new RestoreEndpoints(feature, operations));
     }
 }

@@ -1,10 +1,8 @@
 package io.shareddb.api.v1.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.backup.BackupJob;
-import io.shareddb.api.admin.backup.Branches;
+import io.shareddb.api.admin.backup.BackupFeature;
 import io.shareddb.api.admin.backup.RestorePoint;
-import io.shareddb.api.admin.backup.RestorePointResolver;
 import io.shareddb.api.admin.backup.Restores;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
@@ -26,9 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** The endpoints for restores and branches. Thread-safe. */
-record RestoreEndpoints(
-        RestorePointResolver restorePoints, Restores restores, Branches branches, OperationEndpoints operations)
-        implements EndpointGroup {
+record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) implements EndpointGroup {
     /** The time to wait for a preview. It is shorter than the timeout of a forwarded request. */
     private static final int PREVIEW_TIMEOUT_SECONDS = 10;
 
@@ -50,7 +46,11 @@ record RestoreEndpoints(
                 Endpoint.of("GET", "/v1/previews/{id}", Scope.ADMIN, this::findPreview)
                         .routedTo(Routing.LEADER),
                 Endpoint.of(
-                        "GET", "/v1/branches", Scope.ADMIN, request -> Response.json(Map.of("items", branches.list()))),
+                        "GET",
+                        "/v1/branches",
+                        Scope.ADMIN,
+                        request ->
+                                Response.json(Map.of("items", feature.branches().list()))),
                 Endpoint.of("POST", "/v1/branches", Scope.ADMIN, this::createBranch),
                 Endpoint.of("DELETE", "/v1/branches/{id}", Scope.ADMIN, this::deleteBranch));
     }
@@ -61,19 +61,20 @@ record RestoreEndpoints(
             throw new ProblemException(Problem.badRequest("the request body must contain either toSeq or toTime"));
         }
         RestorePoint point = body.hasNonNull("toSeq")
-                ? restorePoints.atSeq(body.path("toSeq").asText())
-                : restorePoints.atTime(body.path("toTime").asText());
+                ? feature.resolver().atSeq(body.path("toSeq").asText())
+                : feature.resolver().atTime(body.path("toTime").asText());
         return restore(request, point, body.path("only"));
     }
 
     private Response restoreBackup(Request request) throws InterruptedException {
         return restore(
                 request,
-                restorePoints.ofBackup(restorePoints.catalog().find(request.path("id"))),
+                feature.resolver().ofBackup(feature.catalog().find(request.path("id"))),
                 request.json().path("only"));
     }
 
     private Response restore(Request request, RestorePoint point, JsonNode names) throws InterruptedException {
+        feature.restores().requireSupport();
         List<String> only = names.valueStream().map(JsonNode::asText).toList();
 
         if (request.dryRun()) {
@@ -86,10 +87,8 @@ record RestoreEndpoints(
                         "restore",
                         "Restore " + point.label(),
                         null,
-                        BackupJob.task(
-                                restorePoints.host(),
-                                job -> restores.apply(
-                                        point, only, request.caller().name(), job))));
+                        feature.jobs().task(job -> feature.restores()
+                                .restore(point, only, request.caller().name(), job))));
     }
 
     /**
@@ -103,8 +102,9 @@ record RestoreEndpoints(
         Response started =
                 operations.start(withoutIdempotencyKey, "preview", "Preview " + point.label(), null, progress -> {
                     try {
-                        Restores.PreviewResponse preview = BackupJob.run(
-                                restorePoints.host(), Optional.of(progress), job -> restores.preview(point, only, job));
+                        Restores.PreviewResponse preview = feature.jobs()
+                                .run(Optional.of(progress), job -> feature.restores()
+                                        .preview(point, only, job));
                         response.complete(Response.json(preview));
                         return preview.withoutExamples();
                     } catch (RuntimeException | InterruptedException e) {
@@ -126,7 +126,8 @@ record RestoreEndpoints(
 
     private Response findPreview(Request request) {
         String id = request.path("id");
-        return Response.json(restores.findPreview(id)
+        return Response.json(feature.restores()
+                .findPreview(id)
                 .orElseThrow(() -> new ProblemException(Problem.notFound("/v1/previews/" + id))));
     }
 
@@ -137,9 +138,10 @@ record RestoreEndpoints(
             throw new ProblemException(
                     Problem.badRequest("seconds: " + seconds + " (expected: 1 to " + MAX_BRANCH_SECONDS + ")"));
         }
-        RestorePoint point =
-                body.hasNonNull("at") ? restorePoints.resolve(body.path("at").asText()) : restorePoints.latest();
-        var unused = restorePoints.host().scratchProgram();
+        RestorePoint point = body.hasNonNull("at")
+                ? feature.resolver().resolve(body.path("at").asText())
+                : feature.resolver().latest();
+        feature.requireScratchProgram();
         if (request.dryRun()) {
             return Response.preview("A scratch engine will be loaded with the state of " + point.label() + ".");
         }
@@ -150,14 +152,14 @@ record RestoreEndpoints(
                         "branch",
                         "Branch at " + point.label(),
                         null,
-                        BackupJob.task(
-                                restorePoints.host(),
-                                job -> Map.of("id", branches.create(point, Duration.ofSeconds(seconds), job)))));
+                        feature.jobs()
+                                .task(job -> Map.of(
+                                        "id", feature.branches().create(point, Duration.ofSeconds(seconds), job)))));
     }
 
     private Response deleteBranch(Request request) {
         String id = request.path("id");
-        if (branches.list().stream().noneMatch(branch -> branch.id().equals(id))) {
+        if (feature.branches().list().stream().noneMatch(branch -> branch.id().equals(id))) {
             throw new ProblemException(new Problem(
                     404,
                     "no-such-branch",
@@ -167,7 +169,7 @@ record RestoreEndpoints(
         if (request.dryRun()) {
             return Response.preview("The branch and its data will be deleted.");
         }
-        branches.delete(id);
+        feature.branches().delete(id);
         return Response.noContent();
     }
 }

@@ -18,11 +18,13 @@ import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import io.shareddb.engine.mysql.managed.UserOptions;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.engine.spi.ExternalServer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.time.Duration;
@@ -93,6 +95,11 @@ public final class MySqlProvider implements EngineProvider {
     @Override
     public Optional<ChangeDecoder> newDecoder() {
         return Optional.of(new BinlogDecoder());
+    }
+
+    @Override
+    public void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {
+        ScratchEngine.deleteLeftovers(parent);
     }
 
     private record Installation(EngineBinaries binaries) implements EngineInstallation {

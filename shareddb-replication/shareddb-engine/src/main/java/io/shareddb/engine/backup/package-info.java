@@ -1,4 +1,9 @@
-/** The family-specific parts of backups, restores and branches, and their value types. */
+/**
+ * The family-specific parts of backups, restores and branches. {@link BackupEngine} writes backups and starts scratch
+ * engines, a {@link ScratchInstance} reconstructs an earlier state, and {@link RestoreEngine} returns the cluster to
+ * that state. Storage, encryption, the schedule and the choice of a backup are the same for all families, and belong to
+ * the management API.
+ */
 @NullMarked
 package io.shareddb.engine.backup;
 

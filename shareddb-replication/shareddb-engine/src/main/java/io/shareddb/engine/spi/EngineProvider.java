@@ -3,6 +3,7 @@ package io.shareddb.engine.spi;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.history.changes.ChangeDecoder;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -103,4 +104,10 @@ public interface EngineProvider {
     default Optional<ChangeDecoder> newDecoder() {
         return Optional.empty();
     }
+
+    /**
+     * Stops and deletes the scratch engines that a killed operator has left in {@code parent}, and deletes all other
+     * files there. Blocks. A family with {@linkplain AdminCapabilities#backups backups} must override this method.
+     */
+    default void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {}
 }

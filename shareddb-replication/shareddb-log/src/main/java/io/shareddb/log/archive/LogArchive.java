@@ -335,6 +335,11 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
                 : indexWaiters.whenReached(logIndex);
     }
 
+    /** Parses a position of the family that wrote the history. Returns empty if no family has written yet. */
+    public Optional<EnginePosition> parsePosition(String text) {
+        return codecs.find(committed.family()).map(codec -> codec.parsePosition(text));
+    }
+
     @Override
     public PositionResolution resolve(EnginePosition position) {
         return lookup.resolve(position, committed);

@@ -3,6 +3,7 @@ package io.shareddb.log.position;
 import io.shareddb.log.LogCorruptException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -27,5 +28,10 @@ public final class PositionCodecs {
                             + byName.keySet().stream().sorted().toList());
         }
         return codec;
+    }
+
+    /** Returns the codec for a family name, or empty if this node does not support the family. */
+    public Optional<PositionCodec> find(String name) {
+        return Optional.ofNullable(byName.get(name));
     }
 }

@@ -7,12 +7,11 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -78,12 +77,9 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         }
     }
 
-    /**
-     * Opens a session as the cluster's internal account, for rows of any size. It does not count toward the session
-     * limit.
-     */
-    public BulkConnection openBulk() throws IOException {
-        return BulkConnection.open(
+    /** Returns the login of the cluster's internal account. Its sessions do not count toward the session limit. */
+    public RestoreEngine.ProxyLogin clusterLogin() {
+        return new RestoreEngine.ProxyLogin(
                 endpoint, new Credentials(ApiLogin.CLUSTER_USER, login.key()), login.attributes("127.0.0.1", false));
     }
 

@@ -4,21 +4,19 @@ import io.shareddb.api.admin.backup.BackupHost;
 import io.shareddb.api.admin.backup.BackupSettings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.mysql.AdminPoolFactory;
-import io.shareddb.engine.mysql.dump.Account;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.managed.EngineBinaries;
-import io.shareddb.engine.mysql.restore.RestoreTarget;
-import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.backup.BackupEngine;
+import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.ProxySqlConnections;
 import io.shareddb.node.member.ClusterMember;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -59,12 +57,8 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
     }
 
     @Override
-    public MySqlProcess engine() {
-        return node.member()
-                .get()
-                .flatMap(ClusterMember::snapshotEngine)
-                .map(MySqlProcess::of)
-                .orElseThrow(this::notReady);
+    public EngineProcess engine() {
+        return node.member().get().flatMap(ClusterMember::snapshotEngine).orElseThrow(this::notReady);
     }
 
     private ProblemException notReady() {
@@ -73,28 +67,49 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
     }
 
     @Override
-    public ScratchEngine.LaunchConfig scratchProgram() {
+    public BackupEngine backupEngine() {
+        return capabilities()
+                .backups(node.config().engine(), this::engine)
+                .orElseThrow(() -> new ProblemException(Problem.notSupported("backup")));
+    }
+
+    @Override
+    public RestoreEngine restoreEngine() {
+        RestoreEngine.Cluster cluster = new RestoreEngine.Cluster(
+                this::engine,
+                connections.clusterLogin(),
+                node.view().fence(),
+                archive(),
+                node.config().access().user());
+        return capabilities()
+                .restores(cluster)
+                .orElseThrow(() -> new ProblemException(Problem.notSupported("restore")));
+    }
+
+    private AdminCapabilities capabilities() {
+        return node.member()
+                .get()
+                .filter(member -> member.engine().isPresent())
+                .orElseThrow(this::notReady)
+                .capabilities();
+    }
+
+    @Override
+    public BackupEngine.ScratchProgram scratchProgram() {
         EngineKind requiredKind = Optional.ofNullable(node.service().status().engine())
                 .orElseThrow(this::notReady)
                 .kind();
-        String reason;
         try {
-            EngineBinaries binaries = EngineBinaries.of(node.config().engine());
-            if (binaries.kind().isCompatibleWith(requiredKind)) {
-                return new ScratchEngine.LaunchConfig(
-                        binaries, node.config().engine().cache(), new AdminPoolFactory());
-            }
-            reason = "it has " + binaries.describe();
+            return backupEngine().scratchProgram(requiredKind);
         } catch (EngineException e) {
-            reason = String.valueOf(e.getMessage());
+            throw new ProblemException(new Problem(
+                    409,
+                    "no-scratch-engine",
+                    "This needs a scratch engine",
+                    node.localName() + " has no " + requiredKind.series() + " server program for a scratch engine: "
+                            + e.getMessage(),
+                    "Install the server program on the node's machine, and set ENGINE_BINARY to its path."));
         }
-        throw new ProblemException(new Problem(
-                409,
-                "no-scratch-engine",
-                "This needs a scratch engine",
-                node.localName() + " has no " + requiredKind.series() + " server program for a scratch engine: "
-                        + reason,
-                "Install the server program on the node's machine, and set ENGINE_BINARY to its path."));
     }
 
     @Override
@@ -103,20 +118,13 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
     }
 
     @Override
-    public RestoreFence fence() {
-        return node.view().fence();
+    public boolean hasUnfinishedRestore() {
+        return node.view().fence().isUnfinished();
     }
 
     @Override
-    public RestoreTarget restoreTarget() {
-        MySqlProcess engine = engine();
-        return new RestoreTarget(
-                engine.access(),
-                engine.family().statements(),
-                connections::openBulk,
-                fence(),
-                () -> archive().committed().seq(),
-                new Account(node.config().access().user(), "%"));
+    public void deleteScratchLeftovers() throws IOException, InterruptedException {
+        node.config().engineProvider().deleteScratchLeftovers(scratchDirectory());
     }
 
     @Override

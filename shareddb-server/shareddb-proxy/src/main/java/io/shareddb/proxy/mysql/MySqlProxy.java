@@ -9,7 +9,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.restore.RestoreTarget;
+import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.auth.AuthWorker;
@@ -248,7 +248,7 @@ public final class MySqlProxy implements ClientEndpoint {
             public void beforeWrites(EngineProcess engine) {
                 context.cluster()
                         .restoreFence()
-                        .ifPresent(fence -> fence.setUnfinished(RestoreTarget.hasUnfinishedRestore(
+                        .ifPresent(fence -> fence.setUnfinished(MySqlRestoreEngine.hasUnfinishedRestore(
                                 MySqlProcess.of(engine).access())));
             }
 

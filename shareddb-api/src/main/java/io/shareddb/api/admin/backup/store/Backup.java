@@ -52,7 +52,7 @@ public record Backup(
         uploaded
     }
 
-    /** The source of a backup: the cluster's id, the engine's product and version, and the engine's GTID position. */
+    /** The source of a backup: the cluster's id, the engine's product and version, and the engine's position. */
     public record Source(String cluster, String engine, String position) {}
 
     /**
@@ -68,8 +68,9 @@ public record Backup(
     }
 
     public Backup {
-        if (!isId(id) || !file.matches(id + "\\.sql(\\.gz)?(\\.gpg)?")) {
-            throw new IllegalArgumentException("file: " + file + " (expected: the id, then .sql[.gz][.gpg])");
+        if (!isId(id) || !file.matches(id + "\\.(?!json)[a-z]+(\\.gz)?(\\.gpg)?")) {
+            throw new IllegalArgumentException(
+                    "file: " + file + " (expected: the id, a format such as .sql, then [.gz][.gpg])");
         }
         at = Instant.parse(at).toString();
         tables = List.copyOf(tables);
@@ -95,6 +96,11 @@ public record Backup(
 
     public Instant time() {
         return Instant.parse(at);
+    }
+
+    /** Returns whether the cluster with the given id wrote this backup. */
+    public boolean belongsTo(@Nullable String clusterId) {
+        return source != null && source.cluster().equals(clusterId);
     }
 
     public Backup with(Verification newVerification, List<TableChecksum> newTables) {

@@ -28,8 +28,8 @@ import org.bouncycastle.openpgp.operator.bc.BcPGPDataEncryptorBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
 
 /**
- * Encodes and decodes backup files. A file contains SQL, compressed with gzip and then encrypted with an OpenPGP
- * passphrase (AES-256 with integrity protection), so {@code gpg -d FILE | gunzip} prints the SQL. Immutable.
+ * Encodes and decodes backup files. A file contains a dump, compressed with gzip and then encrypted with an OpenPGP
+ * passphrase (AES-256 with integrity protection), so {@code gpg -d FILE | gunzip} prints the dump. Immutable.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc4880#section-5.13">RFC 4880, section 5.13</a>
  */
@@ -59,7 +59,7 @@ public final class BackupCodec {
 
     /**
      * Detects a file's outermost format from its first byte, without consuming that byte. Returns the format's suffix,
-     * or an empty string for plain SQL.
+     * or an empty string for a plain dump.
      */
     public static String detectSuffix(BufferedInputStream in) throws IOException {
         in.mark(1);
@@ -116,8 +116,8 @@ public final class BackupCodec {
     }
 
     /**
-     * Returns a stream of the SQL in {@code file}. Corruption may be detected only at the end of the stream, so callers
-     * must not trust the data before they reach it.
+     * Returns a stream of the dump in {@code file}. Corruption may be detected only at the end of the stream, so
+     * callers must not trust the data before they reach it.
      *
      * @throws DumpException if the file is corrupt, also from later reads; a wrong key causes a plain
      *     {@link IOException}, because the file is not at fault
@@ -126,9 +126,9 @@ public final class BackupCodec {
         try {
             BufferedInputStream outer = buffered(file);
             BufferedInputStream plain = detectSuffix(outer).equals(ENCRYPTED_SUFFIX) ? buffered(decrypt(outer)) : outer;
-            InputStream sql =
+            InputStream dump =
                     detectSuffix(plain).equals(COMPRESSED_SUFFIX) ? new GZIPInputStream(plain, BUFFER_BYTES) : plain;
-            return withEndCheck(sql, () -> {
+            return withEndCheck(dump, () -> {
                 // Drain each layer so that it reaches its end and runs its checks.
                 plain.transferTo(OutputStream.nullOutputStream());
                 outer.transferTo(OutputStream.nullOutputStream());

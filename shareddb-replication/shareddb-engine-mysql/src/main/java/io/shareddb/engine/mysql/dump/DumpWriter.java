@@ -1,6 +1,8 @@
 package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.BackupEngine.Destination;
+import io.shareddb.engine.backup.BackupEngine.Dump;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.EventStates;
@@ -47,16 +49,6 @@ public final class DumpWriter implements SnapshotSink {
     private long estimatedBytes;
     private long writtenBytes;
 
-    /** Supplies the output stream of a dump. */
-    @FunctionalInterface
-    public interface Destination {
-        /** Returns an empty stream that replaces the previous one. The destination keeps ownership of the stream. */
-        OutputStream begin() throws IOException;
-    }
-
-    /** The position and the table checksums of a completed dump. */
-    public record Result(EnginePosition position, List<TableChecksum> tables) {}
-
     private DumpWriter(EngineAccess engine, Destination destination, TaskContext taskContext, DoubleConsumer progress) {
         this.engine = engine;
         this.destination = destination;
@@ -65,7 +57,7 @@ public final class DumpWriter implements SnapshotSink {
     }
 
     /** Writes a dump and blocks until it is complete. {@code progress} receives progress estimates from 0 to 100. */
-    public static Result dump(
+    public static Dump dump(
             MySqlProcess engine, Destination destination, TaskContext taskContext, DoubleConsumer progress)
             throws IOException {
         if (!(engine.administer().snapshotSource() instanceof SqlSnapshotSource source)) {
@@ -73,7 +65,7 @@ public final class DumpWriter implements SnapshotSink {
         }
         DumpWriter writer = new DumpWriter(engine.access(), destination, taskContext, progress);
         EnginePosition position = source.copyTo(writer);
-        return new Result(position, List.copyOf(writer.tables));
+        return new Dump(position, List.copyOf(writer.tables));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.NotInvertibleException;
 import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.history.changes.TransactionOverview;

@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.NotInvertibleException;
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.backup.RestoreException;
 import io.shareddb.engine.backup.RestorePreview;
 import io.shareddb.engine.backup.RestoreResult;
@@ -27,7 +29,7 @@ import java.util.concurrent.CompletionException;
  *
  * <p>All methods block, and may throw {@link NotInvertibleException}. An instance is single-use and not thread-safe.
  */
-public final class LogRollback {
+final class LogRollback implements RestoreEngine.Plan {
     private static final long MAX_LOG_BYTES = 1 << 30;
     private static final long BATCH_BYTES = 4 << 20;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
@@ -40,17 +42,16 @@ public final class LogRollback {
     private long readBytes;
 
     /** Creates a rollback to the state after transaction {@code seq}. */
-    public LogRollback(
-            RestoreTarget target, TransactionArchive archive, long seq, RestoreScope scope, TaskContext taskContext) {
+    LogRollback(RestoreTarget target, long seq, RestoreScope scope, TaskContext taskContext) {
         this.target = target;
-        this.archive = archive;
+        this.archive = target.cluster().archive();
         this.taskContext = taskContext;
         this.readSeq = seq;
         Schema schema = Schema.read(target.engine().administration(), scope::includesDatabase);
         this.plan = new RestorePlan(schema, schema, scope);
     }
 
-    /** Returns the changes that the rollback would make; see {@link Restore#preview}. */
+    @Override
     public RestorePreview preview() throws IOException {
         try (LogInverse inverse = new LogInverse(plan, taskContext);
                 RowPatch patch = new RowPatch(taskContext, false);
@@ -62,7 +63,7 @@ public final class LogRollback {
         }
     }
 
-    /** Performs the rollback; see {@link Restore#apply}. */
+    @Override
     public RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException {
         try (LogInverse inverse = new LogInverse(plan, taskContext);
                 RowPatch patch = new RowPatch(taskContext, true)) {

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.restore;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.shareddb.engine.backup.NotInvertibleException;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.client.RowSink;
 import io.shareddb.engine.mysql.dump.SchemaObject;

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.backup.RestoreException;
 import io.shareddb.engine.backup.RestorePreview;
 import io.shareddb.engine.backup.RestoreResult;
@@ -19,7 +20,7 @@ import java.util.List;
  * Compares the cluster's data with a scratch engine, or restores it to that engine's state. All methods block. An
  * instance is single-use and not thread-safe.
  */
-public final class Restore {
+final class Restore implements RestoreEngine.Plan {
     private final RestoreTarget target;
     private final EngineAccess source;
     private final RestoreScope scope;
@@ -27,7 +28,7 @@ public final class Restore {
     private final Schema sourceSchema;
     private final List<Account> accounts;
 
-    public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, TaskContext taskContext) {
+    Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, TaskContext taskContext) {
         this.target = target;
         this.source = source.access();
         this.scope = scope;
@@ -36,7 +37,7 @@ public final class Restore {
         this.sourceSchema = Schema.read(this.source.administration(), scope::includesDatabase);
     }
 
-    /** Returns the changes that the restore would make, without changing or locking anything. */
+    @Override
     public RestorePreview preview() throws IOException {
         RestorePlan plan = plan();
         boolean onlyRows = plan.changesOnlyRows();
@@ -48,11 +49,7 @@ public final class Restore {
         return checks(plan).toPreview(plan.tables(), plan.schemaChanges(), onlyRows);
     }
 
-    /**
-     * Performs the restore. After a failure, the fence indicates whether {@link RestoreTarget#recover} is needed.
-     *
-     * @param beforeCommit called before the commit point; the restore cannot be cancelled after that
-     */
+    @Override
     public RestoreResult apply(TaskContext.Listener beforeCommit) throws RestoreException {
         return RestoreTransaction.run(target, taskContext, beforeCommit, transaction -> {
             try (BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));

@@ -9,7 +9,7 @@ import java.util.List;
  * @param only names of the form {@code database} or {@code database.table}; empty for all objects
  * @param exact whether objects that the source lacks are dropped; a third-party dump may contain just a single table
  */
-public record RestoreScope(List<String> only, boolean exact) {
+record RestoreScope(List<String> only, boolean exact) {
     boolean includesDatabase(String database) {
         return !RestoreDatabases.contains(database);
     }

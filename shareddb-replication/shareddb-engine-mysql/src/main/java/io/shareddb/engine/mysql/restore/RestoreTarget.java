@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;
@@ -10,32 +11,30 @@ import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 
 /**
- * The cluster that a restore writes to, as seen from its leader.
+ * The cluster that a restore writes to, as seen from its leader. Writes go through the leader's proxy, so that a
+ * restore has the same guarantees as any client.
  *
  * @param engine the leader's engine, used for reads only
- * @param sessions opens sessions through the leader's proxy, so that a restore has the same guarantees as any client;
- *     the fence does not block these sessions
- * @param owner the definer of objects that a dump creates without a {@code DEFINER} clause
  */
-public record RestoreTarget(
-        EngineAccess engine,
-        StatementPolicy policy,
-        SessionFactory sessions,
-        RestoreFence fence,
-        LongSupplier committedSeq,
-        Account owner) {
+record RestoreTarget(EngineAccess engine, StatementPolicy policy, RestoreEngine.Cluster cluster) {
     private static final int LOCK_WAIT_SECONDS = 30;
 
     /** A random suffix of the lock names, so that no client can acquire these locks. */
     private static final UUID LOCK_SUFFIX = UUID.randomUUID();
 
-    /** Opens sessions through the leader's proxy. */
-    @FunctionalInterface
-    public interface SessionFactory {
-        BulkConnection open() throws IOException;
+    RestoreFence fence() {
+        return cluster.fence();
+    }
+
+    long committedSeq() {
+        return cluster.archive().committed().seq();
+    }
+
+    /** Returns the definer of objects that a dump creates without a {@code DEFINER} clause. */
+    Account owner() {
+        return new Account(cluster.owner(), "%");
     }
 
     /**
@@ -44,21 +43,12 @@ public record RestoreTarget(
      *
      * @return the errors of the steps that the engine rejected permanently
      */
-    public List<String> recover() throws IOException {
+    List<String> recover() throws IOException {
         try (BulkConnection session = openMainSession()) {
             List<String> failures =
                     RestoreJournal.hasSteps(engine) ? new RestoreJournal(session, engine).execute(true) : List.of();
-            fence.setUnfinished(false);
+            fence().setUnfinished(false);
             return failures;
-        }
-    }
-
-    /** Returns whether an engine that is about to become the leader may hold an interrupted restore. Blocks. */
-    public static boolean hasUnfinishedRestore(EngineAccess engine) {
-        try {
-            return RestoreJournal.hasSteps(engine);
-        } catch (EngineException e) {
-            return true; // The promotion continues. Recovery retries and reports the error.
         }
     }
 
@@ -75,7 +65,9 @@ public record RestoreTarget(
      * session to be closed if the leader changes.
      */
     private BulkConnection open(String lockName, boolean autocommit) throws IOException {
-        BulkConnection session = RowScan.prepare(sessions.open());
+        RestoreEngine.ProxyLogin login = cluster.login();
+        BulkConnection session =
+                RowScan.prepare(BulkConnection.open(login.address(), login.account(), login.attributes()));
         try {
             if (!"1"
                     .equals(session.rows("SELECT GET_LOCK('" + lockName + "', " + LOCK_WAIT_SECONDS + ")")

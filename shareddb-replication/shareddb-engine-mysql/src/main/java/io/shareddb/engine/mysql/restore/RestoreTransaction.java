@@ -94,7 +94,7 @@ final class RestoreTransaction {
         if (!plan.live().isCurrent(target.engine().administration(), plan.affectedTables())) {
             throw new EngineException("the schema changed while the restore waited for its tables; try again");
         }
-        undoSeq = target.committedSeq().getAsLong();
+        undoSeq = target.committedSeq();
     }
 
     /** Acquires the locks in several short attempts, so that a cancelled restore stops waiting promptly. */
@@ -149,6 +149,6 @@ final class RestoreTransaction {
                         String.join("; ", failures) + "; to undo the restore, restore to transaction " + undoSeq);
             }
         }
-        return new RestoreResult(undoSeq, target.committedSeq().getAsLong(), tables, schemaChanges);
+        return new RestoreResult(undoSeq, target.committedSeq(), tables, schemaChanges);
     }
 }

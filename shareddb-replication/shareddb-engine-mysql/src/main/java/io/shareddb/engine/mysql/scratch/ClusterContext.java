@@ -18,7 +18,7 @@ import javax.sql.DataSource;
  *
  * @param engine supplies connections to an engine of the cluster
  */
-public record ClusterContext(Supplier<DataSource> engine) {
+record ClusterContext(Supplier<DataSource> engine) {
     /** The global variables that a client session inherits and that affect tables or values. */
     private static final Set<String> INHERITED_VARIABLES = Set.of(
             "time_zone",

@@ -73,7 +73,7 @@ public final class DumpLoader {
     /**
      * Returns a loader for an untrusted file. The file is interpreted as if a client of {@code cluster} had sent it.
      */
-    public static DumpLoader ofUpload(ScratchEngine engine, ClusterContext cluster) {
+    static DumpLoader ofUpload(ScratchEngine engine, ClusterContext cluster) {
         return new DumpLoader(engine, Optional.of(cluster));
     }
 

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.scratch;
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
+import io.shareddb.engine.backup.ScratchInstance.HistoryRange;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
@@ -31,36 +32,34 @@ import java.util.function.LongConsumer;
 /**
  * Replays transactions into a scratch engine through the engine's own applier, in the same way as on a follower. The
  * calling thread reads no log file, so it can safely be interrupted.
- *
- * @param from the engine's current position, in the text format of its flavor
- * @param to the position after the transaction {@code toSeq}
  */
-public record LogReplay(TransactionArchive archive, String from, EnginePosition to, long toSeq) {
+record LogReplay(HistoryRange range) {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_RECORD_BYTES = 4096;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * Replays the transactions and blocks until the engine has applied exactly those up to {@code toSeq}.
+     * Replays the transactions and blocks until the engine has applied exactly those of the range.
      *
      * @param progress periodically receives the sequence number of the last transaction sent to the engine
      */
-    public void replayInto(ScratchEngine scratch, TaskContext taskContext, LongConsumer progress) throws IOException {
+    void replayInto(ScratchEngine scratch, TaskContext taskContext, LongConsumer progress) throws IOException {
         MySqlFlavor flavor = scratch.flavor();
+        EnginePosition from = flavor.parsePosition(range.from());
         MySqlAdministration engine = flavor.administer(scratch.access());
-        BoundedApplier applier = new BoundedApplier(engine, toSeq);
+        BoundedApplier applier = new BoundedApplier(engine, range.toSeq());
         EventLoopGroup loop = EventLoops.start(1, "replay");
-        try (BinlogServer relay =
-                new BinlogServer(RelayConfig.onLoopback(), flavor, archive, applier, loop, new SecureRandom())) {
+        try (BinlogServer relay = new BinlogServer(
+                RelayConfig.onLoopback(), flavor, range.archive(), applier, loop, new SecureRandom())) {
             Map<String, String> eventStates;
             try (AdminSession session = AdminSession.open(scratch.access().administration())) {
                 eventStates = EventStates.currentStates(session);
             }
-            engine.assumePosition(flavor.parsePosition(from));
-            engine.follow(relay.address(), flavor.parsePosition(from));
+            engine.assumePosition(from);
+            engine.follow(relay.address(), from);
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
-            while (!engine.awaitApplied(to, POLL_INTERVAL)) {
-                taskContext.report("replaying the transaction history up to transaction " + toSeq);
+            while (!engine.awaitApplied(range.to(), POLL_INTERVAL)) {
+                taskContext.report("replaying the transaction history up to transaction " + range.toSeq());
                 progress.accept(relay.lastSentSeq());
                 EngineState state = applier.state();
                 if (!state.following()) {
@@ -72,10 +71,9 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             engine.stopFollowing();
             scratch.execute("SET GLOBAL read_only=0");
             try (AdminSession session = AdminSession.open(scratch.access().administration())) {
-
-                EventStates.restore(session, () -> CompletableFuture.supplyAsync(
-                                () -> replayEventStates(eventStates, flavor.parsePosition(from)), loop)
-                        .join());
+                EventStates.restore(
+                        session, () -> CompletableFuture.supplyAsync(() -> replayEventStates(eventStates, from), loop)
+                                .join());
             }
         } finally {
             var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -88,7 +86,8 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
      * reads one transaction beyond the target.
      */
     private Map<String, String> replayEventStates(Map<String, String> states, EnginePosition start) {
-        long last = Math.min(toSeq + 1, archive.committed().seq());
+        TransactionArchive archive = range.archive();
+        long last = Math.min(range.toSeq() + 1, archive.committed().seq());
         long first = archive.resolve(start).nextSeq();
         try (TransactionCursor cursor = archive.read(first)) {
             for (long seq = first; seq <= last; seq++) {

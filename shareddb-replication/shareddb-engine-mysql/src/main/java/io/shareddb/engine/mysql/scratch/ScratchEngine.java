@@ -61,28 +61,25 @@ public final class ScratchEngine implements AutoCloseable {
     private final ManagedEngine engine;
     private final Set<Account> definers = ConcurrentHashMap.newKeySet();
 
-    /**
-     * The configuration for launching scratch engines.
-     *
-     * @param cache the directory that holds the template of an empty data directory
-     */
-    public record LaunchConfig(EngineBinaries binaries, Path cache, DataSourceFactory connections) {}
-
     private ScratchEngine(Path directory, ManagedEngine engine) {
         this.directory = directory;
         this.engine = engine;
     }
 
-    /** Starts an empty, writable engine in a new subdirectory of {@code parent}. */
-    public static ScratchEngine start(LaunchConfig config, Path parent) throws IOException, InterruptedException {
+    /**
+     * Starts an empty, writable engine in a new subdirectory of {@code parent}.
+     *
+     * @param cache the directory that holds the template of an empty data directory
+     */
+    public static ScratchEngine start(EngineBinaries binaries, Path cache, DataSourceFactory connections, Path parent)
+            throws IOException, InterruptedException {
         Path directory = Files.createDirectories(parent.resolve(randomHex().substring(0, 8)));
         List<String> options = new ArrayList<>(OPTIONS);
         options.add("--secure-file-priv=" + Files.createDirectory(directory.resolve("files")));
         Credentials unused = new Credentials("unused", randomHex());
         ScratchEngine scratch = new ScratchEngine(
                 directory,
-                new ManagedEngine(ManagedEngineConfig.of(
-                                directory, config.cache(), config.binaries(), freePort(), unused, config.connections())
+                new ManagedEngine(ManagedEngineConfig.of(directory, cache, binaries, freePort(), unused, connections)
                         .withOptions(options)));
         try {
             scratch.engine.start();
@@ -122,7 +119,7 @@ public final class ScratchEngine implements AutoCloseable {
         return engine.access();
     }
 
-    public boolean isAlive() {
+    boolean isAlive() {
         return engine.isAlive();
     }
 
@@ -131,7 +128,7 @@ public final class ScratchEngine implements AutoCloseable {
     }
 
     /** Creates an account with a random password and grants it {@code privileges} on all non-system databases. */
-    public Credentials addAccount(String user, String privileges) {
+    Credentials addAccount(String user, String privileges) {
         Credentials credentials = new Credentials(user, randomHex());
         Account account = new Account(user, LOOPBACK);
         execute(
@@ -145,7 +142,7 @@ public final class ScratchEngine implements AutoCloseable {
      * Creates {@code account} as a locked user or a role, so that the views, triggers and routines that it defines can
      * run.
      */
-    public void addDefiner(Account account) {
+    void addDefiner(Account account) {
         if (!account.isInternal() && definers.add(account)) {
             execute(
                     account.host().isEmpty()
@@ -167,14 +164,14 @@ public final class ScratchEngine implements AutoCloseable {
     }
 
     /** Executes statements with all privileges. */
-    public void execute(String... statements) {
+    void execute(String... statements) {
         try (AdminSession session = AdminSession.open(access().administration())) {
             List.of(statements).forEach(session::execute);
         }
     }
 
     /** Computes the checksums of all tables by reading every row. */
-    public List<TableChecksum> checksums(TaskContext taskContext) throws IOException {
+    List<TableChecksum> checksums(TaskContext taskContext) throws IOException {
         Schema schema = Schema.read(access().administration(), database -> true);
         List<TableChecksum> checksums = new ArrayList<>();
         try (BulkConnection connection = RowScan.prepare(BulkConnection.open(access()))) {

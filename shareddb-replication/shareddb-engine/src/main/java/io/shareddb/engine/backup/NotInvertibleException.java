@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.restore;
+package io.shareddb.engine.backup;
 
 /**
  * Signals that the earlier state cannot be derived exactly from the log alone. Nothing was changed, and a restore with
@@ -7,11 +7,11 @@ package io.shareddb.engine.mysql.restore;
 public final class NotInvertibleException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    NotInvertibleException(String reason) {
+    public NotInvertibleException(String reason) {
         super(reason);
     }
 
-    NotInvertibleException(Throwable cause) {
+    public NotInvertibleException(Throwable cause) {
         super(cause.getMessage(), cause);
     }
 }

@@ -1,0 +1,45 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.backup.ScratchInstance;
+import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
+import java.io.IOException;
+import java.util.List;
+
+/** Restores earlier states of MariaDB and MySQL. Thread-safe; methods block. */
+public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
+
+    /** Returns whether an engine that is about to become the leader may hold an interrupted restore. */
+    public static boolean hasUnfinishedRestore(EngineAccess engine) {
+        try {
+            return RestoreJournal.hasSteps(engine);
+        } catch (EngineException e) {
+            return true; // The promotion continues. Recovery retries and reports the error.
+        }
+    }
+
+    @Override
+    public Plan planRestore(ScratchInstance source, List<String> only, boolean exact, TaskContext taskContext) {
+        return new Restore(
+                target(), ((MySqlScratchInstance) source).engine(), new RestoreScope(only, exact), taskContext);
+    }
+
+    @Override
+    public Plan planRollback(long seq, List<String> only, TaskContext taskContext) {
+        return new LogRollback(target(), seq, new RestoreScope(only, true), taskContext);
+    }
+
+    @Override
+    public List<String> recover() throws IOException {
+        return target().recover();
+    }
+
+    private RestoreTarget target() {
+        MySqlProcess engine = MySqlProcess.of(cluster.engine().get());
+        return new RestoreTarget(engine.access(), engine.family().statements(), cluster);
+    }
+}

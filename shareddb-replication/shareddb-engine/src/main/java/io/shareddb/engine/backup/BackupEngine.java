@@ -1,0 +1,58 @@
+package io.shareddb.engine.backup;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineKind;
+import io.shareddb.log.position.EnginePosition;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.DoubleConsumer;
+
+/**
+ * Writes backups of a node's engine, and starts the scratch engines that load them. The family chooses the format, for
+ * example an SQL script or an archive of data files. Thread-safe; methods block.
+ */
+public interface BackupEngine {
+
+    /** Supplies the output stream of a dump. */
+    @FunctionalInterface
+    interface Destination {
+
+        /** Returns an empty stream that replaces the previous one. The destination keeps ownership of the stream. */
+        OutputStream begin() throws IOException;
+    }
+
+    /**
+     * A completed dump.
+     *
+     * @param position the exact position of the dumped state
+     * @param tables the checksums that a scratch engine must confirm after loading the dump; may be empty
+     */
+    record Dump(EnginePosition position, List<TableChecksum> tables) {}
+
+    /** A server program that can run scratch engines. */
+    @FunctionalInterface
+    interface ScratchProgram {
+
+        /** Creates an empty instance in a new subdirectory of {@code parent}. The caller must close it. */
+        ScratchInstance start(Path parent) throws IOException, InterruptedException;
+    }
+
+    /** Returns the file name suffix of an uncompressed dump: a dot and lower-case letters, such as {@code .sql}. */
+    String fileSuffix();
+
+    /**
+     * Writes all databases at one position, while clients keep writing.
+     *
+     * @param progress receives estimates from 0 to 100
+     */
+    Dump dump(Destination destination, TaskContext taskContext, DoubleConsumer progress) throws IOException;
+
+    /**
+     * Returns this machine's server program for scratch engines.
+     *
+     * @throws EngineException if there is no program that is compatible with {@code kind}; the message gives the reason
+     */
+    ScratchProgram scratchProgram(EngineKind kind);
+}

@@ -1,0 +1,80 @@
+package io.shareddb.engine.backup;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.log.archive.TransactionArchive;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Returns the cluster's data to an earlier state. A restore runs on the leader and is written as new transactions, so
+ * it reaches the followers like any other commit. Thread-safe; methods block. The caller never applies or recovers two
+ * restores at the same time.
+ */
+public interface RestoreEngine {
+
+    /**
+     * The cluster that a restore writes to, as seen from one node.
+     *
+     * @param engine supplies the node's engine, and throws an exception if the engine is not ready
+     * @param login the login to the node's own proxy, whose sessions {@code fence} does not block
+     * @param owner the user who owns the restored objects that name no owner
+     */
+    record Cluster(
+            Supplier<EngineProcess> engine,
+            ProxyLogin login,
+            RestoreFence fence,
+            TransactionArchive archive,
+            String owner) {}
+
+    /** The address of a proxy, and the account and the connection attributes for a login to it. */
+    record ProxyLogin(InetSocketAddress address, Credentials account, Map<String, String> attributes) {
+
+        @Override
+        public String toString() {
+            return "ProxyLogin[" + address + "]"; // The attributes may contain a secret.
+        }
+    }
+
+    /** A restore that has not changed anything yet. Single-use and not thread-safe. */
+    interface Plan {
+
+        /** Returns the changes that the restore would make, without changing or locking anything. */
+        RestorePreview preview() throws IOException;
+
+        /**
+         * Performs the restore. After a failure, the fence indicates whether {@link RestoreEngine#recover} is needed.
+         *
+         * @param beforeCommit called before the commit point; the restore cannot be cancelled after that
+         * @throws RestoreException if the restore failed; its outcome describes the state of the data
+         */
+        RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException;
+    }
+
+    /**
+     * Plans a restore to the state of {@code source}, an instance of the same family.
+     *
+     * @param only names of the form {@code database} or {@code database.table}; empty for all objects
+     * @param exact whether objects that the source lacks are dropped
+     */
+    Plan planRestore(ScratchInstance source, List<String> only, boolean exact, TaskContext taskContext);
+
+    /**
+     * Plans a restore that inverts the transactions after {@code seq}, and therefore needs no scratch engine.
+     *
+     * @throws NotInvertibleException if the history alone is not sufficient; the plan's methods may also throw it
+     */
+    default Plan planRollback(long seq, List<String> only, TaskContext taskContext) {
+        throw new NotInvertibleException("this engine cannot invert transactions");
+    }
+
+    /**
+     * Completes or undoes an interrupted restore, and then opens the fence.
+     *
+     * @return the errors of the steps that the engine rejected permanently
+     */
+    List<String> recover() throws IOException;
+}
