@@ -36,6 +36,7 @@ import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotReader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.engine.snapshot.SnapshotWriter;
+import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
@@ -124,7 +125,7 @@ class ClusterServerTest {
                 throw new OperationException("the engine has not started");
             }
             return CompletableFuture.completedFuture(new AccountResponse(
-                    List.of(new AccountResponse.Account(query.user(), "%", "mysql_native_password", "2a41", false))));
+                    List.of(new EngineAccount(query.user(), "%", "mysql_native_password", "2a41", false))));
         }
 
         @Override
@@ -208,7 +209,7 @@ class ClusterServerTest {
     @Test
     void returnsAccountsAndChangesPasswords() {
         assertThat(await(client.fetchAccounts(address, new AccountQuery("app"))).accounts())
-                .containsExactly(new AccountResponse.Account("app", "%", "mysql_native_password", "2a41", false));
+                .containsExactly(new EngineAccount("app", "%", "mysql_native_password", "2a41", false));
         assertThat(await(client.setPassword(address, new PasswordRequest("new", "%", "a password"))))
                 .isEqualTo(new PasswordResult(true));
     }

@@ -3,19 +3,13 @@ package io.shareddb.node;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.mysql.client.BulkConnection;
-import io.shareddb.engine.mysql.dump.Spool;
-import io.shareddb.engine.mysql.dump.SqlScript;
-import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.node.config.AccessConfig;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.member.ClusterMember;
-import io.shareddb.protocol.capability.StatusFlag;
-import io.shareddb.proxy.mysql.MySqlProxy;
-import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.InitialLoader;
+import io.shareddb.proxy.NodeProxy;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,16 +28,13 @@ import org.slf4j.LoggerFactory;
  * Creates {@code INIT_DB_NAME} and runs the files of {@code INIT_SQL_DIR} when this node is the first leader of a new
  * cluster. The statements pass through the node's own proxy, like those of any client. Thread-safe.
  *
- * <p>The database {@value #MARKER_DATABASE} exists while the files run. It is replicated, so every node stays unready
- * until the files have finished, and neither a restart nor a failover can hide a database that was only partly loaded.
+ * <p>The database {@value InitialLoader#MARKER_DATABASE} exists while the files run. It is replicated, so every node
+ * stays unready until the files have finished, and neither a restart nor a failover can hide a database that was only
+ * partly loaded.
  */
 final class InitialData implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(InitialData.class);
 
-    /** Undoes the settings of internal sessions that would change the meaning of a user's SQL. */
-    private static final String CLIENT_DEFAULTS = "SET NAMES utf8mb4, sql_mode=DEFAULT, time_zone=DEFAULT";
-
-    private static final String MARKER_DATABASE = "shareddb_initial_load";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private enum State {
@@ -54,7 +44,7 @@ final class InitialData implements AutoCloseable {
     }
 
     private final NodeConfig config;
-    private final MySqlProxy proxy;
+    private final NodeProxy proxy;
     private final Consumer<Throwable> onFailure;
     private final List<Path> scripts;
     private final ScheduledExecutorService executor;
@@ -66,7 +56,7 @@ final class InitialData implements AutoCloseable {
      * @param onFailure receives the error if a script fails
      * @throws IOException if the script directory cannot be listed
      */
-    InitialData(NodeConfig config, MySqlProxy proxy, Consumer<Throwable> onFailure) throws IOException {
+    InitialData(NodeConfig config, NodeProxy proxy, Consumer<Throwable> onFailure) throws IOException {
         this.config = config;
         this.proxy = proxy;
         this.onFailure = onFailure;
@@ -111,10 +101,8 @@ final class InitialData implements AutoCloseable {
     }
 
     private boolean hasMarker() {
-        try (BulkConnection session = connectAsCluster()) {
-            return !session.rows(
-                            "SELECT 1 FROM information_schema.schemata WHERE schema_name = '" + MARKER_DATABASE + "'")
-                    .isEmpty();
+        try {
+            return proxy.initialLoader().hasMarker();
         } catch (IOException | RuntimeException e) {
             log.debug("cannot tell whether the initial data is complete", e);
             return true;
@@ -131,32 +119,21 @@ final class InitialData implements AutoCloseable {
                         + (scripts.isEmpty()
                                 ? ""
                                 : " (if a file of INIT_SQL_DIR failed, start over with empty nodes and engines, or run"
-                                        + " DROP DATABASE " + MARKER_DATABASE + " to keep the partial data)"));
+                                        + " DROP DATABASE " + InitialLoader.MARKER_DATABASE
+                                        + " to keep the partial data)"));
         };
     }
 
     private void run() {
         try {
-            proxy.listen();
-            Optional<String> database = config.access().initialDatabase();
-            try (BulkConnection session = connectAsUser()) {
-                if (!scripts.isEmpty()) {
-                    session.execute("CREATE DATABASE " + MARKER_DATABASE);
-                }
-                if (database.isPresent()) {
-                    session.execute("CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database.get()));
-                    log.info("created the database {}", database.get());
-                }
-            }
-            for (Path script : scripts) {
-                log.info("running {}", script);
-                execute(script, database);
-            }
-            if (!scripts.isEmpty()) {
-                try (BulkConnection session = connectAsCluster()) {
-                    session.execute("DROP DATABASE " + MARKER_DATABASE);
-                }
-            }
+            proxy.endpoint().listen();
+            AccessConfig access = config.access();
+            proxy.initialLoader()
+                    .load(
+                            new Credentials(access.user(), access.password().value()),
+                            access.initialDatabase(),
+                            scripts,
+                            config.dataDirectory());
             state.set(State.DONE);
         } catch (IOException | RuntimeException e) {
             onFailure.accept(new InitialDataException("cannot load the initial data: " + e.getMessage(), e));
@@ -172,43 +149,6 @@ final class InitialData implements AutoCloseable {
                     .sorted()
                     .toList();
         }
-    }
-
-    private void execute(Path file, Optional<String> database) throws IOException {
-        try (InputStream stored = Files.newInputStream(file);
-                InputStream sql = file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored;
-                BulkConnection session = connectAsUser();
-                Spool statement = new Spool(config.dataDirectory())) {
-            session.execute(CLIENT_DEFAULTS);
-            if (database.isPresent()) {
-                session.execute("USE " + Quoting.identifier(database.get()));
-            }
-            SqlScript script = new SqlScript(sql);
-            while (script.next(statement)) {
-                session.execute(statement.read(0), statement.size(), file + ", line " + script.line())
-                        .ifPresent(ok -> script.setBackslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
-            }
-        }
-    }
-
-    private BulkConnection connectAsUser() throws IOException {
-        return connect(new Credentials(
-                config.access().user(), config.access().password().value()));
-    }
-
-    /**
-     * Connects with the cluster's internal account, which works even after a script or an administrator has changed the
-     * password of {@code DB_USER}.
-     */
-    private BulkConnection connectAsCluster() throws IOException {
-        return connect(new Credentials(ApiLogin.CLUSTER_USER, proxy.apiLogin().key()));
-    }
-
-    private BulkConnection connect(Credentials account) throws IOException {
-        return BulkConnection.open(
-                new InetSocketAddress(config.ports().bindAddress(), proxy.port()),
-                account,
-                proxy.apiLogin().attributes("127.0.0.1", false));
     }
 
     @Override

@@ -1,8 +1,5 @@
 package io.shareddb.node;
 
-import io.shareddb.api.admin.cluster.ManagementService;
-import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
 import io.shareddb.api.peer.ClusterService;
@@ -17,27 +14,11 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.member.StateException;
-import io.shareddb.cluster.peer.AccountQuery;
-import io.shareddb.cluster.peer.AccountResponse;
-import io.shareddb.cluster.peer.DrainRequest;
-import io.shareddb.cluster.peer.JoinRequest;
-import io.shareddb.cluster.peer.JoinResult;
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.peer.PasswordRequest;
-import io.shareddb.cluster.peer.PasswordResult;
 import io.shareddb.cluster.peer.PeerReport;
-import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.peer.RemoveRequest;
-import io.shareddb.cluster.peer.TransferRequest;
-import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
-import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.engine.snapshot.SnapshotFormat;
-import io.shareddb.engine.snapshot.SnapshotSource;
-import io.shareddb.log.Members;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.raft.RaftReplicatedLog;
@@ -46,45 +27,37 @@ import io.shareddb.log.transport.SharedPort;
 import io.shareddb.node.accounts.AccountOperations;
 import io.shareddb.node.accounts.PasswordResetWatcher;
 import io.shareddb.node.admin.RuntimeSettings;
+import io.shareddb.node.config.AccessConfig;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Ports;
-import io.shareddb.node.config.TlsConfig;
 import io.shareddb.node.engine.EngineProbe;
 import io.shareddb.node.engine.NodeEngineFactory;
+import io.shareddb.node.layout.DirectoryDiagnosis;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.node.layout.PidFile;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.management.ManagementApi;
 import io.shareddb.node.member.ClusterMember;
-import io.shareddb.node.member.Operations;
+import io.shareddb.node.member.CurrentMember;
 import io.shareddb.node.member.Peers;
 import io.shareddb.node.member.RetiredLog;
 import io.shareddb.node.proxy.ProxySettings;
 import io.shareddb.node.proxy.ProxyView;
-import io.shareddb.node.tls.CertificateFiles;
 import io.shareddb.node.tls.NodeTrust;
-import io.shareddb.node.tls.PeerTls;
-import io.shareddb.node.tls.ServerCertificate;
+import io.shareddb.node.tls.PortTls;
+import io.shareddb.proxy.NodeProxy;
+import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ClientAddresses;
 import io.shareddb.proxy.config.ClientTls;
-import io.shareddb.proxy.mysql.MySqlProxy;
-import io.shareddb.proxy.mysql.accounts.EngineAccounts;
-import io.shareddb.proxy.mysql.accounts.LeaderOnlyAccounts;
-import io.shareddb.proxy.mysql.accounts.LoginCheck;
-import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.auth.PeerCredentials;
-import java.io.File;
+import io.shareddb.proxy.config.ProxyConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -94,9 +67,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,7 +97,6 @@ public final class SharedDbNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedDbNode.class);
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost", "127.0.0.0/8");
 
-    private static final int MAX_ANNOUNCED_PEERS = 20;
     private static final Duration DISCOVERY_INTERVAL = Duration.ofMillis(200);
 
     private final RuntimeSettings settings;
@@ -135,6 +104,7 @@ public final class SharedDbNode implements AutoCloseable {
     private final NodeLayout layout;
     private final Closer closer = new Closer();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    private final CurrentMember member = new CurrentMember();
     private final LocalNode local;
     private final Member self;
     private final FileStateStore store;
@@ -148,20 +118,13 @@ public final class SharedDbNode implements AutoCloseable {
     private final Bootstrap bootstrap;
     private final ProxyView view;
     private final Thread joinThread;
-    private final ClientAddresses clients;
-    private final Optional<ServerCertificate> certificate;
-    private final MySqlProxy proxy;
+    private final NodeProxy proxy;
     private final ManagementApi management;
     private final SharedPort clusterPort;
     private final InitialData initialData;
     private volatile ClientAddresses allowList;
-    private volatile @Nullable ClusterMember member;
-    private volatile @Nullable Operations operations;
-    private volatile @Nullable LoginCheck loginCheck;
-    private volatile @Nullable AccountOperations accountOperations;
-    private volatile String waitReason = "looking for its cluster";
-    private volatile @Nullable String
-            inactiveReason; // Why this node is inactive. It keeps running to report the reason.
+    // Why this node is inactive. It keeps running to report the reason.
+    private volatile @Nullable String inactiveReason;
     private boolean closed; // guarded by this
 
     private SharedDbNode(NodeConfig initialConfig) throws IOException {
@@ -202,14 +165,14 @@ public final class SharedDbNode implements AutoCloseable {
                     peerClient,
                     store,
                     start -> RaftReplicatedLog.reset(layout.log(), start.position(), start.members(), start.payload()));
-            view = new ProxyView(self.id());
+            view = new ProxyView(self.id(), member, peerClient);
 
-            clients = clientAddresses();
-            certificate = clientCertificate();
+            ClientAddresses clients = clientAddresses();
+            PortTls tls = PortTls.of(config, trust, closer);
             checkPortAvailable(config.ports().client());
-            proxy = closer.register("proxy", createProxy());
+            proxy = closer.register("proxy", createProxy(ProxySettings.of(config, clients, tls.client())));
             if (config.ports().client() == 0) {
-                proxy.listen(); // The management API needs the port number.
+                proxy.endpoint().listen(); // The management API needs the port number.
             }
             view.onChange(role -> listenIfServing(role.state(), role.readable()));
             settings.onChange(this::applyConfig);
@@ -218,26 +181,29 @@ public final class SharedDbNode implements AutoCloseable {
             management = ManagementApi.start(
                     new ManagementApi.Node(
                             settings,
-                            new ManagementServiceHandler(),
-                            () -> Optional.ofNullable(member),
+                            new ManagementHandler(
+                                    config.cluster().name(), self, local, member, this::status, peerClient),
+                            member,
                             proxy,
                             view,
                             peerClient,
                             trust,
                             clients,
-                            uiTls()),
+                            tls.admin()),
                     closer);
             closer.register(
                     "password requests",
                     new PasswordResetWatcher(
                             new PasswordInbox(layout),
-                            request -> withAccountOperations(delegate -> delegate.resetPassword(request)),
+                            request -> member.call(
+                                    joined -> new AccountOperations(joined, proxy, peerClient).resetPassword(request)),
                             management.audit()));
+            ClusterService peerHandler = new PeerHandler(
+                    self, member, this::report, bootstrap, announcedPeers, proxy, management.server(), peerClient);
             PendingConnections pending = new PendingConnections(SharedPort.MAX_PENDING);
             ClusterServer clusterApi = closer.register(
                     "cluster API",
-                    ClusterServer.behindSharedPort(
-                            pending, config.nodeName(), trust.tls(), new ClusterServiceHandler()));
+                    ClusterServer.behindSharedPort(pending, config.nodeName(), trust.tls(), peerHandler));
             clusterPort = closer.register(
                     "cluster port", new SharedPort(address(config.ports().cluster()), clusterApi.address(), pending));
         } catch (HttpBindException e) {
@@ -267,8 +233,8 @@ public final class SharedDbNode implements AutoCloseable {
         try {
             node = new SharedDbNode(config);
         } catch (IOException | UncheckedIOException | StateException e) {
-            requireFreeSpace(config.dataDirectory(), e);
-            requireWritable(config.dataDirectory(), e);
+            DirectoryDiagnosis.requireFreeSpace(config.dataDirectory(), e);
+            DirectoryDiagnosis.requireWritable(config.dataDirectory(), e);
             throw e;
         }
         log.info(
@@ -282,45 +248,6 @@ public final class SharedDbNode implements AutoCloseable {
         node.management.monitor().start();
         node.joinThread.start();
         return node;
-    }
-
-    /**
-     * Throws an error that names the directory if a full disk explains {@code failure}. The operating system's message
-     * does not name it.
-     */
-    private static void requireFreeSpace(Path directory, Exception failure) throws IOException {
-        File folder = directory.toFile();
-        if (folder.getTotalSpace() > 0 && folder.getUsableSpace() < 1 << 20) {
-            throw new IOException(
-                    "DATA_DIR: the disk of " + directory + " is full; free some space and start the node again" + " ("
-                            + failure.getMessage() + ")",
-                    failure);
-        }
-    }
-
-    /**
-     * Throws an error that names the cause and the remedy if permissions or a read-only mount explain {@code failure}.
-     */
-    private static void requireWritable(Path directory, Exception failure) throws IOException {
-        Path existing = directory;
-        while (Files.notExists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
-        if (!Files.isWritable(existing)) {
-
-            throw new IOException(
-                    "DATA_DIR: the user " + uid() + " cannot write to " + existing
-                            + ". Mount it writable and run 'chown -R " + uid() + "' on it, or choose another DATA_DIR.",
-                    failure);
-        }
-    }
-
-    private static String uid() {
-        try {
-            return String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return System.getProperty("user.name"); // Fall back on systems other than Linux.
-        }
     }
 
     private static Member self(NodeConfig config, LocalNode local) {
@@ -345,7 +272,7 @@ public final class SharedDbNode implements AutoCloseable {
     private void listenIfServing(NodeState state, boolean readable) {
         if (state != NodeState.STARTING || readable) {
             try {
-                proxy.listen();
+                proxy.endpoint().listen();
             } catch (IOException e) {
                 failure.complete(e);
             }
@@ -362,29 +289,22 @@ public final class SharedDbNode implements AutoCloseable {
         }
     }
 
-    private MySqlProxy createProxy() {
-        Predicate<String> admitted = config.access().engineAccounts()
-                ? user -> true
-                : config.access().user()::equals;
-        EngineAccounts all =
-                closer.register("accounts", new EngineAccounts(admitted, view::accounts, this::fetchAccountsFromPeers));
-        view.onChange(role -> all.engineChanged());
-        loginCheck = closer.register(
-                "login check",
-                new LoginCheck(
-                        admitted,
-                        () -> !config.ports().isLoopback()
-                                && settings.current().access().allowedClients().stream()
-                                        .anyMatch(address -> !LOOPBACK.contains(address)),
-                        view::accounts,
-                        () -> view.history().accountsSeq()));
-        Accounts accounts = config.access().leaderOnly()
-                ? new LeaderOnlyAccounts(all, () -> view.role().writable(), view::leaderEndpoint)
-                : all;
-        return MySqlProxy.create(ProxySettings.of(config, clients, clientTls()), view, view, accounts, trust.peers());
+    private NodeProxy createProxy(ProxyConfig proxyConfig) {
+        AccessConfig access = config.access();
+        WireProtocol.LoginPolicy logins = new WireProtocol.LoginPolicy(
+                user -> access.engineAccounts() || access.user().equals(user),
+                access.leaderOnly(),
+                this::allowsRemoteClients,
+                trust.peerKeys());
+        return WireProtocol.find(config.engineProvider().name()).create(proxyConfig, logins, view);
     }
 
-    private static String describe(LoginCheck.Problem problem) {
+    private boolean allowsRemoteClients() {
+        return !config.ports().isLoopback()
+                && !LOOPBACK.containsAll(settings.current().access().allowedClients());
+    }
+
+    private static String describe(NodeProxy.LoginProblem problem) {
         String cause =
                 switch (problem) {
                     case NO_USABLE_ACCOUNT -> NodeStatus.LOCKED_OUT + ": no account has a password that can be checked";
@@ -392,14 +312,6 @@ public final class SharedDbNode implements AutoCloseable {
                         "remote clients cannot log in: all accounts are limited to this machine";
                 };
         return cause + "; to create an account, run 'shareddb account reset-password' on a node's machine";
-    }
-
-    private List<AccountReader.Account> fetchAccountsFromPeers(String user) throws IOException {
-        AccountOperations delegate = accountOperations;
-        if (delegate == null) {
-            throw new IOException("this node is not a member yet: " + waitReason);
-        }
-        return delegate.findOnPeers(user);
     }
 
     private ClientAddresses clientAddresses() {
@@ -413,7 +325,7 @@ public final class SharedDbNode implements AutoCloseable {
     /** Applies settings that were changed at runtime. */
     private void applyConfig(NodeConfig current) {
         allowList = AddressAllowList.of(current.access().allowedClients());
-        proxy.reconfigure(ProxySettings.of(current, allowList, ClientTls.NONE));
+        proxy.endpoint().reconfigure(ProxySettings.of(current, allowList, ClientTls.NONE));
     }
 
     /**
@@ -422,46 +334,6 @@ public final class SharedDbNode implements AutoCloseable {
      */
     public void onChange(Consumer<NodeConfig> listener) {
         settings.onChange(listener);
-    }
-
-    private Optional<ServerCertificate> clientCertificate() throws IOException {
-        TlsConfig tls = config.access().tls();
-        if (tls.mode() == TlsConfig.Mode.OFF
-                && (!tls.adminRequired() || config.ports().isLoopback())) {
-            return Optional.empty();
-        }
-        Optional<PeerTls> peers = trust.tls().map(nodes -> new PeerTls(nodes, PeerCredentials.USER));
-        ServerCertificate certificate = tls.files().isPresent()
-                ? ServerCertificate.fromFiles(
-                        new CertificateFiles(
-                                tls.files().get().certificate(),
-                                tls.files().get().key()),
-                        peers)
-                : ServerCertificate.selfSigned(
-                        new CertificateFiles(layout.clientCertificate(), layout.clientKey()),
-                        config.nodeName(),
-                        ServerCertificate.hosts(config.ports().advertiseHost()),
-                        peers);
-        return Optional.of(closer.register("certificate", certificate));
-    }
-
-    private ClientTls clientTls() {
-        TlsConfig.Mode mode = config.access().tls().mode();
-        if (mode == TlsConfig.Mode.OFF) {
-            return ClientTls.NONE;
-        }
-        ClientTls clients = ClientTls.of(certificate.orElseThrow().context(), mode == TlsConfig.Mode.REQUIRE);
-        return trust.tls()
-                .map(nodes -> new PeerTls(nodes, PeerCredentials.USER))
-                .map(PeerTls::clientContext)
-                .map(clients::withPeers)
-                .orElse(clients);
-    }
-
-    private Optional<SSLContext> uiTls() {
-        return certificate
-                .filter(loaded -> config.access().tls().adminRequired())
-                .map(ServerCertificate::jdkContext);
     }
 
     /** Joins or bootstraps the cluster, and starts the components of a member. */
@@ -484,11 +356,11 @@ public final class SharedDbNode implements AutoCloseable {
                 new RetiredLog(layout).moveAside(local.formerIdentity().orElseThrow());
             }
             Membership membership = bootstrap.form(
-                    reason -> waitReason = engineProbe.statusReason().orElse(reason));
+                    reason -> member.setWaitReason(engineProbe.statusReason().orElse(reason)));
             engineProbe.close();
             Optional<EngineProcess> engine = isWitness()
                     ? Optional.empty()
-                    : Optional.of(engineFactory.create(membership, local, reason -> waitReason = reason));
+                    : Optional.of(engineFactory.create(membership, local, member::setWaitReason));
             ClusterMember joined = new ClusterMember(
                     config,
                     membership,
@@ -500,15 +372,14 @@ public final class SharedDbNode implements AutoCloseable {
                     trust.tls(),
                     clusterPort,
                     engine,
-                    proxy.clients(),
+                    proxy.endpoint().clients(),
                     failure::complete,
                     unfinished);
-            member = joined;
+            member.set(joined);
             unfinished.releaseOwnership();
 
-            operations = new Operations(self, joined, peerClient);
-            accountOperations = new AccountOperations(joined, view::accounts, peerClient);
-            view.onJoined(joined);
+            proxy.observe(joined.archive());
+            joined.role().addListener(view::roleChanged);
             initialData.watch(joined);
             joined.role().addListener(management.monitor().roleListener());
             joined.start();
@@ -558,11 +429,11 @@ public final class SharedDbNode implements AutoCloseable {
 
     /** Returns the current status of the node. Does not block. */
     public NodeStatus status() {
-        ClusterMember joined = member;
-        if (joined != null) {
-            NodeStatus current = joined.status();
-            listenIfServing(
-                    current.state(), current.readable()); // A node that reports itself as serving must accept clients.
+        Optional<ClusterMember> joined = member.get();
+        if (joined.isPresent()) {
+            NodeStatus current = joined.get().status();
+            // A node that reports itself as serving must accept clients.
+            listenIfServing(current.state(), current.readable());
             if (current.readable()) {
                 current = initialData
                         .pendingReason()
@@ -572,8 +443,7 @@ public final class SharedDbNode implements AutoCloseable {
             if (current.writable() && view.fence().isClosed()) {
                 current = current.withAddedReason(NodeStatus.RESTORING);
             }
-            return Optional.ofNullable(loginCheck)
-                    .flatMap(LoginCheck::problem)
+            return proxy.loginProblem()
                     .map(SharedDbNode::describe)
                     .map(current::withAddedReason)
                     .orElse(current);
@@ -582,15 +452,34 @@ public final class SharedDbNode implements AutoCloseable {
         String reason = cause == null ? inactiveReason : String.valueOf(cause.getMessage());
         return NodeStatus.withoutEngine(
                 reason == null ? NodeState.STARTING : NodeState.FAILED,
-                reason == null ? waitReason : reason,
+                reason == null ? member.waitReason() : reason,
                 0,
                 null,
                 0);
     }
 
+    private PeerReport report() {
+        return new PeerReport(
+                config.cluster().name(),
+                config.cluster().size(),
+                self,
+                local.acceptedPlan().orElse(null),
+                local.formedCluster().isPresent(),
+                local.acceptedPlan().isPresent()
+                        ? null
+                        : engineProbe.probeResult().orElse(null),
+                config.cluster().adopt(),
+                status(),
+                member.get()
+                        .flatMap(joined -> joined.membershipManager().members())
+                        .orElse(null),
+                member.members(),
+                trust.fingerprint());
+    }
+
     /** Returns the port for clients, which opens when the node has started; see {@link #awaitReady}. */
     public int mysqlPort() {
-        return proxy.port();
+        return proxy.endpoint().port();
     }
 
     /**
@@ -622,181 +511,8 @@ public final class SharedDbNode implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        ClusterMember joined = member;
-        if (joined != null) {
-            joined.close();
-        }
+        member.get().ifPresent(ClusterMember::close);
         closer.close();
         log.info("{} stopped", config.nodeName());
-    }
-
-    /** Returns all members including this node, or an empty list before this node has joined. */
-    private List<Member> members() {
-        return Optional.ofNullable(member).map(ClusterMember::members).orElse(List.of());
-    }
-
-    private Optional<Members> raftMembers() {
-        return Optional.ofNullable(member)
-                .flatMap(joined -> joined.membershipManager().members());
-    }
-
-    private <T> CompletionStage<T> withOperations(Function<Operations, CompletionStage<T>> operation) {
-        Operations delegate = operations;
-        return delegate == null
-                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitReason))
-                : operation.apply(delegate);
-    }
-
-    private <T> CompletionStage<T> withAccountOperations(Function<AccountOperations, CompletionStage<T>> operation) {
-        AccountOperations delegate = accountOperations;
-        return delegate == null
-                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitReason))
-                : operation.apply(delegate);
-    }
-
-    /** Serves requests from other nodes. */
-    private final class ClusterServiceHandler implements ClusterService {
-        @Override
-        public PeerReport report() {
-            return new PeerReport(
-                    config.cluster().name(),
-                    config.cluster().size(),
-                    self,
-                    local.acceptedPlan().orElse(null),
-                    local.formedCluster().isPresent(),
-                    local.acceptedPlan().isPresent()
-                            ? null
-                            : engineProbe.probeResult().orElse(null),
-                    config.cluster().adopt(),
-                    status(),
-                    raftMembers().orElse(null),
-                    members(),
-                    trust.fingerprint());
-        }
-
-        @Override
-        public Membership acceptPlan(Membership plan) {
-            return bootstrap.acceptPlan(plan);
-        }
-
-        @Override
-        public CompletionStage<TransferResult> transfer(TransferRequest request) {
-            return withOperations(delegate -> delegate.transferLocally(request));
-        }
-
-        @Override
-        public CompletionStage<DrainRequest> drain(DrainRequest request) {
-            return withOperations(delegate -> delegate.drainLocally(request));
-        }
-
-        @Override
-        public CompletionStage<RemoveRequest> remove(RemoveRequest request) {
-            return withOperations(delegate -> delegate.removeLocally(request));
-        }
-
-        @Override
-        public CompletionStage<JoinResult> join(JoinRequest request) {
-            return withOperations(delegate -> delegate.join(request));
-        }
-
-        @Override
-        public CompletionStage<AccountResponse> accounts(AccountQuery query) {
-            return SharedDbNode.this.withAccountOperations(
-                    delegate -> CompletableFuture.completedFuture(delegate.findLocal(query)));
-        }
-
-        @Override
-        public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
-            return SharedDbNode.this.withAccountOperations(
-                    delegate -> CompletableFuture.completedFuture(delegate.resetPasswordLocally(request)));
-        }
-
-        @Override
-        public void announce(Member announced) {
-            ClusterMember joined = member;
-            if (joined != null) {
-                joined.membershipManager().onAnnouncement(announced);
-            } else if (announcedPeers.size() < MAX_ANNOUNCED_PEERS) {
-                announcedPeers.add(announced.apiAddress());
-            }
-        }
-
-        @Override
-        public ForwardedResponse handleForwarded(ForwardedRequest request) throws Exception {
-            return management.server().handleForwarded(request);
-        }
-
-        @Override
-        public Optional<SnapshotSource> snapshot(SnapshotFormat form) {
-            return Optional.ofNullable(member).flatMap(joined -> joined.snapshot(form));
-        }
-    }
-
-    /** Serves requests from the management API. */
-    private final class ManagementServiceHandler implements ManagementService {
-        @Override
-        public String clusterName() {
-            return config.cluster().name();
-        }
-
-        @Override
-        public Optional<String> clusterId() {
-            return local.formedCluster().map(Membership::clusterId);
-        }
-
-        @Override
-        public Member member() {
-            return self;
-        }
-
-        @Override
-        public NodeStatus status() {
-            return SharedDbNode.this.status();
-        }
-
-        @Override
-        public Optional<Members> logMembers() {
-            return SharedDbNode.this.raftMembers();
-        }
-
-        @Override
-        public CompletionStage<RemoveRequest> remove(RemoveRequest request) {
-            return withOperations(delegate -> delegate.remove(request));
-        }
-
-        @Override
-        public List<PeerStatus> peers() {
-            ClusterMember joined = member;
-            return joined == null ? List.of() : joined.peers();
-        }
-
-        @Override
-        public CompletionStage<TransferResult> transfer(TransferRequest request) {
-            return withOperations(delegate -> delegate.transfer(request));
-        }
-
-        @Override
-        public CompletionStage<DrainRequest> drain(DrainRequest request) {
-            return withOperations(delegate -> delegate.drain(request));
-        }
-
-        @Override
-        public CompletionStage<Void> reseed(String reason) {
-            ClusterMember joined = member;
-            return joined == null
-                    ? CompletableFuture.failedFuture(
-                            new OperationException("this node is not a member yet: " + waitReason))
-                    : joined.role().reseed(reason);
-        }
-
-        @Override
-        public CompletionStage<PeerReport> report(String address) {
-            return peerClient.fetchReport(PeerAddress.parse(address, self.apiPort()));
-        }
-
-        @Override
-        public CompletionStage<Member> announce(String address) {
-            return peerClient.announce(PeerAddress.parse(address, self.apiPort()), self);
-        }
     }
 }

@@ -5,11 +5,11 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
+import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.NodeNumber;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
-import io.shareddb.proxy.mysql.cluster.CommitGate;
-import io.shareddb.proxy.mysql.cluster.CommittedHistory;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
-import io.shareddb.proxy.mysql.cluster.NodeNumber;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -150,6 +150,11 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     }
 
     @Override
+    public long accountsSeq() {
+        return 0;
+    }
+
+    @Override
     public int nodeNumber() {
         return number;
     }
@@ -201,7 +206,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     /** A transaction history whose state the test sets. */
     static final class FakeHistory implements CommittedHistory {
         volatile long seq;
-        volatile long accountsSeq;
+
         volatile String position = "";
         volatile boolean hasQuorum = true;
         private final AtomicInteger readBarrierCount = new AtomicInteger();
@@ -234,11 +239,6 @@ final class FakeCluster implements ClusterAccess, CommitGate {
                     throw new UnsupportedOperationException();
                 }
             };
-        }
-
-        @Override
-        public long accountsSeq() {
-            return accountsSeq;
         }
 
         @Override

@@ -8,27 +8,18 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.AdminPoolFactory;
-import io.shareddb.engine.mysql.admin.AccountReader;
-import io.shareddb.engine.mysql.client.AdminSession;
-import io.shareddb.engine.mysql.flavor.DataSourceFactory;
-import io.shareddb.engine.mysql.flavor.EngineAccess;
-import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
 import io.shareddb.node.member.ClusterMember;
-import io.shareddb.protocol.wire.Bytes;
-import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import io.shareddb.proxy.NodeProxy;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,36 +31,21 @@ public final class AccountOperations {
     private static final Logger log = LoggerFactory.getLogger(AccountOperations.class);
 
     private final ClusterMember member;
-    private final Supplier<Optional<EngineAccounts.Source>> engine;
+    private final NodeProxy proxy;
     private final AccountClient peers;
 
-    /**
-     * Creates the account operations of a node.
-     *
-     * @param engine supplies this node's engine, or empty while it is not running
-     */
-    public AccountOperations(
-            ClusterMember member, Supplier<Optional<EngineAccounts.Source>> engine, AccountClient peers) {
+    public AccountOperations(ClusterMember member, NodeProxy proxy, AccountClient peers) {
         this.member = member;
-        this.engine = engine;
+        this.proxy = proxy;
         this.peers = peers;
     }
 
     /** Returns the matching accounts of this node's engine. */
     public AccountResponse findLocal(AccountQuery query) {
-        EngineAccounts.Source source =
-                engine.get().orElseThrow(() -> new OperationException("this node's engine is not running"));
-        try (Connection connection = source.administration().getConnection()) {
-            return new AccountResponse(EngineAccounts.read(connection, source, query.user()).stream()
-                    .map(account -> new AccountResponse.Account(
-                            account.user(),
-                            account.host(),
-                            account.method(),
-                            account.passwordHash().toHex(),
-                            account.locked()))
-                    .toList());
-        } catch (SQLException e) {
-            throw new OperationException("accounts cannot be read: " + e.getMessage());
+        try {
+            return new AccountResponse(proxy.findAccounts(query.user()));
+        } catch (EngineException e) {
+            throw new OperationException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -78,7 +54,8 @@ public final class AccountOperations {
      *
      * @throws IOException if no peer returns its accounts
      */
-    public List<AccountReader.Account> findOnPeers(String user) throws IOException {
+    public static List<EngineAccount> findOnPeers(ClusterMember member, AccountClient peers, String user)
+            throws IOException {
         NodeId leader = member.role().view().leader().orElse(null);
         List<Member> candidates = new ArrayList<>(member.members());
         candidates.removeIf(other -> other.id().equals(member.localId()));
@@ -87,15 +64,10 @@ public final class AccountOperations {
         String lastError = "there is no other node";
         for (Member other : candidates) {
             try {
-                return peers
-                        .fetchAccounts(other.apiAddress(), new AccountQuery(user))
+                return peers.fetchAccounts(other.apiAddress(), new AccountQuery(user))
                         .toCompletableFuture()
                         .join()
-                        .accounts()
-                        .stream()
-                        .map(found -> new AccountReader.Account(
-                                found.user(), found.host(), found.method(), Bytes.hex(found.stored()), found.locked()))
-                        .toList();
+                        .accounts();
             } catch (CompletionException e) {
                 lastError = String.valueOf(e.getMessage());
             }
@@ -124,46 +96,16 @@ public final class AccountOperations {
      * @throws OperationException if this node is not a writable leader, or if the change is refused
      */
     public PasswordResult resetPasswordLocally(PasswordRequest request) {
-        MySqlProcess running = member.engine()
-                .map(MySqlProcess::of)
+        EngineProcess running = member.engine()
                 .filter(process -> member.role().view().writable())
                 .orElseThrow(() -> new OperationException(
                         "this node is not the leader, or does not accept writes now; try again"));
-        if (request.user().equalsIgnoreCase(EngineAccess.OPERATOR)) {
-            throw new OperationException("the cluster administers its engines with " + EngineAccess.OPERATOR);
-        }
         try {
-            EngineAccess access = running.access();
-            // Open a new connection, because only new connections write with the server ID of the current epoch.
-            try (DataSourceFactory.Connections newConnections =
-                            new AdminPoolFactory().open(access.host(), access.port(), access.account());
-                    AdminSession session = AdminSession.open(newConnections.dataSource())) {
-                return applyPassword(session, request);
-            }
+            boolean created = proxy.resetPassword(running, request.user(), request.host(), request.password());
+            log.warn("password of {} was reset from a node's machine: created={}", request, created);
+            return new PasswordResult(created);
         } catch (EngineException e) {
             throw new OperationException(String.valueOf(e.getMessage()));
         }
-    }
-
-    private static PasswordResult applyPassword(AdminSession session, PasswordRequest request) {
-        String name = Quoting.string(request.user()) + "@" + Quoting.string(request.host());
-        String grantee = Quoting.string("'" + request.user() + "'@'" + request.host() + "'");
-        boolean created = session.value(
-                        "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE GRANTEE=" + grantee)
-                .equals("0");
-        String identified = name + " IDENTIFIED BY " + Quoting.string(request.password());
-        try {
-            if (created) {
-                session.executeRaw("CREATE USER " + identified);
-                session.executeRaw("GRANT ALL PRIVILEGES ON *.* TO " + name + " WITH GRANT OPTION");
-            } else {
-                session.executeRaw("ALTER USER " + identified + " ACCOUNT UNLOCK");
-            }
-        } catch (SQLException e) { // The exception's message does not contain the statement, so it is safe to report.
-            throw new OperationException(
-                    "the engine refused the change: error " + e.getErrorCode() + " " + e.getMessage());
-        }
-        log.warn("password of {} was reset from a node's machine: created={}", request, created);
-        return new PasswordResult(created);
     }
 }

@@ -79,7 +79,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
                 metadata.logouts(),
-                new EndpointAccounts(connections, () -> node.view().history().accountsSeq()));
+                new EndpointAccounts(connections, node.proxy()::accountsSeq));
 
         Predicate<String> mayReadSecrets = address -> config.access().secretsByAddress()
                 && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))

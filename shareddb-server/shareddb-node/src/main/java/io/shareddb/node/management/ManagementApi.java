@@ -38,18 +38,19 @@ import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.member.ClusterMember;
+import io.shareddb.node.member.CurrentMember;
 import io.shareddb.node.proxy.ProxyView;
 import io.shareddb.node.tls.NodeTrust;
+import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.NodeProxy;
 import io.shareddb.proxy.config.ClientAddresses;
 import io.shareddb.proxy.mysql.MySqlProxy;
-import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -71,8 +72,8 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
     public record Node(
             RuntimeSettings settings,
             ManagementService service,
-            Supplier<Optional<ClusterMember>> member,
-            MySqlProxy proxy,
+            CurrentMember member,
+            NodeProxy proxy,
             ProxyView view,
             HttpPeerClient peers,
             NodeTrust trust,
@@ -92,7 +93,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         }
 
         List<Member> members() {
-            return member.get().map(ClusterMember::members).orElse(List.of());
+            return member.members();
         }
 
         Optional<LogArchive> archive() {
@@ -133,7 +134,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
     /** Starts the API, and registers its parts with {@code closer}. */
     public static ManagementApi start(Node node, Closer closer) throws IOException {
         ManagementService service = node.service();
-        MySqlProxy proxy = node.proxy();
+        ClientEndpoint proxy = node.proxy().endpoint();
         NodeRequests nodes = new PeerRequests(service.member().id(), node::leaderId, node::members, node.peers());
         ProxySqlConnections sqlConnections = createConnections(node, closer);
         TimingsSource timings = new CommitStages(
@@ -199,16 +200,19 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         return closer.register(
                 "SQL connections",
                 new ProxySqlConnections(
-                        node.address(node.proxy().port()), node.proxy().apiLogin(), node));
+                        node.address(node.proxy().endpoint().port()),
+                        ((MySqlProxy) node.proxy().endpoint()).apiLogin(),
+                        node));
     }
 
     private static ClusterFeatures clusterFeatures(
             Node node, NodeRequests nodes, TimingsSource timings, Closer closer) {
-        EngineVariables variables =
-                new EngineVariables(() -> node.view().accounts().map(EngineAccounts.Source::administration));
+        EngineVariables variables = new EngineVariables(
+                () -> node.view().activity().map(io.shareddb.node.admin.EngineMonitor.Source::administration));
         return ClusterFeatures.of(
                 node.service(),
-                new NodeUsage(node.proxy(), node.member(), node.layout().data()),
+                new NodeUsage(
+                        node.proxy().endpoint(), node.member(), node.layout().data()),
                 nodes,
                 node.settings(),
                 () -> NodeDetails.of(timings.timings(), variables.read()),

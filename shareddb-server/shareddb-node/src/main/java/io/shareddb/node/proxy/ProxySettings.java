@@ -6,7 +6,7 @@ import io.shareddb.proxy.config.ClientAddresses;
 import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.ProxyConfig;
 
-/** Derives the configuration of the MySQL proxy from the node's configuration. */
+/** Derives the configuration of the proxy from the node's configuration. */
 public final class ProxySettings {
     private ProxySettings() {}
 

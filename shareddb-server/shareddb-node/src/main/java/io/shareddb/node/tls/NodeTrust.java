@@ -7,7 +7,6 @@ import io.shareddb.log.tls.NodeTls;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.TrustConfig;
 import io.shareddb.node.layout.ClusterSecretFile;
-import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -23,10 +22,9 @@ import org.slf4j.LoggerFactory;
  * The credentials with which nodes authenticate each other.
  *
  * @param tls the TLS setup between operators; if empty, every connection to the cluster's ports is trusted as a node
- * @param peers the credentials between proxies
  * @param secrets the current cluster secret, followed by the previous one during a rotation
  */
-public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<ClusterSecret> secrets) {
+public record NodeTrust(Optional<NodeTls> tls, List<ClusterSecret> secrets) {
     private static final Logger log = LoggerFactory.getLogger(NodeTrust.class);
     private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
 
@@ -61,14 +59,19 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
                     config.ports().cluster());
         }
         return new NodeTrust(
-                tls,
-                PeerCredentials.of(peerKey(secret), previous.map(NodeTrust::peerKey)),
-                Stream.concat(Stream.of(secret), previous.stream()).toList());
+                tls, Stream.concat(Stream.of(secret), previous.stream()).toList());
     }
 
     /** Returns a string that identifies the current secret without revealing any key. */
     public String fingerprint() {
         return HexFormat.of().formatHex(secrets.get(0).key(Purpose.FINGERPRINT), 0, 8);
+    }
+
+    /** Returns the keys with which proxies log in to each other, in the order of the secrets. */
+    public List<String> peerKeys() {
+        return secrets.stream()
+                .map(secret -> HexFormat.of().formatHex(secret.key(Purpose.PEER_LOGIN)))
+                .toList();
     }
 
     /** Returns a cipher whose output only nodes of this cluster can decrypt. */
@@ -87,9 +90,5 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
                     files.certificate());
         }
         return tls;
-    }
-
-    private static String peerKey(ClusterSecret secret) {
-        return HexFormat.of().formatHex(secret.key(Purpose.PEER_LOGIN));
     }
 }

@@ -15,6 +15,8 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.ClusterView;
+import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.NodeMemory;
@@ -32,7 +34,6 @@ import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
-import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.session.WorkCounter;
 import io.shareddb.proxy.mysql.sql.ClassificationCache;
@@ -82,7 +83,7 @@ public final class MySqlProxy implements ClientEndpoint {
     private final int port; // 0 if the system chooses it
     private @Nullable Channel listener; // guarded by this
     private boolean closed; // guarded by this
-    private final ClusterAccess.Registration registration;
+    private final ClusterView.Registration registration;
 
     private MySqlProxy(
             ProxyContext context,
@@ -129,8 +130,7 @@ public final class MySqlProxy implements ClientEndpoint {
         authExecutor.allowCoreThreadTimeOut(true);
         SessionRegistry sessions = new SessionRegistry(random);
         ProxyMetrics metrics = new ProxyMetrics(SessionPin.Reason.labels());
-        BackendPool pool = new BackendPool(config.timeouts().engineIdle().dividedBy(2), metrics, () -> cluster.history()
-                .accountsSeq());
+        BackendPool pool = new BackendPool(config.timeouts().engineIdle().dividedBy(2), metrics, cluster::accountsSeq);
         AtomicReference<ProxyConfig> current = new AtomicReference<>(config);
         ProxyContext context = new ProxyContext(
                 current::get,

@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.accounts;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.proxy.NodeProxy.LoginProblem;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -33,15 +34,7 @@ public final class LoginCheck implements AutoCloseable {
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("login-check", true));
     private long checkedSeq = -1; // Accessed only by the polling thread.
-    private volatile Optional<Problem> problem = Optional.empty();
-
-    /** A reason why clients cannot log in. */
-    public enum Problem {
-        /** No account has a password that the proxy can verify. */
-        NO_USABLE_ACCOUNT,
-        /** Remote clients may connect, but every usable account is limited to this machine. */
-        LOCAL_ACCOUNTS_ONLY
-    }
+    private volatile Optional<LoginProblem> problem = Optional.empty();
 
     /**
      * Starts polling.
@@ -64,7 +57,7 @@ public final class LoginCheck implements AutoCloseable {
     }
 
     /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
-    public Optional<Problem> problem() {
+    public Optional<LoginProblem> problem() {
         return problem;
     }
 
@@ -84,17 +77,17 @@ public final class LoginCheck implements AutoCloseable {
         }
     }
 
-    private Optional<Problem> findProblem(EngineAccounts.Source source) throws SQLException {
+    private Optional<LoginProblem> findProblem(EngineAccounts.Source source) throws SQLException {
         try (Connection connection = source.administration().getConnection()) {
             prepare(connection, source);
             if (!AccountReader.anyMatch(connection, this::isUsable)) {
-                return Optional.of(Problem.NO_USABLE_ACCOUNT);
+                return Optional.of(LoginProblem.NO_USABLE_ACCOUNT);
             }
             return !allowsRemoteClients.getAsBoolean()
                             || AccountReader.anyMatch(
                                     connection, account -> isUsable(account) && !LOCAL_HOSTS.contains(account.host()))
                     ? Optional.empty()
-                    : Optional.of(Problem.LOCAL_ACCOUNTS_ONLY);
+                    : Optional.of(LoginProblem.LOCAL_ACCOUNTS_ONLY);
         }
     }
 

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.auth;
 
 import io.netty.util.NetUtil;
 import io.shareddb.protocol.auth.LoginSecret;
+import io.shareddb.proxy.WireProtocol;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ import java.util.Optional;
  */
 public record PeerCredentials(String key, List<String> accepted) {
     /** The user name of every peer. No client account has this name. */
-    public static final String USER = "shareddb-peer";
+    public static final String USER = WireProtocol.PEER_USER;
 
     /** The connection attribute with the user name of the peer's client. */
     static final String ACCOUNT_ATTRIBUTE = "shareddb_account";

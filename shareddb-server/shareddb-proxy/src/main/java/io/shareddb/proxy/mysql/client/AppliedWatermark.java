@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.client;
 
-import io.shareddb.proxy.mysql.cluster.CommittedHistory;
+import io.shareddb.proxy.CommittedHistory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

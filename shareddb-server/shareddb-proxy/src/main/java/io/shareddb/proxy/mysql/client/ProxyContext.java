@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.client;
 
 import io.shareddb.protocol.auth.AuthWorker;
+import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
@@ -11,7 +12,6 @@ import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
-import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.sql.ClassificationCache;
 import io.shareddb.proxy.stats.ProxyMetrics;

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.client;
 
+import io.shareddb.proxy.NodeNumber;
 import io.shareddb.proxy.core.LoginSlots;
-import io.shareddb.proxy.mysql.cluster.NodeNumber;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Collection;

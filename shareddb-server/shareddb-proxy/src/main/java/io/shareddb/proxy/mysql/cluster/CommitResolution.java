@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.cluster;
 
 import io.netty.channel.EventLoop;
 import io.shareddb.log.position.TransactionId;
+import io.shareddb.proxy.CommitGate;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

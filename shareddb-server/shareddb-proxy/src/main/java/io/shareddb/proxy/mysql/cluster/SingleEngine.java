@@ -5,6 +5,8 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
+import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.CommittedHistory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +53,11 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
     @Override
     public List<InetSocketAddress> otherEndpoints() {
         return List.of();
+    }
+
+    @Override
+    public long accountsSeq() {
+        return 0;
     }
 
     @Override
@@ -107,11 +114,6 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
         @Override
         public Duration lag() {
             return Duration.ZERO;
-        }
-
-        @Override
-        public long accountsSeq() {
-            return 0;
         }
 
         @Override

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.cluster;
+package io.shareddb.proxy;
 
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -27,11 +27,6 @@ public interface CommittedHistory {
      * measured.
      */
     Duration lag();
-
-    /**
-     * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.
-     */
-    long accountsSeq();
 
     /** Returns a stage that completes, on any thread, when {@link #committedSeq} has reached {@code seq}. */
     CompletionStage<Void> whenCommitted(long seq);

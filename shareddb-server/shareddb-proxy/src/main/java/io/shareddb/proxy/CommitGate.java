@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.cluster;
+package io.shareddb.proxy;
 
 import io.shareddb.log.position.TransactionId;
 import java.util.concurrent.CompletionStage;

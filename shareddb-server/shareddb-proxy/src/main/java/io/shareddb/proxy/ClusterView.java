@@ -1,0 +1,89 @@
+package io.shareddb.proxy;
+
+import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.archive.LogArchive;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** The proxy's view of the cluster: roles, addresses and commit progress. Thread-safe, never blocks. */
+public interface ClusterView {
+    /** Returns this node's current role. The proxy sends writes to the local engine only while the role is writable. */
+    RoleView role();
+
+    /**
+     * Calls {@code listener} after each change of {@link #role} or {@link #leaderEndpoint}, on any thread.
+     *
+     * @return a handle that removes the listener
+     */
+    Registration onChange(Consumer<RoleView> listener);
+
+    /** Returns the client endpoint of the leader's operator; empty if no leader is known or this node is the leader. */
+    Optional<InetSocketAddress> leaderEndpoint();
+
+    /** Returns the client endpoints of all other nodes' operators, whether or not they are running. */
+    List<InetSocketAddress> otherEndpoints();
+
+    /** Returns this node's {@link NodeNumber}, which is unique among the members. */
+    int nodeNumber();
+
+    /** Returns the committed transaction history and this node's progress in it. */
+    CommittedHistory history();
+
+    /** Returns the origins and outcomes of commits; empty until the node is a member. */
+    default Optional<NodeHistory> nodeHistory() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the archive of transactions, for use on threads that may block; empty until the cluster has had a leader.
+     */
+    default Optional<LogArchive> archive() {
+        return Optional.empty();
+    }
+
+    /** Returns a message for clients if this node, as leader, must currently reject writes; otherwise empty. */
+    Optional<String> writeRefusalReason();
+
+    /** Returns the fence that blocks writes during a restore; empty if restores are not supported. */
+    default Optional<RestoreFence> restoreFence() {
+        return Optional.empty();
+    }
+
+    /**
+     * Replicates the global variables that a client has set on this node's engine, which is the leader's.
+     *
+     * @return a stage that completes when a quorum has stored the variables
+     */
+    default CompletionStage<Void> replicateVariables() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Applies all committed global variables to this follower's engine.
+     *
+     * @param timeout how long the engine may take to apply the committed transactions
+     */
+    default CompletionStage<Void> adoptVariables(Duration timeout) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Returns how long no leader has been known, if that is long enough to reject reads that do not accept stale data;
+     * otherwise empty.
+     */
+    Optional<Duration> readRefusalDuration();
+
+    /** A handle that removes a listener. Closing it is idempotent. */
+    @FunctionalInterface
+    interface Registration extends AutoCloseable {
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,26 @@
+package io.shareddb.proxy;
+
+import io.shareddb.engine.Credentials;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Loads the initial data of a new cluster through a proxy that is listening. Thread-safe. Methods block. */
+public interface InitialLoader {
+    /** The database that exists while scripts are running, and after one of them has failed. */
+    String MARKER_DATABASE = "shareddb_initial_load";
+
+    /** Returns whether {@link #MARKER_DATABASE} exists. */
+    boolean hasMarker() throws IOException;
+
+    /**
+     * Creates {@code database} and runs {@code scripts} in it, in their order.
+     *
+     * @param account the account that executes the statements
+     * @param scripts the files to run; those whose name ends with {@code .gz} are compressed
+     * @param spoolDirectory the directory for statements that are too large for the heap
+     */
+    void load(Credentials account, Optional<String> database, List<Path> scripts, Path spoolDirectory)
+            throws IOException;
+}

@@ -1,0 +1,54 @@
+package io.shareddb.proxy;
+
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.spi.EngineAccount;
+import io.shareddb.log.archive.LogArchive;
+import java.util.List;
+import java.util.Optional;
+
+/** The proxy of a cluster node: a {@link ClientEndpoint} whose clients use the accounts of the engine. Thread-safe. */
+public interface NodeProxy extends AutoCloseable {
+    ClientEndpoint endpoint();
+
+    /** Starts to observe the committed transactions. The node calls this method once, before it starts its log. */
+    void observe(LogArchive archive);
+
+    /**
+     * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.
+     */
+    long accountsSeq();
+
+    /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
+    Optional<LoginProblem> loginProblem();
+
+    /**
+     * Returns the accounts of this node's engine that may match {@code user}. Blocks.
+     *
+     * @throws io.shareddb.engine.EngineException if the engine is not running or the query fails
+     */
+    List<EngineAccount> findAccounts(String user);
+
+    /**
+     * Sets a password on {@code engine}, which must be writable. Creates the account with all privileges if it does not
+     * exist. Blocks.
+     *
+     * @return whether the account was created
+     * @throws io.shareddb.engine.EngineException if the change is refused
+     */
+    boolean resetPassword(EngineProcess engine, String user, String host, String password);
+
+    /** Returns a loader that sends its statements through this proxy. */
+    InitialLoader initialLoader();
+
+    /** Closes the endpoint and stops all threads. */
+    @Override
+    void close();
+
+    /** A reason why clients cannot log in. */
+    enum LoginProblem {
+        /** No account has a password that the proxy can verify. */
+        NO_USABLE_ACCOUNT,
+        /** Remote clients may connect, but every usable account is limited to this machine. */
+        LOCAL_ACCOUNTS_ONLY
+    }
+}

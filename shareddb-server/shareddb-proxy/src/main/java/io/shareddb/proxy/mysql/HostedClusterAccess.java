@@ -1,0 +1,203 @@
+package io.shareddb.proxy.mysql;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.history.LoggedStatements;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.cluster.SessionDefaults;
+import io.shareddb.proxy.mysql.cluster.SessionDefaultsCache;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+
+/** Derives the MySQL proxy's view of the cluster from its node. Thread-safe and non-blocking. */
+final class HostedClusterAccess implements ClusterAccess {
+    /**
+     * The maximum time that a login waits for account changes to be applied. After that, the login is checked against
+     * the engine's current accounts.
+     */
+    private static final Duration ACCOUNT_SYNC_TIMEOUT = Duration.ofSeconds(2);
+
+    private final ProxyHost host;
+    private final LoggedStatements statements = new LoggedStatements();
+    private final StoredPrograms programs = new StoredPrograms(this::adminDataSource);
+    private final SessionDefaultsCache defaults = new SessionDefaultsCache(this::adminDataSource);
+
+    HostedClusterAccess(ProxyHost host) {
+        this.host = host;
+        statements.addDdlListener(ddl -> programs.onDdlExecuted(ddl.sql()));
+        host.onChange(role -> {
+            if (!role.writable()) {
+                programs.invalidate(); // The engine may be reseeded before it leads again.
+            }
+        });
+    }
+
+    /** Starts to look for DDL and account changes in the transactions that {@code archive} commits. */
+    void observe(LogArchive archive) {
+        archive.addObserver(statements);
+    }
+
+    @Override
+    public long accountsSeq() {
+        return statements.accountsSeq();
+    }
+
+    @Override
+    public Optional<StoredPrograms> programs() {
+        return Optional.of(programs);
+    }
+
+    @Override
+    public SessionDefaults sessionDefaults() {
+        return defaults.get();
+    }
+
+    @Override
+    public CompletionStage<Void> replicateVariables() {
+        return host.replicateVariables().thenCompose(ignored -> defaults.refresh());
+    }
+
+    @Override
+    public CompletionStage<Void> adoptVariables(Duration timeout) {
+        return host.adoptVariables(timeout).thenCompose(ignored -> defaults.refresh());
+    }
+
+    @Override
+    public Optional<LocalEngine> engine() {
+        return host.localServer()
+                .flatMap(server -> withEngine((engine, access) -> new LocalEngine(
+                        address(engine, access),
+                        server.port(),
+                        access.socket(),
+                        engine.family().sessions().greetingVersion(server.version()),
+                        Optional.of(access.account()),
+                        engine.family())));
+    }
+
+    @Override
+    public Optional<LocalEngine> remoteEngine() {
+        return host.remoteServer().flatMap(server -> ManagedEngine.flavors().stream()
+                .filter(flavor -> flavor.name().equals(server.family()))
+                .findFirst()
+                .map(flavor -> new LocalEngine(
+                        "",
+                        0,
+                        Optional.empty(),
+                        flavor.sessions().greetingVersion(server.version()),
+                        Optional.empty(),
+                        flavor)));
+    }
+
+    /** Returns the source of this node's database accounts, or empty if the engine is not running. */
+    Optional<EngineAccounts.Source> accounts() {
+        return withEngine((engine, access) -> new EngineAccounts.Source(
+                access.administration(),
+                engine.family().accounts(),
+                address(engine, access),
+                accountSyncStatement(engine)));
+    }
+
+    /**
+     * Returns a statement that waits until a follower's engine has applied the latest account change, or empty if no
+     * wait is needed.
+     */
+    private Optional<String> accountSyncStatement(MySqlProcess engine) {
+        CommittedHistory history = history();
+        return role().writable() || accountsSeq() <= history.appliedSeq()
+                ? Optional.empty()
+                : Optional.of(engine.family().sessions().awaitAppliedQuery(history.position(), ACCOUNT_SYNC_TIMEOUT));
+    }
+
+    private Optional<DataSource> adminDataSource() {
+        return withEngine((engine, access) -> access.administration());
+    }
+
+    private <T> Optional<T> withEngine(BiFunction<MySqlProcess, EngineAccess, T> function) {
+        return host.runningEngine().map(MySqlProcess::of).flatMap(engine -> tryAccess(engine)
+                .map(access -> function.apply(engine, access)));
+    }
+
+    private static Optional<EngineAccess> tryAccess(MySqlProcess engine) {
+        try {
+            return Optional.of(engine.access());
+        } catch (EngineException e) { // The engine has just stopped.
+            return Optional.empty();
+        }
+    }
+
+    private static String address(MySqlProcess engine, EngineAccess access) {
+        return engine.isManaged() ? "127.0.0.1" : access.host();
+    }
+
+    @Override
+    public RoleView role() {
+        return host.role();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> leaderEndpoint() {
+        return host.leaderEndpoint();
+    }
+
+    @Override
+    public List<InetSocketAddress> otherEndpoints() {
+        return host.otherEndpoints();
+    }
+
+    @Override
+    public int nodeNumber() {
+        return host.nodeNumber();
+    }
+
+    @Override
+    public CommittedHistory history() {
+        return host.history();
+    }
+
+    @Override
+    public Optional<NodeHistory> nodeHistory() {
+        return host.nodeHistory();
+    }
+
+    @Override
+    public Optional<LogArchive> archive() {
+        return host.archive();
+    }
+
+    @Override
+    public Optional<RestoreFence> restoreFence() {
+        return host.restoreFence();
+    }
+
+    @Override
+    public Optional<String> writeRefusalReason() {
+        return host.writeRefusalReason();
+    }
+
+    @Override
+    public Optional<Duration> readRefusalDuration() {
+        return host.readRefusalDuration();
+    }
+
+    @Override
+    public Registration onChange(Consumer<RoleView> listener) {
+        return host.onChange(listener);
+    }
+}
