@@ -61,9 +61,4 @@ public final class Content {
         }
         return sizes;
     }
-
-    /** Returns the total size of the given tables in bytes. */
-    public static long totalBytes(Map<String, TableSize> sizes) {
-        return sizes.values().stream().mapToLong(TableSize::bytes).sum();
-    }
 }

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -25,7 +26,36 @@ public final class ShowCreateReader {
     private static final String TABLE_PREFIX = "TABLE ";
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
+    /**
+     * The statement that creates an object, and the session settings that the engine stores with the object. A setting
+     * is empty if this kind of object does not store it.
+     */
+    public record Definition(String sql, String sqlMode, String charset, String collation, String timeZone) {}
+
     private ShowCreateReader() {}
+
+    /**
+     * Reads the definition of a database or of an object in a database.
+     *
+     * @param keyword the kind of object in upper case, such as {@code TABLE} or {@code PACKAGE BODY}
+     */
+    public static Definition definition(AdminSession session, String keyword, String quotedName) {
+        String object = keyword + " " + quotedName;
+        Map<String, @Nullable String> row =
+                keyword.equals("TABLE") ? Map.of() : row(session, object).orElseThrow();
+        String sql =
+                switch (keyword) {
+                    case "TABLE", "VIEW", "SEQUENCE" -> definitionOf(session, object);
+                    case "TRIGGER" -> AdminSession.text(row, "sql original statement");
+                    default -> AdminSession.text(row, "create " + keyword.toLowerCase(Locale.ROOT));
+                };
+        return new Definition(
+                sql,
+                AdminSession.text(row, "sql_mode"),
+                AdminSession.text(row, "character_set_client"),
+                AdminSession.text(row, "collation_connection"),
+                AdminSession.text(row, "time_zone"));
+    }
 
     /**
      * Returns the definition of a table or view, with hexadecimal literals for strings that are not UTF-8.

@@ -50,7 +50,7 @@ final class ParallelTableLoader implements AutoCloseable {
                     "snapshot has more than " + MAX_TABLES + " tables at a time, the next is " + table.name());
         }
         waitFor(() -> permits.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS));
-        TableLoad load = new TableLoad(table, dialect.statementBytes(), meter);
+        TableLoad load = new TableLoad(table, dialect.settings().statementBytes(), meter);
         meter.beginTable(table.id(), table.size());
         openLoads.put(table.id(), load);
         executor.execute(() -> {
@@ -74,9 +74,7 @@ final class ParallelTableLoader implements AutoCloseable {
         }
         try (BulkConnection connection = BulkConnection.open(access)) {
             connections.add(connection);
-            for (String sql : dialect.rowSessionSetup()) {
-                connection.execute(sql);
-            }
+            connection.execute(dialect.settings().rowSessionSetup());
             for (String sql : tableSetup) {
                 connection.execute(sql);
             }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * thread, which starts the reader threads.
  */
 public final class RowReaders implements AutoCloseable {
+    private static final int CONNECTION_COUNT = 4;
+
     private final List<BulkConnection> connections;
 
     private RowReaders(List<BulkConnection> connections) {
@@ -29,15 +31,22 @@ public final class RowReaders implements AutoCloseable {
     }
 
     /**
-     * Opens the connections.
+     * Returns the statements that configure a session for reading a snapshot.
      *
-     * @param count the number of connections, at least 1
-     * @param setup the statements that each connection executes first
+     * @param flavorSettings further assignments of session variables, separated by commas
      */
-    public static RowReaders open(EngineAccess access, int count, List<String> setup) throws IOException {
+    public static List<String> sessionSetup(String flavorSettings) {
+        return List.of(
+                "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00', net_write_timeout=3600,"
+                        + " sql_quote_show_create=1, innodb_lock_wait_timeout=3600, " + flavorSettings,
+                "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    }
+
+    /** Opens the connections, each of which executes {@code setup} first. */
+    public static RowReaders open(EngineAccess access, List<String> setup) throws IOException {
         RowReaders readers = new RowReaders(new ArrayList<>());
         try {
-            for (int i = 0; i < count; i++) {
+            for (int i = 0; i < CONNECTION_COUNT; i++) {
                 readers.connections.add(connect(access, setup));
             }
             return readers;

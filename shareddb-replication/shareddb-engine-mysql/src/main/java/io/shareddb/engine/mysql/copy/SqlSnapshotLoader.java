@@ -46,7 +46,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         try (AdminSession session = AdminSession.open(access.administration());
                 ParallelTableLoader tables = new ParallelTableLoader(access, dialect, meter)) {
             session.discardOnClose();
-            dialect.setup().forEach(session::execute);
+            dialect.settings().setup().forEach(session::execute);
             LoadMarker.set(session);
             boolean localInfileDisabled =
                     session.value("SELECT @@GLOBAL.local_infile").equals("0");
@@ -98,17 +98,23 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
     }
 
     private void checkCompatible(SnapshotFrame.Header header) {
-        if (!header.family().equals(dialect.family())) {
+        LoadDialect.Settings settings = dialect.settings();
+        if (!header.family().equals(settings.family())) {
             throw new EngineException(
-                    "snapshot comes from " + header.family() + " (expected: " + dialect.family() + ")");
+                    "snapshot comes from " + header.family() + " (expected: " + settings.family() + ")");
         }
         try (AdminSession session = AdminSession.open(access.administration())) {
             String localVersion = session.value("SELECT VERSION()");
-            if (!dialect.isCompatible(header.engineVersion(), localVersion)) {
-                throw new EngineException("snapshot comes from " + dialect.product() + " " + header.engineVersion()
+            if (!series(header.engineVersion()).equals(series(localVersion))) {
+                throw new EngineException("snapshot comes from " + settings.product() + " " + header.engineVersion()
                         + ", but this engine is " + localVersion + " (expected: the same series)");
             }
         }
+    }
+
+    private static String series(String version) {
+        String[] parts = version.split("\\.", 3);
+        return parts.length < 2 ? version : parts[0] + "." + parts[1];
     }
 
     /** Applies the frames of one load. */

@@ -1,25 +1,24 @@
 package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.copy.SequenceValue;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.TableSize;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /** The DDL of an engine's databases, excluding the system databases. Immutable once it is read. */
 public final class Schema {
@@ -58,14 +56,6 @@ public final class Schema {
     private final Map<String, SchemaObject> objects = new LinkedHashMap<>();
     private final Map<String, TableCopy> tables = new LinkedHashMap<>();
     private final Map<String, SequenceValue> sequences = new HashMap<>();
-
-    /**
-     * The current value of a sequence.
-     *
-     * @param sql a statement that advances the sequence to this value, unless it is already beyond it
-     * @param progress a number that grows as the sequence is used
-     */
-    public record SequenceValue(String sql, BigInteger progress) {}
 
     private Schema() {}
 
@@ -175,13 +165,7 @@ public final class Schema {
                 default -> {
                     SchemaObject object = readObject(session, Kind.TABLE, table);
                     add(object);
-                    tables.put(
-                            object.id(),
-                            new TableCopy(
-                                    table,
-                                    sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN),
-                                    Columns.of(session, table),
-                                    table.isVersioned() ? " FOR SYSTEM_TIME ALL" : ""));
+                    tables.put(object.id(), TableCopy.of(session, table, sizes, ""));
                 }
             }
         }
@@ -216,15 +200,7 @@ public final class Schema {
 
     private void addSequence(AdminSession session, SchemaObject sequence) {
         add(sequence);
-        Map<String, @Nullable String> state =
-                session.row("SELECT * FROM " + sequence.quoted()).orElseThrow();
-        BigInteger next = new BigInteger(AdminSession.text(state, "next_not_cached_value"));
-        sequences.put(
-                sequence.id(),
-                new SequenceValue(
-                        "DO SETVAL(" + sequence.quoted() + ", " + next + ", 0, "
-                                + AdminSession.text(state, "cycle_count") + ")",
-                        AdminSession.text(state, "increment").startsWith("-") ? next.negate() : next));
+        sequences.put(sequence.id(), SequenceValue.read(session, sequence.quoted()));
     }
 
     private void addPrograms(AdminSession session, List<String> databases, List<Program> programs) {
@@ -242,39 +218,27 @@ public final class Schema {
 
     private static SchemaObject readObject(
             AdminSession session, Kind kind, String database, String name, String table) {
-        String id = new SchemaObject(kind, database, name, table, "", "").id();
-        Map<String, @Nullable String> showCreateRow = kind == Kind.TABLE
-                ? Map.of()
-                : ShowCreateReader.row(session, id).orElseThrow();
+        SchemaObject named = new SchemaObject(kind, database, name, table, "", "");
+        Definition definition = ShowCreateReader.definition(session, kind.keyword(), named.quoted());
         String sql =
-                switch (kind) {
-                    case TABLE ->
-                        DIRECTORY_OPTION
-                                .matcher(ShowCreateReader.definitionOf(session, id))
-                                .replaceAll("");
-                    case VIEW, SEQUENCE -> ShowCreateReader.definitionOf(session, id);
-                    case TRIGGER -> AdminSession.text(showCreateRow, "sql original statement");
-                    default ->
-                        AdminSession.text(
-                                showCreateRow, "create " + kind.keyword().toLowerCase(Locale.ROOT));
-                };
-        return new SchemaObject(kind, database, name, table, settings(showCreateRow, id + sql), sql);
+                kind == Kind.TABLE ? DIRECTORY_OPTION.matcher(definition.sql()).replaceAll("") : definition.sql();
+        return new SchemaObject(kind, database, name, table, settings(definition, named.id() + sql), sql);
     }
 
     /**
      * Returns the session settings of an object. Keeps the author's character set if {@link ProgramCharsets} can encode
      * {@code text} in it.
      */
-    private static String settings(Map<String, @Nullable String> showCreateRow, String text) {
-        String charset = AdminSession.text(showCreateRow, "character_set_client");
+    private static String settings(Definition definition, String text) {
+        String charset = definition.charset();
         if (charset.isEmpty()) {
             return SETTINGS;
         }
         boolean encodable = ProgramCharsets.canEncode(charset, text);
-        String zone = AdminSession.text(showCreateRow, "time_zone");
+        String zone = definition.timeZone();
         return "SET character_set_client=" + Quoting.string(encodable ? charset : "utf8mb4")
-                + ", collation_connection=" + Quoting.string(AdminSession.text(showCreateRow, "collation_connection"))
+                + ", collation_connection=" + Quoting.string(definition.collation())
                 + ", time_zone=" + Quoting.string(zone.isEmpty() ? "+00:00" : zone)
-                + ", sql_mode=" + Quoting.string(AdminSession.text(showCreateRow, "sql_mode"));
+                + ", sql_mode=" + Quoting.string(definition.sqlMode());
     }
 }

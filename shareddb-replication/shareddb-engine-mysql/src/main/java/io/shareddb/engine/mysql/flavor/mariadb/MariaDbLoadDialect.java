@@ -12,30 +12,35 @@ import java.util.List;
 final class MariaDbLoadDialect implements LoadDialect {
     private static final long MAX_STATEMENT_BYTES = 1L << 30;
 
-    @Override
-    public String family() {
-        return MariaDbPosition.FAMILY;
-    }
+    /**
+     * The session settings for loading rows. History rows are inserted unchanged.
+     *
+     * <p>{@code unique_checks} stays on. With it off as well, MariaDB fills an empty table in bulk, which is a quarter
+     * faster but can deadlock (seen with 11.4.5). At its end, the bulk insert holds the root page and waits for the
+     * index, while a reader of the table holds the index and waits for the root page.
+     */
+    private static final String ROW_SESSION =
+            ROW_SESSION_SETUP + ", max_statement_time=0, check_constraint_checks=0, system_versioning_insert_history=1";
+
+    private static final Settings SETTINGS = new Settings(
+            MariaDbPosition.FAMILY,
+            "MariaDB",
+            List.of(
+                    DDL_SESSION_SETUP + ", max_statement_time=0",
+                    "STOP SLAVE",
+                    "RESET SLAVE ALL",
+                    "SET GLOBAL event_scheduler=OFF"),
+            ROW_SESSION,
+            MAX_STATEMENT_BYTES);
 
     @Override
-    public String product() {
-        return "MariaDB";
+    public Settings settings() {
+        return SETTINGS;
     }
 
     @Override
     public EnginePosition position(String text) {
         return MariaDbPosition.parse(text);
-    }
-
-    @Override
-    public List<String> setup() {
-        return List.of(
-                "SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO', time_zone='+00:00',"
-                        + " foreign_key_checks=0, max_statement_time=0, innodb_strict_mode=0, net_read_timeout=3600,"
-                        + " lock_wait_timeout=60",
-                "STOP SLAVE",
-                "RESET SLAVE ALL",
-                "SET GLOBAL event_scheduler=OFF");
     }
 
     @Override
@@ -51,31 +56,9 @@ final class MariaDbLoadDialect implements LoadDialect {
         session.execute("FLUSH PRIVILEGES");
     }
 
-    /**
-     * Returns the session settings for loading rows.
-     *
-     * <p>{@code unique_checks} stays on. With it off as well, MariaDB fills an empty table in bulk, which is a quarter
-     * faster but can deadlock (seen with 11.4.5). At its end, the bulk insert holds the root page and waits for the
-     * index, while a reader of the table holds the index and waits for the root page.
-     */
-    @Override
-    public List<String> rowSessionSetup() {
-        return List.of(
-                "SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone='+00:00',"
-                        + " foreign_key_checks=0, check_constraint_checks=0, max_statement_time=0,"
-                        + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60,"
-                        + " max_error_count=1000, autocommit=0,"
-                        + " system_versioning_insert_history=1"); // History rows are inserted unchanged.
-    }
-
     @Override
     public List<String> beforeRows(SnapshotFrame.Table table) {
         return List.of();
-    }
-
-    @Override
-    public long statementBytes() {
-        return MAX_STATEMENT_BYTES;
     }
 
     @Override

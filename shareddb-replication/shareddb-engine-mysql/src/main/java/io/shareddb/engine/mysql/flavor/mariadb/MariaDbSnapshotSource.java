@@ -1,27 +1,20 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.Columns;
-import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.catalog.Catalog;
-import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SnapshotContent;
 import io.shareddb.engine.mysql.copy.SnapshotSink;
 import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
-import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotFrame;
-import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
-import io.shareddb.engine.snapshot.TableSize;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,11 +38,8 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
     private static final Logger log = LoggerFactory.getLogger(MariaDbSnapshotSource.class);
     private static final int MAX_ATTEMPTS = 20;
     private static final int LOCK_FREE_ATTEMPTS = 2; // These attempts do not block DDL on a leader.
-    private static final int READER_COUNT = 4;
-    static final List<String> SESSION_SETUP = List.of(
-            "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00', max_statement_time=0, net_write_timeout=3600,"
-                    + " sql_quote_show_create=1, lock_wait_timeout=30, innodb_lock_wait_timeout=3600",
-            "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+
+    static final List<String> SESSION_SETUP = RowReaders.sessionSetup("max_statement_time=0, lock_wait_timeout=30");
 
     /**
      * Takes the global read lock with a short timeout, to avoid long stalls. Without the lock, fewer connections read
@@ -74,7 +64,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
     public EnginePosition copyTo(SnapshotSink target) throws IOException {
 
         for (int attempt = 1; ; attempt++) {
-            try (RowReaders readers = RowReaders.open(access, READER_COUNT, SESSION_SETUP);
+            try (RowReaders readers = RowReaders.open(access, SESSION_SETUP);
                     BulkConnection nonTransactionalReader = RowReaders.connect(access, SESSION_SETUP);
                     AdminSession admin = AdminSession.open(access.administration());
                     DdlLock ddlLock = new DdlLock(access)) {
@@ -120,8 +110,6 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         private final BulkConnection nonTransactionalReader; // Reads non-transactional tables.
         private final AdminSession admin; // Reads everything else.
         private final SnapshotSink target;
-        private final List<SnapshotFrame> deferredFrames = new ArrayList<>();
-        private Map<String, TableSize> sizes = Map.of();
 
         SnapshotAttempt(
                 RowReaders readers, BulkConnection nonTransactionalReader, AdminSession admin, SnapshotSink target) {
@@ -149,37 +137,26 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         private MariaDbPosition writeSnapshot(boolean following) throws IOException, SchemaChangedException {
             String fingerprint = MariaDbSystemTables.fingerprint(admin);
             MariaDbPosition position = beginConsistentRead(following);
-            List<TableName> tables = Catalog.of(admin).tables();
-            sizes = Content.sizes(admin);
-            List<SnapshotFrame> schema = readSchema(tables);
-            target.begin(new SnapshotFrame.Header(
-                    MariaDbPosition.FAMILY,
-                    admin.value("SELECT VERSION()"),
-                    position.text(),
-                    Content.totalBytes(sizes)));
+            SnapshotContent content = new SnapshotContent(admin);
+            List<SnapshotFrame> schema = content.schemaFrames();
+            List<SnapshotFrame> views = content.viewFrames();
+            List<SnapshotFrame> triggers = content.triggerFrames();
+            target.begin(content.header(MariaDbPosition.FAMILY, position));
             target.write(schema);
             for (String name : MariaDbSystemTables.NAMES) {
-                TableName table = new TableName("mysql", name, "BASE TABLE", "Aria");
                 target.copyRows(
-                        nonTransactionalReader,
-                        tableCopy(table, " WHERE " + MariaDbSystemTables.userRowsCondition(name)));
+                        nonTransactionalReader, content.systemTable(name, MariaDbSystemTables.userRowsCondition(name)));
             }
-            List<TableCopy> transactional = new ArrayList<>();
-            for (TableName table : tables) {
-                if (!hasRows(table)) {
-                    continue;
-                }
-                if (table.isTransactional()) {
-                    transactional.add(tableCopy(table, ""));
-                } else {
-                    target.copyRows(nonTransactionalReader, tableCopy(table, ""));
-                }
+            for (TableCopy table : content.nonTransactionalTables()) {
+                target.copyRows(nonTransactionalReader, table);
             }
+            List<TableCopy> transactional = content.transactionalTables();
             if (!MariaDbSystemTables.fingerprint(admin).equals(fingerprint)) {
                 throw new SchemaChangedException("definitions changed while they were read");
             }
             readers.read(transactional, this::copyRows);
-            target.write(deferredFrames);
+            target.write(views);
+            target.write(triggers);
             target.end();
             return position;
         }
@@ -246,56 +223,6 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                             && !applied.contains(binlogPosition.last().get())
                     ? binlogPosition
                     : applied;
-        }
-
-        private static boolean hasRows(TableName table) {
-            return table.type().equals("BASE TABLE") || table.type().equals("SYSTEM VERSIONED");
-        }
-
-        private List<SnapshotFrame> readSchema(List<TableName> tables) {
-            List<SnapshotFrame> frames = new ArrayList<>();
-            for (String database : Catalog.of(admin).databases()) {
-                frames.add(SqlSnapshotWriter.databaseFrame(admin, database));
-            }
-            for (TableName table : tables) {
-                if (table.type().equals("SEQUENCE")) {
-                    addSequence(table, frames);
-                }
-            }
-            for (TableName table : tables) {
-                if (hasRows(table)) {
-                    frames.add(SqlSnapshotWriter.tableFrame(admin, table));
-                } else if (table.type().equals("VIEW")) {
-                    deferredFrames.add(SqlSnapshotWriter.viewFrame(admin, table));
-                }
-            }
-            deferredFrames.addAll(SqlSnapshotWriter.triggerFrames(admin));
-            return frames;
-        }
-
-        private void addSequence(TableName sequence, List<SnapshotFrame> frames) {
-            String name = sequence.quoted();
-            Map<String, @Nullable String> showCreate =
-                    admin.row("SHOW CREATE SEQUENCE " + name).orElse(Map.of());
-            frames.add(SqlSnapshotWriter.plainFrame(
-                    Kind.SEQUENCE, name, sequence.database(), AdminSession.text(showCreate, "create table")));
-            Map<String, @Nullable String> state = admin.row("SELECT next_not_cached_value, cycle_count FROM " + name)
-                    .orElse(Map.of());
-            frames.add(SqlSnapshotWriter.plainFrame(
-                    Kind.OTHER,
-                    "value of " + name,
-                    sequence.database(),
-                    "DO SETVAL(" + name + ", " + AdminSession.text(state, "next_not_cached_value") + ", 0, "
-                            + AdminSession.text(state, "cycle_count") + ")"));
-        }
-
-        private TableCopy tableCopy(TableName table, String condition) {
-            String systemTimeClause = table.type().equals("SYSTEM VERSIONED") ? " FOR SYSTEM_TIME ALL" : "";
-            return new TableCopy(
-                    table,
-                    sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN),
-                    Columns.of(admin, table),
-                    systemTimeClause + condition);
         }
     }
 }

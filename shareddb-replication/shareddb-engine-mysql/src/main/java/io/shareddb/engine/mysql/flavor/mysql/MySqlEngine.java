@@ -213,7 +213,7 @@ final class MySqlEngine extends SqlEngine {
 
     @Override
     public BulkConnection connectReader() throws IOException {
-        return RowReaders.connect(access(), MySqlSnapshotSource.READER_SETUP);
+        return RowReaders.connect(access(), MySqlSnapshotSource.SESSION_SETUP);
     }
 
     /**

@@ -144,10 +144,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
     @Override
     public void resetHistory(AdminSession session) {
         session.execute("RESET REPLICA ALL");
-        session.execute(
-                session.value("SELECT VERSION()").matches("8\\.[01]\\..*")
-                        ? "RESET MASTER"
-                        : "RESET BINARY LOGS AND GTIDS");
+        MySqlLoadDialect.resetBinlog(session);
     }
 
     @Override

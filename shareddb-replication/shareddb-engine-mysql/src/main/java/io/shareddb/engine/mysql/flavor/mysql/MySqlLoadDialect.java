@@ -31,31 +31,26 @@ final class MySqlLoadDialect implements LoadDialect {
             "time_zone_transition_type",
             "time_zone_leap_second");
 
-    @Override
-    public String family() {
-        return MySqlPosition.FAMILY;
-    }
+    private static final Settings SETTINGS = new Settings(
+            MySqlPosition.FAMILY,
+            "MySQL",
+            List.of(
+                    "STOP REPLICA",
+                    "RESET REPLICA ALL",
+                    "SET GLOBAL event_scheduler=OFF",
+                    "SET GLOBAL super_read_only=0", // The proxy blocks clients, and read_only blocks most of them too.
+                    DDL_SESSION_SETUP + ", max_execution_time=0, unique_checks=0, sql_require_primary_key=0"),
+            ROW_SESSION_SETUP + ", max_execution_time=0, unique_checks=0",
+            MAX_STATEMENT_BYTES);
 
     @Override
-    public String product() {
-        return "MySQL";
+    public Settings settings() {
+        return SETTINGS;
     }
 
     @Override
     public EnginePosition position(String text) {
         return MySqlPosition.parse(text);
-    }
-
-    @Override
-    public List<String> setup() {
-        return List.of(
-                "STOP REPLICA",
-                "RESET REPLICA ALL",
-                "SET GLOBAL event_scheduler=OFF",
-                "SET GLOBAL super_read_only=0", // The proxy blocks clients, and read_only blocks most of them too.
-                "SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO', time_zone='+00:00',"
-                        + " foreign_key_checks=0, unique_checks=0, max_execution_time=0, innodb_strict_mode=0,"
-                        + " sql_require_primary_key=0, net_read_timeout=3600, lock_wait_timeout=60");
     }
 
     @Override
@@ -70,14 +65,6 @@ final class MySqlLoadDialect implements LoadDialect {
     /** Does nothing, because the accounts were loaded as statements. */
     @Override
     public void afterAccounts(AdminSession session) {}
-
-    @Override
-    public List<String> rowSessionSetup() {
-        return List.of("SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',"
-                + " time_zone='+00:00', foreign_key_checks=0, unique_checks=0, max_execution_time=0,"
-                + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60,"
-                + " max_error_count=1000, autocommit=0");
-    }
 
     /**
      * Returns the statements that clear rows that already exist. Creating the accounts has written password history,
@@ -95,11 +82,6 @@ final class MySqlLoadDialect implements LoadDialect {
     }
 
     @Override
-    public long statementBytes() {
-        return MAX_STATEMENT_BYTES;
-    }
-
-    @Override
     public void afterRows(AdminSession session) {
         String disable = usesLegacySyntax(session) ? " DISABLE ON SLAVE" : " DISABLE ON REPLICA";
         for (Catalog.Program event : Catalog.of(session).events()) {
@@ -112,7 +94,7 @@ final class MySqlLoadDialect implements LoadDialect {
 
     @Override
     public void finish(AdminSession session, EnginePosition position) {
-        session.execute(usesLegacySyntax(session) ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
+        resetBinlog(session);
         session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
         MySqlPosition executed = MySqlPosition.executed(session);
         if (!executed.equals(position)) {
@@ -121,6 +103,11 @@ final class MySqlLoadDialect implements LoadDialect {
         }
         LoadMarker.clear(session);
         session.execute("SET PERSIST super_read_only=1");
+    }
+
+    /** Deletes the engine's binlog files and its executed GTIDs. */
+    static void resetBinlog(AdminSession session) {
+        session.execute(usesLegacySyntax(session) ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
     }
 
     private static boolean usesLegacySyntax(AdminSession session) {

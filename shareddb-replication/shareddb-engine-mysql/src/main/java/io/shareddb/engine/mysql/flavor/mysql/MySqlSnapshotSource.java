@@ -2,14 +2,15 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.ApplierLock;
-import io.shareddb.engine.mysql.admin.Columns;
-import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.catalog.Catalog;
-import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.catalog.Catalog.Program;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SnapshotContent;
 import io.shareddb.engine.mysql.copy.SnapshotSink;
 import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
 import io.shareddb.engine.mysql.copy.SqlSnapshotWriter;
@@ -18,7 +19,6 @@ import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
-import io.shareddb.engine.snapshot.TableSize;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,14 +36,10 @@ import org.jspecify.annotations.Nullable;
  * non-transactional tables are copied.
  */
 final class MySqlSnapshotSource implements SqlSnapshotSource {
-    private static final String SESSION_SETUP = "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00',"
-            + " max_execution_time=0, net_write_timeout=3600, sql_quote_show_create=1,"
-            + " information_schema_stats_expiry=0, innodb_lock_wait_timeout=3600";
-    static final List<String> READER_SETUP =
-            List.of(SESSION_SETUP, "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    static final List<String> SESSION_SETUP =
+            RowReaders.sessionSetup("max_execution_time=0, information_schema_stats_expiry=0");
     private static final int LOCK_TIMEOUT_SECONDS = 30;
     private static final Duration APPLIER_LOCK_TIMEOUT = Duration.ofSeconds(LOCK_TIMEOUT_SECONDS);
-    private static final int READER_COUNT = 4;
 
     private final EngineAccess access;
 
@@ -53,8 +49,8 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
 
     @Override
     public EnginePosition copyTo(SnapshotSink target) throws IOException {
-        try (RowReaders readers = RowReaders.open(access, READER_COUNT, READER_SETUP);
-                BulkConnection directReader = RowReaders.connect(access, READER_SETUP);
+        try (RowReaders readers = RowReaders.open(access, SESSION_SETUP);
+                BulkConnection directReader = RowReaders.connect(access, SESSION_SETUP);
                 AdminSession admin = AdminSession.open(access.administration())) {
             admin.discardOnClose(); // Closing the connection releases the locks.
             return new SnapshotRun(readers, directReader, admin, target).run();
@@ -67,7 +63,6 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         private final BulkConnection directReader; // Reads tables outside the consistent read.
         private final AdminSession admin; // Holds the locks and reads the schema.
         private final SnapshotSink target;
-        private Map<String, TableSize> sizes = Map.of();
 
         SnapshotRun(RowReaders readers, BulkConnection directReader, AdminSession admin, SnapshotSink target) {
             this.readers = readers;
@@ -77,13 +72,14 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         }
 
         MySqlPosition run() throws IOException {
-            admin.execute(SESSION_SETUP + ", lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
+            SESSION_SETUP.forEach(admin::execute);
+            admin.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
             ApplierLock.acquire(admin, APPLIER_LOCK_TIMEOUT);
             boolean following = admin.row("SHOW REPLICA STATUS")
                     .filter(row -> AdminSession.text(row, "replica_sql_running").equals("Yes"))
                     .isPresent();
             MySqlPosition position;
-            List<TableName> tables;
+            SnapshotContent content;
             if (following) {
                 stopApplier(); // Stop it first: it could otherwise block on the backup lock.
             }
@@ -94,18 +90,11 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 }
                 readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
                 position = MySqlPosition.executed(admin);
-                tables = Catalog.of(admin).tables();
-                sizes = Content.sizes(admin);
-                target.begin(new SnapshotFrame.Header(
-                        MySqlPosition.FAMILY,
-                        admin.value("SELECT VERSION()"),
-                        position.text(),
-                        Content.totalBytes(sizes)));
-                writeSchema(tables);
-                for (TableName table : tables) {
-                    if (hasRows(table) && !table.isTransactional()) {
-                        target.copyRows(directReader, tableCopy(table, ""));
-                    }
+                content = new SnapshotContent(admin);
+                target.begin(content.header(MySqlPosition.FAMILY, position));
+                target.write(content.schemaFrames());
+                for (TableCopy table : content.nonTransactionalTables()) {
+                    target.copyRows(directReader, table);
                 }
             } finally {
                 if (following) {
@@ -116,36 +105,24 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 ApplierLock.release(admin);
             }
             target.write(MySqlAccounts.dumpAccounts(admin));
-            TableName passwordHistory =
-                    new TableName("mysql", MySqlLoadDialect.PASSWORD_HISTORY_TABLE, "BASE TABLE", "InnoDB");
-            target.copyRows(
-                    directReader, tableCopy(passwordHistory, " WHERE " + MySqlAccounts.CLIENT_ACCOUNT_CONDITION));
             target.copyRows(
                     directReader,
-                    tableCopy(new TableName("mysql", GlobalVariables.TABLE_NAME, "BASE TABLE", "InnoDB"), ""));
+                    content.systemTable(
+                            MySqlLoadDialect.PASSWORD_HISTORY_TABLE, MySqlAccounts.CLIENT_ACCOUNT_CONDITION));
+            target.copyRows(directReader, content.systemTable(GlobalVariables.TABLE_NAME, ""));
             for (String timeZoneTable : MySqlLoadDialect.TIME_ZONE_TABLES) {
-                target.copyRows(
-                        directReader, tableCopy(new TableName("mysql", timeZoneTable, "BASE TABLE", "InnoDB"), ""));
+                target.copyRows(directReader, content.systemTable(timeZoneTable, ""));
             }
             writeServers();
-            readers.read(
-                    tables.stream()
-                            .filter(table -> hasRows(table) && table.isTransactional())
-                            .map(table -> tableCopy(table, ""))
-                            .toList(),
-                    target::copyRows);
-            writeRoutines();
+            readers.read(content.transactionalTables(), target::copyRows);
+            writeRoutines(content);
             GrantPlaceholders placeholders = GrantPlaceholders.of(admin);
             target.write(placeholders.create());
             target.write(MySqlAccounts.dumpGrants(admin));
-            for (TableName table : tables) {
-                if (table.type().equals("VIEW")) {
-                    target.write(List.of(SqlSnapshotWriter.viewFrame(admin, table)));
-                }
-            }
+            target.write(content.viewFrames());
             target.write(placeholders.drop());
-            target.write(SqlSnapshotWriter.triggerFrames(admin));
-            writeEvents();
+            target.write(content.triggerFrames());
+            writeEvents(content);
             admin.execute("UNLOCK INSTANCE");
             target.end();
             return position;
@@ -157,8 +134,8 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
          * change that the position does not include.
          */
         private void stopApplier() {
-            boolean drain =
-                    Catalog.of(admin).tables().stream().anyMatch(table -> hasRows(table) && !table.isTransactional());
+            boolean drain = Catalog.of(admin).tables().stream()
+                    .anyMatch(table -> SnapshotContent.hasRows(table) && !table.isTransactional());
             if (!drain) {
                 admin.execute("STOP REPLICA SQL_THREAD");
                 return;
@@ -191,28 +168,6 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             }
         }
 
-        private TableCopy tableCopy(TableName table, String condition) {
-            return new TableCopy(
-                    table, sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN), Columns.of(admin, table), condition);
-        }
-
-        private static boolean hasRows(TableName table) {
-            return table.type().equals("BASE TABLE");
-        }
-
-        private void writeSchema(List<TableName> tables) throws IOException {
-            List<SnapshotFrame> frames = new ArrayList<>();
-            for (String database : Catalog.of(admin).databases()) {
-                frames.add(SqlSnapshotWriter.databaseFrame(admin, database));
-            }
-            for (TableName table : tables) {
-                if (hasRows(table)) {
-                    frames.add(SqlSnapshotWriter.tableFrame(admin, table));
-                }
-            }
-            target.write(frames);
-        }
-
         /**
          * Writes the server definitions of the FEDERATED storage engine, for which there is no {@code SHOW CREATE}
          * statement.
@@ -238,33 +193,21 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         }
 
         /** Writes the stored routines. They must precede the views, which may call them. */
-        private void writeRoutines() throws IOException {
-            for (Map<String, @Nullable String> row :
-                    admin.rows("SELECT routine_schema AS rs, routine_name AS rn, routine_type AS rt FROM"
-                            + " information_schema.routines WHERE routine_schema NOT IN " + Catalog.SYSTEM_DATABASES
-                            + " ORDER BY 1, 3, 2")) {
-                String type = AdminSession.text(row, "rt");
-                String database = AdminSession.text(row, "rs");
-                String name = Quoting.identifier(database) + "." + Quoting.identifier(AdminSession.text(row, "rn"));
-                Map<String, @Nullable String> showCreate =
-                        admin.row("SHOW CREATE " + type + " " + name).orElse(Map.of());
-                target.write(List.of(SqlSnapshotWriter.frameWithSettings(
-                        Kind.OTHER, name, database, showCreate, "create " + type.toLowerCase(java.util.Locale.ROOT))));
+        private void writeRoutines(SnapshotContent content) throws IOException {
+            for (Program routine : content.inClientDatabases(Catalog.of(admin).routines())) {
+                Definition definition = ShowCreateReader.definition(admin, routine.kind(), routine.quoted());
+                target.write(
+                        List.of(SnapshotContent.frame(Kind.OTHER, routine.quoted(), routine.database(), definition)));
             }
         }
 
         /** Writes the scheduled events. The times of an event are in the time zone of the session that created it. */
-        private void writeEvents() throws IOException {
-            for (Map<String, @Nullable String> row :
-                    admin.rows("SELECT event_schema AS es, event_name AS en FROM information_schema.events"
-                            + " WHERE event_schema NOT IN " + Catalog.SYSTEM_DATABASES + " ORDER BY 1, 2")) {
-                String database = AdminSession.text(row, "es");
-                String name = Quoting.identifier(database) + "." + Quoting.identifier(AdminSession.text(row, "en"));
-                Map<String, @Nullable String> showCreate =
-                        admin.row("SHOW CREATE EVENT " + name).orElse(Map.of());
+        private void writeEvents(SnapshotContent content) throws IOException {
+            for (Program event : content.inClientDatabases(Catalog.of(admin).events())) {
+                Definition definition = ShowCreateReader.definition(admin, event.kind(), event.quoted());
                 target.write(List.of(
-                        timeZoneFrame(Quoting.string(AdminSession.text(showCreate, "time_zone"))),
-                        SqlSnapshotWriter.frameWithSettings(Kind.OTHER, name, database, showCreate, "create event")));
+                        timeZoneFrame(Quoting.string(definition.timeZone())),
+                        SnapshotContent.frame(Kind.OTHER, event.quoted(), event.database(), definition)));
             }
             target.write(List.of(timeZoneFrame("'+00:00'")));
         }

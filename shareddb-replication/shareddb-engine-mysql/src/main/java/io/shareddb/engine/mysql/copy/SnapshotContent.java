@@ -1,0 +1,141 @@
+package io.shareddb.engine.mysql.copy;
+
+import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.Catalog.Program;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.snapshot.SnapshotFrame;
+import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
+import io.shareddb.engine.snapshot.TableSize;
+import io.shareddb.log.position.EnginePosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads the objects that all flavors copy in the same way: databases, sequences, tables, views and triggers. The
+ * flavor's source decides when each part is read and which locks protect it. Not thread-safe.
+ */
+public final class SnapshotContent {
+    private final AdminSession session;
+    private final Catalog<RuntimeException> catalog;
+    private final List<String> databases;
+    private final List<TableName> tables;
+    private final Map<String, TableSize> sizes;
+
+    /** Lists the databases, tables, views and sequences. The caller keeps ownership of {@code session}. */
+    public SnapshotContent(AdminSession session) {
+        this.session = session;
+        this.catalog = Catalog.of(session);
+        this.databases = catalog.databases();
+        this.tables = catalog.tables();
+        this.sizes = Content.sizes(session);
+    }
+
+    /** Returns the first frame of a snapshot at {@code position}. */
+    public SnapshotFrame.Header header(String family, EnginePosition position) {
+        return new SnapshotFrame.Header(
+                family,
+                session.value("SELECT VERSION()"),
+                position.text(),
+                sizes.values().stream().mapToLong(TableSize::bytes).sum());
+    }
+
+    /** Returns the frames that must precede the rows: databases, then sequences with their values, then tables. */
+    public List<SnapshotFrame> schemaFrames() {
+        List<SnapshotFrame> frames = new ArrayList<>();
+        for (String database : databases) {
+            frames.add(readFrame(Kind.DATABASE, Quoting.identifier(database), ""));
+        }
+        for (TableName table : tables) {
+            if (table.type().equals("SEQUENCE")) {
+                String name = table.quoted();
+                frames.add(readFrame(Kind.SEQUENCE, name, table.database()));
+                frames.add(SqlSnapshotWriter.plainFrame(
+                        Kind.OTHER,
+                        "value of " + name,
+                        table.database(),
+                        SequenceValue.read(session, name).sql()));
+            }
+        }
+        for (TableName table : tables) {
+            if (hasRows(table)) {
+                frames.add(readFrame(Kind.TABLE, table.quoted(), table.database()));
+            }
+        }
+        return frames;
+    }
+
+    /** Returns a {@code CREATE VIEW} frame for each view. */
+    public List<SnapshotFrame> viewFrames() {
+        return tables.stream()
+                .filter(table -> table.type().equals("VIEW"))
+                .map(view -> readFrame(Kind.VIEW, view.quoted(), view.database()))
+                .toList();
+    }
+
+    /** Returns a {@code CREATE TRIGGER} frame for each trigger, in firing order. */
+    public List<SnapshotFrame> triggerFrames() {
+        return inClientDatabases(catalog.triggers()).stream()
+                .map(trigger -> readFrame(Kind.TRIGGER, trigger.quoted(), trigger.database()))
+                .toList();
+    }
+
+    /** Returns the programs that belong to the snapshot. */
+    public List<Program> inClientDatabases(List<Program> programs) {
+        return programs.stream()
+                .filter(program -> databases.contains(program.database()))
+                .toList();
+    }
+
+    private SnapshotFrame readFrame(Kind kind, String quotedName, String database) {
+        return frame(kind, quotedName, database, ShowCreateReader.definition(session, kind.name(), quotedName));
+    }
+
+    /** Returns the frame that creates an object with the session settings of its definition. */
+    public static SnapshotFrame frame(Kind kind, String quotedName, String database, Definition definition) {
+        return new SnapshotFrame.Statement(
+                kind,
+                quotedName,
+                database,
+                definition.sqlMode(),
+                definition.charset(),
+                definition.collation(),
+                definition.sql());
+    }
+
+    /** Returns the tables whose rows a consistent read covers. */
+    public List<TableCopy> transactionalTables() {
+        return tableCopies(true);
+    }
+
+    /** Returns the tables whose rows a consistent read does not cover. */
+    public List<TableCopy> nonTransactionalTables() {
+        return tableCopies(false);
+    }
+
+    private List<TableCopy> tableCopies(boolean transactional) {
+        return tables.stream()
+                .filter(table -> hasRows(table) && table.isTransactional() == transactional)
+                .map(table -> TableCopy.of(session, table, sizes, ""))
+                .toList();
+    }
+
+    /**
+     * Selects rows of a table in the {@code mysql} database.
+     *
+     * @param condition the condition that the rows must meet; empty for all rows
+     */
+    public TableCopy systemTable(String name, String condition) {
+        return TableCopy.of(session, new TableName("mysql", name, "BASE TABLE", ""), sizes, condition);
+    }
+
+    /** Returns whether {@code table} is a table rather than a view or a sequence. */
+    public static boolean hasRows(TableName table) {
+        return table.type().equals("BASE TABLE") || table.isVersioned();
+    }
+}
