@@ -10,7 +10,7 @@ import java.util.Optional;
  * The node in which a proxy runs. It is usable even before the node has joined a cluster. Thread-safe. Methods do not
  * block unless noted otherwise.
  */
-public interface ProxyHost extends ClusterView, CommitGate {
+public interface ProxyHost extends Topology, CommitGate {
     /** Returns this node's engine process; empty while it is not running. */
     Optional<EngineProcess> runningEngine();
 

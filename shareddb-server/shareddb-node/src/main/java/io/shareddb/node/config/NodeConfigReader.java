@@ -5,6 +5,7 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.Consistency;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -185,7 +186,7 @@ final class NodeConfigReader {
                 reader.choice(Setting.DB_ACCOUNTS).equals("all"),
                 database.isEmpty() ? Optional.empty() : Optional.of(database),
                 readablePath(reader, Setting.INIT_SQL_DIR),
-                reader.list(Setting.ALLOWED_CLIENTS, AddressRule::validate),
+                reader.list(Setting.ALLOWED_CLIENTS, NodeConfigReader::allowedClient),
                 clientApplication(reader),
                 reader.flag(Setting.LOGIN_ON_LEADER_ONLY),
                 Consistency.of(reader.choice(Setting.READ_CONSISTENCY)).orElse(Consistency.NODE),
@@ -271,6 +272,19 @@ final class NodeConfigReader {
                 reader.mebibytes(Setting.ENGINE_MEMORY, 16, 10_000_000),
                 provider.map(found -> engineOptions(reader, found)).orElse(List.of()),
                 reader.optionalPath(Setting.ENGINE_CACHE).orElseGet(EngineConfig::userCache));
+    }
+
+    /** Returns {@code text} if it is an IP address or a network, without brackets and without a zone. */
+    private static String allowedClient(String text) {
+        String expected = "an address such as 192.0.2.7 or 2001:db8::7, or a network such as 192.0.2.0/24";
+        if (text.matches("[a-zA-Z0-9_-]*[a-zA-Z][a-zA-Z0-9_.-]*")) {
+            throw new IllegalArgumentException(expected
+                    + "; host names are not accepted, because the owner of a name could grant access to any address");
+        }
+        if (!text.matches("[0-9a-fA-F:./]+") || !AddressAllowList.isValid(text)) {
+            throw new IllegalArgumentException(expected);
+        }
+        return text;
     }
 
     private static Optional<EngineProvider> engineProvider(SettingReader reader) {

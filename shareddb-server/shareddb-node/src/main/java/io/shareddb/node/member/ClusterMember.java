@@ -38,7 +38,6 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.outcome.CommitOutcomes;
-import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.snapshot.FileSnapshots;
@@ -113,7 +112,6 @@ public final class ClusterMember implements AutoCloseable {
     private final MemberDirectory directory;
     private final ReplicatedLog log;
     private final LogArchive archive;
-    private final LoggedStatements statements = new LoggedStatements();
     private final PendingDdlChecks pendingDdlChecks;
     private final NodeHistory nodeHistory;
     private final Optional<EngineProcess> engine;
@@ -181,7 +179,6 @@ public final class ClusterMember implements AutoCloseable {
         DurableFiles.createDirectories(layout.archive());
         EngineProvider provider = config.engineProvider();
         archive = opened.register("archive", new LogArchive(layout.archive(), provider.families(), log, leadership));
-        archive.addObserver(statements);
         pendingDdlChecks = new PendingDdlChecks(store);
         EngineReplication.Context context =
                 new EngineReplication.Context(config.nodeName(), id, config.engine(), log, archive, transport.loop());
@@ -547,10 +544,6 @@ public final class ClusterMember implements AutoCloseable {
 
     public LogArchive archive() {
         return archive;
-    }
-
-    public LoggedStatements statements() {
-        return statements;
     }
 
     public NodeHistory nodeHistory() {

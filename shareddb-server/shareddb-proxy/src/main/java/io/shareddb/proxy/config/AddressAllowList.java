@@ -1,52 +1,27 @@
 package io.shareddb.proxy.config;
 
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.NetUtil;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
  * The addresses from which clients may connect: single addresses and CIDR blocks such as {@code 10.0.0.0/8} or
  * {@code fd00::/8}. An IPv4 address also matches its IPv4-mapped IPv6 form ({@code ::ffff:10.0.0.1}). Immutable.
- *
- * @param blocks at least one block
  */
-public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
-    /** Allows every address. */
-    public static final AddressAllowList ALL = parse("0.0.0.0/0,::/0");
-
+public final class AddressAllowList implements ClientAddresses {
     /** The number of bits that precede the IPv4 address in an IPv4-mapped IPv6 address. */
     private static final int MAPPED_PREFIX_BITS = 96;
 
-    public AddressAllowList {
-        blocks = List.copyOf(blocks);
-    }
+    private final List<IpSubnetFilterRule> blocks;
 
-    /**
-     * A CIDR block.
-     *
-     * @param network the first address
-     * @param prefixBits the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
-     */
-    public record Block(InetAddress network, int prefixBits) {
-        boolean contains(InetAddress address) {
-            byte[] networkBytes = network.getAddress();
-            byte[] addressBytes = address.getAddress();
-            if (networkBytes.length != addressBytes.length) {
-                return false;
-            }
-            int fullBytes = prefixBits / 8;
-            int remainingBits = prefixBits % 8;
-            if (!Arrays.equals(networkBytes, 0, fullBytes, addressBytes, 0, fullBytes)) {
-                return false;
-            }
-            return remainingBits == 0
-                    || (networkBytes[fullBytes] & 0xff) >>> (8 - remainingBits)
-                            == (addressBytes[fullBytes] & 0xff) >>> (8 - remainingBits);
-        }
+    private AddressAllowList(List<IpSubnetFilterRule> blocks) {
+        this.blocks = List.copyOf(blocks);
     }
 
     /** Parses {@code entries}, each of which is an address or a block. */
@@ -61,7 +36,7 @@ public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
      *     because the address that a name resolves to can later belong to another machine.
      */
     public static AddressAllowList parse(String text) {
-        List<Block> blocks = new ArrayList<>();
+        List<IpSubnetFilterRule> blocks = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (String entry : text.split(",", -1)) {
             if (entry.isBlank()) {
@@ -83,7 +58,17 @@ public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
         return new AddressAllowList(blocks);
     }
 
-    private static Block parseBlock(String entry) {
+    /** Returns whether {@code entry} is one address or one block. */
+    public static boolean isValid(String entry) {
+        try {
+            parseBlock(entry);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private static IpSubnetFilterRule parseBlock(String entry) {
         int slash = entry.indexOf('/');
         String address = slash < 0 ? entry : entry.substring(0, slash);
         byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
@@ -109,7 +94,7 @@ public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
                 }
                 bits -= MAPPED_PREFIX_BITS;
             }
-            return new Block(network, bits);
+            return new IpSubnetFilterRule(network, bits, IpFilterRuleType.ACCEPT);
         } catch (UnknownHostException e) {
             throw new IllegalStateException("address of " + bytes.length + " bytes", e);
         }
@@ -117,11 +102,7 @@ public record AddressAllowList(List<Block> blocks) implements ClientAddresses {
 
     @Override
     public boolean allows(InetAddress address) {
-        for (Block block : blocks) {
-            if (block.contains(address)) {
-                return true;
-            }
-        }
-        return false;
+        InetSocketAddress client = new InetSocketAddress(address, 0);
+        return blocks.stream().anyMatch(block -> block.matches(client));
     }
 }

@@ -15,9 +15,9 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.proxy.ClientEndpoint;
-import io.shareddb.proxy.ClusterView;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
@@ -83,7 +83,7 @@ public final class MySqlProxy implements ClientEndpoint {
     private final int port; // 0 if the system chooses it
     private @Nullable Channel listener; // guarded by this
     private boolean closed; // guarded by this
-    private final ClusterView.Registration registration;
+    private final Topology.Registration registration;
 
     private MySqlProxy(
             ProxyContext context,

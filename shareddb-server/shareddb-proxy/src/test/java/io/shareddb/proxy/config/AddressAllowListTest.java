@@ -28,6 +28,13 @@ class AddressAllowListTest {
                     ::ffff:10.0.0.0/104        | 11.0.0.0        | false
                     fd00::/8                   | fdff::1         | true
                     fd00::/8                   | fe00::1         | false
+                    2000::/3                   | fd00::1         | false
+                    ::/0                       | fd00::1         | true
+                    ::/0                       | 8.8.8.8         | false
+                    0.0.0.0/0                  | 200.1.1.1       | true
+                    10.1.2.3/8                 | 10.9.9.9        | true
+                    2001:db8::7/32             | 2001:db8:1::1   | true
+                    fd00::1                    | fd00::1         | true
                     ::1, 10.0.0.1 ,10.0.0.2    | 10.0.0.2        | true
                     """)
     void matchesAddressesAndBlocks(String allowList, String address, boolean allowed) throws UnknownHostException {

@@ -1,11 +1,11 @@
 package io.shareddb.proxy.mysql.cluster;
 
-import io.shareddb.proxy.ClusterView;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.util.Optional;
 
-/** Adds to the {@link ClusterView} what the proxy must know about MySQL engines. Thread-safe, never blocks. */
-public interface ClusterAccess extends ClusterView {
+/** Adds to the {@link Topology} what the proxy must know about MySQL engines. Thread-safe, never blocks. */
+public interface ClusterAccess extends Topology {
     /**
      * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.
      */

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** The proxy's view of the cluster: roles, addresses and commit progress. Thread-safe, never blocks. */
-public interface ClusterView {
+public interface Topology {
     /** Returns this node's current role. The proxy sends writes to the local engine only while the role is writable. */
     RoleView role();
 
