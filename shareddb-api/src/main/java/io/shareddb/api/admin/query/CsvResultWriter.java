@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.sql.ColumnFormat;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.sql.ColumnFormat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;

@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.mysql.query.SqlProblems;
+
 import io.shareddb.engine.sql.SqlSession;
 import java.io.IOException;
 import java.sql.PreparedStatement;

@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.sql.TableStructure;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.cluster.member.ClusterJson;

@@ -1,5 +1,8 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.sql.ColumnFormat;
+import io.shareddb.engine.sql.TableStructure;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;

@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.sql.TableStructure;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.sql.SqlSession;

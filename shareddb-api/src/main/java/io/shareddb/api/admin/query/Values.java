@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.query;
 
+import io.shareddb.engine.sql.ColumnFormat;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -5,7 +5,7 @@ import io.shareddb.api.admin.access.ApiToken;
 import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.BrowserSession;
 import io.shareddb.api.admin.access.BrowserSessions;
-import io.shareddb.api.admin.access.DatabaseAccounts;
+import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.access.LoginCache;
 import io.shareddb.api.http.endpoint.Authenticator;

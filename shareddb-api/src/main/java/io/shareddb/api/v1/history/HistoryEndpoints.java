@@ -1,6 +1,6 @@
 package io.shareddb.api.v1.history;
 
-import io.shareddb.api.admin.query.SqlProblems;
+import io.shareddb.engine.mysql.query.SqlProblems;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;

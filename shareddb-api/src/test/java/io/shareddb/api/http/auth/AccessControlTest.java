@@ -6,7 +6,7 @@ import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalClient;
 import io.shareddb.api.admin.access.LocalToken;
-import io.shareddb.api.admin.metadata.mysql.MySqlMetadataStore;
+import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;

@@ -1,7 +1,7 @@
 package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.query.ColumnFormat;
+import io.shareddb.engine.sql.ColumnFormat;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Output;
 import io.shareddb.launcher.terminal.RowPrinter;

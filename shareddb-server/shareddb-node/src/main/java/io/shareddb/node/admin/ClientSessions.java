@@ -8,7 +8,7 @@ import io.shareddb.api.admin.activity.SessionView;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.mysql.flavor.ConnectionActivity;
+import io.shareddb.engine.monitor.ConnectionActivity;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.stats.SessionActivity;
 import io.shareddb.proxy.stats.SessionActivity.Phase;

@@ -1,7 +1,9 @@
 package io.shareddb.node.admin;
 
+import io.shareddb.engine.monitor.EngineStatus;
+
 import io.shareddb.engine.mysql.flavor.ActivityDialect;
-import io.shareddb.engine.mysql.flavor.ConnectionActivity;
+import io.shareddb.engine.monitor.ConnectionActivity;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,5 +1,7 @@
 package io.shareddb.node.admin;
 
+import io.shareddb.engine.monitor.EngineStatus;
+
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;

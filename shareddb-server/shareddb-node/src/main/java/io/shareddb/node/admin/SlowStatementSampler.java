@@ -1,6 +1,6 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.engine.mysql.flavor.ConnectionActivity;
+import io.shareddb.engine.monitor.ConnectionActivity;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.SessionActivity;

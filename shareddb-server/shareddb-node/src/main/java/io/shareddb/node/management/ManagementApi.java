@@ -32,7 +32,7 @@ import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.Diagnostics;
 import io.shareddb.node.admin.EngineVariables;
 import io.shareddb.node.admin.PeerRequests;
-import io.shareddb.node.admin.ProxySqlConnections;
+import io.shareddb.proxy.mysql.admin.ProxySqlConnections;
 import io.shareddb.node.admin.RuntimeSettings;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;

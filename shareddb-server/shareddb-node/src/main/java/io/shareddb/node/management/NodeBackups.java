@@ -14,7 +14,7 @@ import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
-import io.shareddb.node.admin.ProxySqlConnections;
+import io.shareddb.proxy.mysql.admin.ProxySqlConnections;
 import io.shareddb.node.member.ClusterMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.mysql.flavor.ActivityDialect;
-import io.shareddb.engine.mysql.flavor.ConnectionActivity;
-import io.shareddb.engine.mysql.flavor.ConnectionActivity.OpenTransaction;
+import io.shareddb.engine.monitor.ConnectionActivity;
+import io.shareddb.engine.monitor.ConnectionActivity.OpenTransaction;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

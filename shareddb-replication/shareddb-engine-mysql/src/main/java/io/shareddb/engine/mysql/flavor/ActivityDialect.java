@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.flavor;
 
+import io.shareddb.engine.monitor.ConnectionActivity;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

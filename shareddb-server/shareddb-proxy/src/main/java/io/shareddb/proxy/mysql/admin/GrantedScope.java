@@ -1,4 +1,4 @@
-package io.shareddb.node.admin;
+package io.shareddb.proxy.mysql.admin;
 
 import io.shareddb.engine.admin.Scope;
 import java.util.List;

@@ -1,6 +1,6 @@
-package io.shareddb.node.admin;
+package io.shareddb.proxy.mysql.admin;
 
-import io.shareddb.api.admin.access.DatabaseAccounts;
+import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;

@@ -1,4 +1,6 @@
-package io.shareddb.api.admin.query;
+package io.shareddb.engine.sql;
+
+import io.shareddb.api.admin.query.Sql;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;

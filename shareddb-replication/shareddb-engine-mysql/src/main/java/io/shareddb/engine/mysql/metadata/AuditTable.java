@@ -1,4 +1,4 @@
-package io.shareddb.api.admin.metadata.mysql;
+package io.shareddb.engine.mysql.metadata;
 
 import io.shareddb.engine.metadata.AuditRecords;
 import java.sql.Connection;

@@ -1,4 +1,4 @@
-package io.shareddb.node.admin;
+package io.shareddb.engine.monitor;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,8 +1,5 @@
-package io.shareddb.api.admin.access;
+package io.shareddb.engine.admin;
 
-import io.shareddb.engine.admin.Caller;
-import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.admin.Scope;
 import java.net.InetAddress;
 
 /** Checks passwords of database accounts. Thread-safe. */

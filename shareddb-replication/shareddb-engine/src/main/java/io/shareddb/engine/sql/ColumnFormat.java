@@ -1,4 +1,4 @@
-package io.shareddb.api.admin.query;
+package io.shareddb.engine.sql;
 
 import java.util.Locale;
 

@@ -1,5 +1,5 @@
 /** Stores the metadata in replicated MySQL tables. Start at {@link MySqlMetadataStore}. */
 @NullMarked
-package io.shareddb.api.admin.metadata.mysql;
+package io.shareddb.engine.mysql.metadata;
 
 import org.jspecify.annotations.NullMarked;

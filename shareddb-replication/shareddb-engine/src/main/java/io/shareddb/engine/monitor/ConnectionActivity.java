@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.flavor;
+package io.shareddb.engine.monitor;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.shareddb.api.admin.query;
+package io.shareddb.engine.mysql.query;
 
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.shareddb.node.admin;
+package io.shareddb.proxy.mysql.admin;
 
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.sql.SqlConnections;
