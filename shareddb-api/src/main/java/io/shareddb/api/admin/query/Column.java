@@ -1,8 +1,7 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.ColumnFormat;
-
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.shareddb.engine.sql.ColumnFormat;
 
 /**
  * A column of a result set.
@@ -12,7 +11,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
  */
 record Column(String name, String type) {
     @JsonIgnore
-    ColumnFormat form() {
+    ColumnFormat format() {
         return ColumnFormat.of(type);
     }
 }

@@ -1,7 +1,6 @@
 package io.shareddb.api.admin.query;
 
 import io.shareddb.engine.sql.ColumnFormat;
-
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -51,21 +50,21 @@ public final class CsvResultWriter implements ResultWriter {
     @Override
     public boolean writeRow(List<byte @Nullable []> values) throws IOException {
         for (int i = 0; i < values.size(); i++) {
-            writeField(i, columns.get(i).form(), values.get(i));
+            writeField(i, columns.get(i).format(), values.get(i));
         }
         endLine();
         return true;
     }
 
     /** Writes one field without copying the whole value, which may be megabytes long. */
-    private void writeField(int index, ColumnFormat form, byte @Nullable [] value) throws IOException {
+    private void writeField(int index, ColumnFormat format, byte @Nullable [] value) throws IOException {
         if (index > 0) {
             out.write(',');
         }
         if (value == null) {
             return;
         }
-        switch (form) {
+        switch (format) {
             case INTEGER, DECIMAL, FLOAT -> out.write(value);
             case BIT -> out.write(new BigInteger(1, value).toString().getBytes(StandardCharsets.US_ASCII));
             case BINARY -> {

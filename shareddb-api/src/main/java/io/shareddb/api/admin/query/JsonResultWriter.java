@@ -59,7 +59,7 @@ public final class JsonResultWriter implements ResultWriter {
     public boolean writeRow(List<byte @Nullable []> values) throws IOException {
         out.writeStartArray();
         for (int i = 0; i < values.size(); i++) {
-            Values.write(out, columns.get(i).form(), values.get(i));
+            Values.write(out, columns.get(i).format(), values.get(i));
         }
         out.writeEndArray();
         if (newlineDelimited) {

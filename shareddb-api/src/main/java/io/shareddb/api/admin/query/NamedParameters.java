@@ -1,11 +1,10 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.ColumnFormat;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.mysql.sql.SqlTokens;
+import io.shareddb.engine.sql.ColumnFormat;
+import io.shareddb.engine.sql.SqlDialect;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
      * @param parameters an object with the values by name, or an array if the statement already uses {@code ?}
      *     placeholders
      */
-    static NamedParameters of(String sql, JsonNode parameters) {
+    static NamedParameters of(String sql, JsonNode parameters, SqlDialect dialect) {
         List<String> names = new ArrayList<>();
         List<JsonNode> values = new ArrayList<>();
         if (parameters.isArray()) {
@@ -39,11 +38,8 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
         }
         StringBuilder text = new StringBuilder(sql.length());
         int copied = 0;
-        SqlTokens tokens = new SqlTokens(sql, true);
-        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
-            tokens.skipExecutableComment();
-            int colon = tokens.begin();
-            if (tokens.isSymbol(':') && startsParameter(sql, colon)) {
+        for (int colon : dialect.findColons(sql)) {
+            if (startsParameter(sql, colon)) {
                 int end = colon + 1;
                 while (end < sql.length() && isWordCharacter(sql.charAt(end))) {
                     end++;

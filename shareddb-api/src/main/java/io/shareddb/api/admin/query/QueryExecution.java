@@ -1,7 +1,6 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.mysql.query.SqlProblems;
-
+import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
 import java.io.IOException;
 import java.sql.PreparedStatement;
@@ -20,15 +19,14 @@ import org.jspecify.annotations.Nullable;
 public final class QueryExecution {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** How long the engine waits for a client that has stopped reading rows. */
-    private static final int WRITE_TIMEOUT_SECONDS = 600;
-
     private final SqlSession session;
+    private final SqlDialect dialect;
     private final QueryRequest request;
     private final long startNanos = System.nanoTime();
 
-    public QueryExecution(SqlSession session, QueryRequest request) {
+    public QueryExecution(SqlSession session, SqlDialect dialect, QueryRequest request) {
         this.session = session;
+        this.dialect = dialect;
         this.request = request;
     }
 
@@ -44,13 +42,9 @@ public final class QueryExecution {
      * @throws SQLException if the database returns an error
      */
     public PendingResult execute() throws SQLException {
-        try (Statement settings = session.connection().createStatement()) {
-            settings.execute("SET SESSION net_write_timeout = " + WRITE_TIMEOUT_SECONDS
-                    // One extra row reveals truncation. A second one reveals that the statement has its own LIMIT.
-                    + (request.options().write() || request.limit() == 0
-                            ? ""
-                            : ", sql_select_limit = " + (request.limit() + 2L)));
-        }
+        // One extra row reveals truncation. A second one reveals that the statement has its own LIMIT.
+        long maxRows = request.options().write() || request.limit() == 0 ? 0 : request.limit() + 2L;
+        dialect.prepareSession(session.connection(), maxRows);
         PreparedStatement statement =
                 session.connection().prepareStatement(request.statement().sql(), Statement.RETURN_GENERATED_KEYS);
         request.statement().bind(statement);
@@ -72,7 +66,7 @@ public final class QueryExecution {
         try {
             return statement.execute();
         } catch (SQLException e) {
-            SqlProblems.checkFirstWord(request.statement().sql(), e);
+            dialect.checkMistyped(request.statement().sql(), e);
             throw e;
         }
     }

@@ -6,6 +6,7 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlDialect;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Set;
@@ -28,7 +29,7 @@ public record QueryRequest(NamedParameters statement, SqlConnections.Options opt
      *
      * @param defaultLimit the row limit if the request specifies none
      */
-    public static QueryRequest of(Caller caller, InputStream json, int defaultLimit) {
+    public static QueryRequest of(Caller caller, InputStream json, int defaultLimit, SqlDialect dialect) {
         JsonNode body = Values.read(json);
         body.fieldNames()
                 .forEachRemaining(name -> check(FIELDS.contains(name), name + " (expected: one of " + FIELDS + ")"));
@@ -50,7 +51,7 @@ public record QueryRequest(NamedParameters statement, SqlConnections.Options opt
                 parameters.isMissingNode() || parameters.isNull() || parameters.isContainerNode(),
                 "parameters (expected: {\"name\": value} or [value])");
         return new QueryRequest(
-                NamedParameters.of(sql, parameters),
+                NamedParameters.of(sql, parameters, dialect),
                 new SqlConnections.Options(
                         textField(body, "database"),
                         write,

@@ -1,13 +1,13 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.TableStructure;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.TableStructure;
+import io.shareddb.engine.sql.TableStructure.Field;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -61,30 +61,27 @@ public final class RowEditor {
     /** The outcome of a change. */
     public sealed interface Result {}
 
-    private List<TableStructure.Field> columns(JsonNode values) {
-        List<TableStructure.Field> columns = new ArrayList<>();
+    private List<Field> columns(JsonNode values) {
+        List<Field> columns = new ArrayList<>();
         values.fieldNames().forEachRemaining(name -> columns.add(table.column(name)));
         return columns;
     }
 
-    private static int bind(PreparedStatement statement, List<TableStructure.Field> columns, JsonNode values)
-            throws SQLException {
+    private static int bind(PreparedStatement statement, List<Field> columns, JsonNode values) throws SQLException {
         int index = 1;
-        for (TableStructure.Field column : columns) {
-            Values.bind(statement, index++, column.name(), column.form(), values.get(column.name()));
+        for (Field column : columns) {
+            Values.bind(statement, index++, column.name(), column.format(), values.get(column.name()));
         }
         return index;
     }
 
     public Result insert(JsonNode values) throws SQLException {
-        List<TableStructure.Field> columns = columns(values);
+        List<Field> columns = columns(values);
         if (dryRun) {
             return preview("inserted");
         }
         String sql = "INSERT INTO " + table.sqlName() + " ("
-                + columns.stream()
-                        .map(column -> Sql.quoteIdentifier(column.name()))
-                        .collect(Collectors.joining(", "))
+                + columns.stream().map(column -> column.sql().quotedName()).collect(Collectors.joining(", "))
                 + ") VALUES ("
                 + columns.stream().map(column -> "?").collect(Collectors.joining(", ")) + ")";
         String id = null;
@@ -113,12 +110,12 @@ public final class RowEditor {
      * @return a {@link Conflict} with the current values if they differ from the expected ones
      */
     public Result update(RowKey key, JsonNode values, JsonNode expected) throws SQLException, IOException {
-        List<TableStructure.Field> columns = columns(values);
+        List<Field> columns = columns(values);
         if (columns.isEmpty()) {
             throw new ProblemException(Problem.badRequest("values: empty (expected: {\"column\": value})"));
         }
         String assignments = columns.stream()
-                .map(column -> Sql.quoteIdentifier(column.name()) + " = ?")
+                .map(column -> column.sql().quotedName() + " = ?")
                 .collect(Collectors.joining(", "));
         return applyChange("changed", key, expected, connection -> {
             try (PreparedStatement statement = connection.prepareStatement(
@@ -170,7 +167,7 @@ public final class RowEditor {
         return new Changed(session.origin().seq());
     }
 
-    private ObjectNode lockRow(RowKey key, List<TableStructure.Field> columns) throws SQLException, IOException {
+    private ObjectNode lockRow(RowKey key, List<Field> columns) throws SQLException, IOException {
         String selected = columns.isEmpty()
                 ? "1"
                 : columns.stream().map(RowEditor::comparisonExpression).collect(Collectors.joining(", "));
@@ -189,7 +186,7 @@ public final class RowEditor {
                 ObjectNode current = ClusterJson.mapper().createObjectNode();
                 for (int i = 0; i < columns.size(); i++) {
                     current.set(
-                            columns.get(i).name(), Values.toJson(columns.get(i).form(), row.getBytes(i + 1)));
+                            columns.get(i).name(), Values.toJson(columns.get(i).format(), row.getBytes(i + 1)));
                 }
                 if (row.next()) {
                     throw new ProblemException(Problem.conflict(
@@ -200,9 +197,10 @@ public final class RowEditor {
         }
     }
 
-    private static String comparisonExpression(TableStructure.Field column) {
-        String name = Sql.quoteIdentifier(column.name());
-        return column.holdsLongValues() ? "LEFT(" + name + ", " + MAX_COMPARED_LENGTH + ")" : name;
+    private static String comparisonExpression(Field column) {
+        return column.sql().holdsLongValues()
+                ? column.sql().prefix(MAX_COMPARED_LENGTH)
+                : column.sql().quotedName();
     }
 
     /** Compares two values. A number and its string form are equal. */

@@ -1,9 +1,10 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.TableStructure;
-
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.sql.ColumnSql;
+import io.shareddb.engine.sql.TableStructure;
+import io.shareddb.engine.sql.TableStructure.Field;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Locale;
@@ -14,24 +15,18 @@ import java.util.Locale;
  * @param column an existing column of the table
  * @param operator the comparison to apply
  */
-public record RowFilter(TableStructure.Field column, Operator operator, String value) {
+public record RowFilter(Field column, Operator operator, String value) {
     enum Operator {
-        EQ("%s = ?"),
-        NE("%s <> ?"),
-        GT("%s > ?"),
-        GE("%s >= ?"),
-        LT("%s < ?"),
-        LE("%s <= ?"),
-        CONTAINS("LOCATE(?, %s) > 0"),
-        STARTS("%s LIKE CONCAT(?, '%%') ESCAPE '|'"),
-        NULL("%s IS NULL"),
-        NOTNULL("%s IS NOT NULL");
-
-        private final String sql;
-
-        Operator(String sql) {
-            this.sql = sql;
-        }
+        EQ,
+        NE,
+        GT,
+        GE,
+        LT,
+        LE,
+        CONTAINS,
+        STARTS,
+        NULL,
+        NOTNULL;
 
         /** Returns the operator's name in a URL. */
         String text() {
@@ -45,7 +40,7 @@ public record RowFilter(TableStructure.Field column, Operator operator, String v
      * @throws ProblemException if {@code filter} does not name a column of {@code table} and an operator
      */
     public static RowFilter of(TableStructure table, String filter) {
-        for (TableStructure.Field column : table.columns()) { // Column names may contain colons.
+        for (Field column : table.columns()) { // Column names may contain colons.
             for (Operator operator : Operator.values()) {
                 String prefix = column.name() + ":" + operator.text();
                 if (filter.startsWith(prefix + ":") || filter.equals(prefix)) {
@@ -55,17 +50,25 @@ public record RowFilter(TableStructure.Field column, Operator operator, String v
             }
         }
         int colon = filter.indexOf(':');
-        TableStructure.Field column = table.column(colon < 0 ? filter : filter.substring(0, colon));
+        Field column = table.column(colon < 0 ? filter : filter.substring(0, colon));
         throw new ProblemException(Problem.badRequest("filter: " + filter + " (expected: " + column.name()
                 + ":OPERATOR:VALUE with eq, ne, gt, ge, lt, le, contains, starts, null or notnull)"));
     }
 
     String condition() {
-        boolean isComparison = operator.compareTo(Operator.LE) <= 0;
-        return String.format(
-                Locale.ROOT,
-                operator.sql,
-                isComparison ? RowKey.displayedValue(column) : Sql.quoteIdentifier(column.name()));
+        ColumnSql sql = column.sql();
+        return switch (operator) {
+            case EQ -> sql.displayedValue() + " = ?";
+            case NE -> sql.displayedValue() + " <> ?";
+            case GT -> sql.displayedValue() + " > ?";
+            case GE -> sql.displayedValue() + " >= ?";
+            case LT -> sql.displayedValue() + " < ?";
+            case LE -> sql.displayedValue() + " <= ?";
+            case CONTAINS -> sql.contains();
+            case STARTS -> sql.quotedName() + " LIKE CONCAT(?, '%') ESCAPE '|'";
+            case NULL -> sql.quotedName() + " IS NULL";
+            case NOTNULL -> sql.quotedName() + " IS NOT NULL";
+        };
     }
 
     /** Binds the condition's placeholder, if it has one, and returns the next parameter index. */

@@ -1,9 +1,9 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.TableStructure;
-
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.sql.TableStructure;
+import io.shareddb.engine.sql.TableStructure.Field;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param columns the key columns
  * @param values the values as text, with binary values in Base64
  */
-public record RowKey(List<TableStructure.Field> columns, List<String> values) {
+public record RowKey(List<Field> columns, List<String> values) {
     /** The characters that several byte sequences can map to. In {@code sjis}, the backslash is one of them. */
     private static final Pattern AMBIGUOUS = Pattern.compile("[?\\\\~\\P{ASCII}]");
 
@@ -43,8 +43,7 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
             throw new ProblemException(
                     new Problem(409, "no-key", "The rows of this table cannot be edited individually", readOnly));
         }
-        List<TableStructure.Field> columns =
-                table.key().stream().map(table::column).toList();
+        List<Field> columns = table.key().stream().map(table::column).toList();
         List<String> parts = columns.size() == 1 ? List.of(encoded) : Arrays.asList(encoded.split(",", -1));
         if (parts.size() != columns.size()) {
             throw new ProblemException(Problem.badRequest(
@@ -55,7 +54,9 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
 
     /** Returns a SQL condition with one placeholder per value. */
     String condition() {
-        return columns.stream().map(column -> displayedValue(column) + " = ?").collect(Collectors.joining(" AND "));
+        return columns.stream()
+                .map(column -> column.sql().displayedValue() + " = ?")
+                .collect(Collectors.joining(" AND "));
     }
 
     /** Rejects a key whose text also represents a row with different bytes, because it could address the wrong row. */
@@ -63,12 +64,13 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         List<String> conditions = new ArrayList<>();
         List<String> exact = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            TableStructure.Field column = columns.get(i);
-            if (column.mayLoseCharacters() && AMBIGUOUS.matcher(values.get(i)).find()) {
-                conditions.add("CAST(CONVERT(" + Sql.quoteIdentifier(column.name()) + " USING utf8mb4) AS BINARY) = ?");
-                exact.add(column.roundTripCondition());
+            Field column = columns.get(i);
+            if (column.sql().mayLoseCharacters()
+                    && AMBIGUOUS.matcher(values.get(i)).find()) {
+                conditions.add(column.sql().exactText() + " = ?");
+                exact.add(column.sql().roundTripCondition());
             } else {
-                conditions.add(displayedValue(column) + " = ?");
+                conditions.add(column.sql().displayedValue() + " = ?");
             }
         }
         if (exact.isEmpty()) {
@@ -87,15 +89,6 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         }
     }
 
-    /**
-     * Returns the SQL expression for comparing a column with its displayed value. A {@code FLOAT} is displayed with six
-     * digits, so it is rounded the same way for the comparison.
-     */
-    static String displayedValue(TableStructure.Field column) {
-        String name = Sql.quoteIdentifier(column.name());
-        return column.type().startsWith("float") ? "CAST(CAST(" + name + " AS CHAR) AS DOUBLE)" : name;
-    }
-
     /** Binds the condition's placeholders starting at {@code index}, and returns the next parameter index. */
     int bind(PreparedStatement statement, int index) throws SQLException {
         for (int i = 0; i < columns.size(); i++) {
@@ -108,9 +101,8 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
      * Binds {@code text} as a value of the column's type. Numbers are validated, because engines treat non-numeric text
      * as 0.
      */
-    static void bind(PreparedStatement statement, int index, TableStructure.Field column, String text)
-            throws SQLException {
-        switch (column.form()) {
+    static void bind(PreparedStatement statement, int index, Field column, String text) throws SQLException {
+        switch (column.format()) {
             case INTEGER, DECIMAL, BIT -> statement.setBigDecimal(index, parseNumber(column, text));
             case FLOAT -> statement.setDouble(index, parseDouble(column, text));
             case BINARY -> statement.setBytes(index, Values.decodeBase64(column.name(), text));
@@ -119,7 +111,7 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
     }
 
     /** Validates a date or time. Engines compare a malformed one as zero and only issue a warning. */
-    private static String validateTemporal(TableStructure.Field column, String text) {
+    private static String validateTemporal(Field column, String text) {
         boolean date = column.type().startsWith("date") || column.type().startsWith("timestamp");
         if (date
                 ? !DATE.matcher(text).matches()
@@ -134,7 +126,7 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
      * Parses a floating-point value. A decimal literal is unsuitable, because engines truncate it to 65 digits and then
      * compare a different number.
      */
-    private static double parseDouble(TableStructure.Field column, String text) {
+    private static double parseDouble(Field column, String text) {
         double number = parseNumber(column, text).doubleValue();
         if (Double.isInfinite(number)) {
             throw new ProblemException(Problem.badRequest(column.name() + ": " + text + " is out of range"));
@@ -142,7 +134,7 @@ public record RowKey(List<TableStructure.Field> columns, List<String> values) {
         return number;
     }
 
-    private static BigDecimal parseNumber(TableStructure.Field column, String text) {
+    private static BigDecimal parseNumber(Field column, String text) {
         try {
             BigDecimal number = text.length() > MAX_DIGITS ? null : new BigDecimal(text);
             if (number != null && Math.abs((long) number.scale()) <= MAX_DIGITS) {

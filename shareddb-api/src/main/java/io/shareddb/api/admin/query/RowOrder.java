@@ -1,8 +1,5 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.ColumnFormat;
-import io.shareddb.engine.sql.TableStructure;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -10,6 +7,9 @@ import io.shareddb.api.admin.JsonBytes;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.sql.ColumnFormat;
+import io.shareddb.engine.sql.TableStructure;
+import io.shareddb.engine.sql.TableStructure.Field;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.sql.PreparedStatement;
@@ -18,8 +18,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns the requested sort column, followed by the key columns
  */
-public record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolean descending) {
-    private static final long DAY_SECONDS = 86_400;
-
-    /** Engines compare these types differently from how they sort them, or sort them by a prefix only. */
-    private static final Set<String> NON_CURSOR_TYPES = Set.of(
-            "enum", "set", "tinytext", "text", "mediumtext", "longtext", "tinyblob", "blob", "mediumblob", "longblob");
-
-    /** The API's sessions sort by the first 16 KB of a value, which is enough for 999 characters in any collation. */
-    private static final Pattern LONG_STRING = Pattern.compile("var(?:char|binary)\\(\\d{4}");
-
+public record RowOrder(TableStructure table, List<Field> columns, boolean descending) {
     /**
      * Parses the sort parameter of a URL.
      *
@@ -50,7 +39,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
                 table.columns().stream().anyMatch(column -> column.name().equals(sort));
         boolean descending = !isColumnName && sort.startsWith("-");
         String first = descending ? sort.substring(1) : sort;
-        List<TableStructure.Field> columns = Stream.concat(Stream.of(first), table.key().stream())
+        List<Field> columns = Stream.concat(Stream.of(first), table.key().stream())
                 .filter(name -> !name.isEmpty())
                 .distinct()
                 .map(table::column)
@@ -64,7 +53,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
                 ? ""
                 : " ORDER BY "
                         + columns.stream()
-                                .map(column -> Sql.quoteIdentifier(column.name()) + (descending ? " DESC" : ""))
+                                .map(column -> column.sql().sortTerm(descending))
                                 .collect(Collectors.joining(", "));
     }
 
@@ -72,32 +61,27 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
     private boolean supportsCursors() {
         return !table.key().isEmpty()
                 && columns.stream()
-                        .allMatch(column -> (column.form().isOrdered() || column.form() == ColumnFormat.BINARY)
-                                && !NON_CURSOR_TYPES.contains(column.type().split("[( ]", 2)[0])
-                                && !LONG_STRING.matcher(column.type()).lookingAt());
+                        .allMatch(column ->
+                                column.format().isOrdered() && column.sql().comparesAsSorted());
     }
 
     /** Returns the expressions that a query must select after the table's columns for {@link #cursor}. */
     List<String> cursorExpressions() {
         return columns.stream()
-                .filter(column -> isTimestamp(column) || column.mayLoseCharacters())
+                .filter(column -> isTimestamp(column) || column.sql().mayLoseCharacters())
                 .map(column -> isTimestamp(column)
                         ? comparisonExpression(column)
-                        : "NULLIF(" + column.roundTripCondition() + ", 0)")
+                        : "NULLIF(" + column.sql().roundTripCondition() + ", FALSE)")
                 .toList();
     }
 
-    private static boolean isTimestamp(TableStructure.Field column) {
-        return column.type().startsWith("timestamp");
+    private static boolean isTimestamp(Field column) {
+        return column.sql().epochSeconds().isPresent();
     }
 
-    /**
-     * Returns the SQL expression by which a column is compared. A {@code TIMESTAMP} is compared as seconds since the
-     * Unix epoch, because local time is ambiguous when daylight saving time ends.
-     */
-    private static String comparisonExpression(TableStructure.Field column) {
-        String name = Sql.quoteIdentifier(column.name());
-        return isTimestamp(column) ? "IF(" + name + " IS NULL, NULL, IFNULL(UNIX_TIMESTAMP(" + name + "), 0))" : name;
+    /** Returns the SQL expression by which a column is compared. */
+    private static String comparisonExpression(Field column) {
+        return column.sql().epochSeconds().orElse(column.sql().quotedName());
     }
 
     /**
@@ -110,15 +94,15 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
         }
         ArrayNode values = ClusterJson.mapper().createArrayNode();
         int extraIndex = table.columns().size();
-        for (TableStructure.Field column : columns) {
-            if (column.mayLoseCharacters() && row.get(extraIndex++) == null) {
+        for (Field column : columns) {
+            if (column.sql().mayLoseCharacters() && row.get(extraIndex++) == null) {
                 return Optional.empty(); // The text would denote a different position.
             }
             byte[] value =
                     row.get(isTimestamp(column) ? extraIndex++ : table.columns().indexOf(column));
             String text = value == null
                     ? null
-                    : column.form() == ColumnFormat.BINARY
+                    : column.format() == ColumnFormat.BINARY
                             ? Base64.getEncoder().encodeToString(value)
                             : Values.decodeUtf8(value);
             if (value != null && text == null) {
@@ -136,7 +120,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
      * @param columns the column of each placeholder, in order
      * @param values the value of each placeholder
      */
-    public record Condition(String sql, List<TableStructure.Field> columns, List<String> values) {
+    public record Condition(String sql, List<Field> columns, List<String> values) {
         int bind(PreparedStatement statement, int index) throws SQLException {
             for (int i = 0; i < columns.size(); i++) {
                 RowKey.bind(statement, index + i, columns.get(i), values.get(i));
@@ -177,23 +161,20 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
 
     /** Returns a loose bound on a leading {@code TIMESTAMP} column, with which the engine can use an index. */
     private String indexRange(@Nullable String seconds) {
-        TableStructure.Field first = columns.get(0);
+        Field first = columns.get(0);
         if (!isTimestamp(first) || seconds == null || !seconds.matches("\\d{7,10}(\\.\\d+)?")) {
             return "";
         }
-        long bound = new BigDecimal(seconds).longValue() + (descending ? DAY_SECONDS : -DAY_SECONDS);
-        String name = Sql.quoteIdentifier(first.name());
-        return bound > Integer.MAX_VALUE
-                ? ""
-                : descending
-                        ? " AND (" + name + " <= FROM_UNIXTIME(" + bound + ") OR " + name + " IS NULL)"
-                        : " AND " + name + " >= FROM_UNIXTIME(" + bound + ")";
+        return first.sql()
+                .indexBound(new BigDecimal(seconds).longValue(), descending)
+                .map(bound -> " AND " + bound)
+                .orElse("");
     }
 
     /** Builds the condition {@code a > ? OR (a = ? AND (b > ? OR …))}. NULL sorts before all other values. */
     private final class Builder {
         private final List<@Nullable String> values;
-        private final List<TableStructure.Field> parameterColumns = new ArrayList<>();
+        private final List<Field> parameterColumns = new ArrayList<>();
         private final List<String> parameterValues = new ArrayList<>();
 
         Builder(List<@Nullable String> values) {
@@ -201,7 +182,7 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
         }
 
         private String conditionFrom(int index) {
-            TableStructure.Field column = columns.get(index);
+            Field column = columns.get(index);
             String name = comparisonExpression(column);
             boolean last = index == columns.size() - 1;
             String value = values.get(index);
@@ -224,10 +205,10 @@ public record RowOrder(TableStructure table, List<TableStructure.Field> columns,
             return "(" + name + direction + nulls + " OR (" + name + " = ? AND " + conditionFrom(index + 1) + "))";
         }
 
-        private void addParameter(TableStructure.Field column, String value) {
+        private void addParameter(Field column, String value) {
             parameterColumns.add(
                     isTimestamp(column)
-                            ? new TableStructure.Field(column.name(), "decimal", true, null, null, null, null)
+                            ? new Field(column.name(), "decimal", true, null, null, null, column.sql())
                             : column);
             parameterValues.add(value);
         }

@@ -1,10 +1,11 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.TableStructure;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.TableStructure;
+import io.shareddb.engine.sql.TableStructure.Field;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.sql.PreparedStatement;
@@ -12,7 +13,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,21 +79,17 @@ public record RowPage(
         }
     }
 
-    private boolean mayTruncate(TableStructure.Field column) {
-        return maxValueBytes > 0 && column.holdsLongValues() && !table.key().contains(column.name());
+    private boolean mayTruncate(Field column) {
+        return maxValueBytes > 0
+                && column.sql().holdsLongValues()
+                && !table.key().contains(column.name());
     }
 
     /** Returns the select expression for a column. A column that may be truncated is followed by its length. */
-    private String selectExpression(TableStructure.Field column) {
-        String name = Sql.quoteIdentifier(column.name());
+    private String selectExpression(Field column) {
         return mayTruncate(column)
-                ? String.format(
-                        Locale.ROOT,
-                        "LEFT(%1$s, IF(LENGTH(%1$s) > %2$d, %3$d, %2$d)), LENGTH(%1$s)",
-                        name,
-                        maxValueBytes,
-                        PREFIX_LENGTH)
-                : name;
+                ? column.sql().valueAndLength(maxValueBytes, PREFIX_LENGTH)
+                : column.sql().quotedName();
     }
 
     /** Writes the rows, whether more rows follow, and the cursor of the last row. */
@@ -126,18 +122,18 @@ public record RowPage(
         List<byte @Nullable []> row = new ArrayList<>();
         int index = 1;
         out.writeStartArray();
-        for (TableStructure.Field column : table.columns()) {
+        for (Field column : table.columns()) {
             byte[] value = rows.getBytes(index++);
             long length = mayTruncate(column) ? rows.getLong(index++) : 0;
             row.add(value);
             if (length > maxValueBytes) {
                 out.writeStartObject();
                 out.writeFieldName("beginning");
-                Values.write(out, column.form(), value);
+                Values.write(out, column.format(), value);
                 out.writeNumberField("bytes", length);
                 out.writeEndObject();
             } else {
-                Values.write(out, column.form(), value);
+                Values.write(out, column.format(), value);
             }
         }
         out.writeEndArray();
@@ -154,7 +150,7 @@ public record RowPage(
         if (exact) {
             out.writeNumberField(
                     "total",
-                    Sql.query(session.connection(), row -> row.getLong(1), "SELECT COUNT(*) FROM " + table.sqlName())
+                    Jdbc.query(session.connection(), row -> row.getLong(1), "SELECT COUNT(*) FROM " + table.sqlName())
                             .get(0));
         } else if (countable) {
             out.writeNumberField("total", table.rows());

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.admin.JsonBytes;
 import io.shareddb.api.admin.query.CsvResultWriter;
-import io.shareddb.engine.sql.DatabaseList;
 import io.shareddb.api.admin.query.JsonResultWriter;
 import io.shareddb.api.admin.query.QueryExecution;
 import io.shareddb.api.admin.query.QueryRequest;
@@ -15,8 +14,6 @@ import io.shareddb.api.admin.query.RowFilter;
 import io.shareddb.api.admin.query.RowKey;
 import io.shareddb.api.admin.query.RowOrder;
 import io.shareddb.api.admin.query.RowPage;
-import io.shareddb.engine.mysql.query.SqlProblems;
-import io.shareddb.engine.sql.TableStructure;
 import io.shareddb.api.admin.query.Values;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
@@ -28,13 +25,16 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.TableStructure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -45,8 +45,6 @@ public final class DataEndpoints implements EndpointGroup {
     private static final String TABLE_PATH = "/v1/databases/{database}/tables/{table}";
     private static final String ROW_PATH = TABLE_PATH + "/rows/{row}";
 
-    private static final Set<String> SYSTEM_DATABASES =
-            Set.of("mysql", "information_schema", "performance_schema", "sys", "shareddb");
     private static final Set<String> ROW_FIELDS = Set.of("values", "expected");
 
     private static final int DEFAULT_PAGE_ROWS = 100;
@@ -60,18 +58,23 @@ public final class DataEndpoints implements EndpointGroup {
     private static final long MAX_DOCUMENT_BYTES = 64 << 20;
 
     private final SqlConnections connections;
-
+    private final Optional<SqlDialect> dialect;
     private final Function<String, SqlConnections> pointInTimeConnections;
 
     /**
      * Creates the endpoints.
      *
      * @param connections opens connections to the current data
+     * @param dialect empty if the engine has no SQL
      * @param pointInTimeConnections returns connections to the data as of a sequence number
      */
-    public DataEndpoints(SqlConnections connections, Function<String, SqlConnections> pointInTimeConnections) {
+    public DataEndpoints(
+            SqlConnections connections,
+            Optional<SqlDialect> dialect,
+            Function<String, SqlConnections> pointInTimeConnections) {
         this.pointInTimeConnections = pointInTimeConnections;
         this.connections = connections;
+        this.dialect = dialect;
     }
 
     @Override
@@ -81,14 +84,9 @@ public final class DataEndpoints implements EndpointGroup {
                         "GET",
                         "/v1/databases",
                         Scope.READ,
-                        reading((session, request) -> Response.json(DatabaseList.read(session.connection())))),
-                Endpoint.of(
-                        "GET",
-                        TABLE_PATH,
-                        Scope.READ,
-                        reading((session, request) ->
-                                Response.json(table(session, request).withForeignKeys(session.connection())))),
-                Endpoint.of("GET", TABLE_PATH + "/rows", Scope.READ, reading(DataEndpoints::rows)),
+                        reading((session, request) -> Response.json(dialect().readDatabases(session.connection())))),
+                Endpoint.of("GET", TABLE_PATH, Scope.READ, reading(this::structure)),
+                Endpoint.of("GET", TABLE_PATH + "/rows", Scope.READ, reading(this::rows)),
                 Endpoint.of(
                         "POST",
                         TABLE_PATH + "/rows",
@@ -96,14 +94,18 @@ public final class DataEndpoints implements EndpointGroup {
                         writing((session, request) ->
                                 toResponse(new RowEditor(session, table(session, request), request.dryRun())
                                         .insert(objectField(request, "values"))))),
-                Endpoint.of("PATCH", ROW_PATH, Scope.WRITE, writing(DataEndpoints::update)),
-                Endpoint.of("DELETE", ROW_PATH, Scope.WRITE, writing(DataEndpoints::delete)),
+                Endpoint.of("PATCH", ROW_PATH, Scope.WRITE, writing(this::update)),
+                Endpoint.of("DELETE", ROW_PATH, Scope.WRITE, writing(this::delete)),
                 Endpoint.of("POST", "/v1/query", Scope.READ, this::query));
     }
 
     @Override
     public String openApiName() {
         return "data";
+    }
+
+    private SqlDialect dialect() {
+        return dialect.orElseThrow(() -> new ProblemException(Problem.notSupported("SQL")));
     }
 
     private interface Task {
@@ -118,8 +120,8 @@ public final class DataEndpoints implements EndpointGroup {
         return request -> withSession(connections, SqlConnections.Options.readWrite(), request, task);
     }
 
-    private static Response withSession(
-            SqlConnections connections, SqlConnections.Options options, Request request, Task task) throws IOException {
+    private Response withSession(SqlConnections connections, SqlConnections.Options options, Request request, Task task)
+            throws IOException {
         try (SqlSession session = open(connections, options, request)) {
             try {
                 return task.execute(session, request);
@@ -133,15 +135,15 @@ public final class DataEndpoints implements EndpointGroup {
         return query.atSeq().isEmpty() ? connections : pointInTimeConnections.apply(query.atSeq());
     }
 
-    private static SqlSession open(SqlConnections connections, SqlConnections.Options options, Request request) {
+    private SqlSession open(SqlConnections connections, SqlConnections.Options options, Request request) {
         try {
             return connections.open(request.caller(), options);
         } catch (SQLException e) {
-            throw SqlProblems.of(e);
+            throw dialect().toProblem(e);
         }
     }
 
-    private static ProblemException toProblem(SqlSession session, SqlConnections.Options options, SQLException error) {
+    private ProblemException toProblem(SqlSession session, SqlConnections.Options options, SQLException error) {
         return session.isExpired()
                 ? new ProblemException(new Problem(
                         504,
@@ -150,7 +152,7 @@ public final class DataEndpoints implements EndpointGroup {
                         "the statement was killed",
                         "Reduce the number of rows that the statement reads, for example with an index, or"
                                 + " raise timeoutSeconds."))
-                : SqlProblems.of(error);
+                : dialect().toProblem(error);
     }
 
     /**
@@ -166,10 +168,23 @@ public final class DataEndpoints implements EndpointGroup {
         }
     }
 
-    private static TableStructure table(SqlSession session, Request request) throws SQLException {
-        String database = request.path("database").toLowerCase(Locale.ROOT);
-        checkTokenAccess(request, !SYSTEM_DATABASES.contains(database), "the database " + database);
-        return TableStructure.read(session.connection(), request.path("database"), request.path("table"));
+    private TableStructure table(SqlSession session, Request request) throws SQLException {
+        String database = request.path("database");
+        String name = request.path("table");
+        checkTokenAccess(
+                request, !dialect().isSystemDatabase(database), "the database " + database.toLowerCase(Locale.ROOT));
+        return dialect()
+                .readTable(session.connection(), database, name)
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404,
+                        "no-such-table",
+                        "Table " + database + "." + name + " does not exist",
+                        "the table may have been dropped or renamed, or the account has no privileges on it")));
+    }
+
+    private Response structure(SqlSession session, Request request) throws SQLException {
+        TableStructure table = table(session, request);
+        return Response.json(table.withForeignKeys(dialect().readForeignKeys(session.connection(), table)));
     }
 
     private static JsonNode objectField(Request request, String name) {
@@ -192,12 +207,12 @@ public final class DataEndpoints implements EndpointGroup {
         return value;
     }
 
-    private static Response rows(SqlSession session, Request request) throws SQLException, IOException {
+    private Response rows(SqlSession session, Request request) throws SQLException, IOException {
         RowPage page = page(table(session, request), request);
         return cancelOnDisconnect(request, session, () -> SpooledDocument.of(out -> page.write(session, out)));
     }
 
-    private static Response update(SqlSession session, Request request) throws SQLException, IOException {
+    private Response update(SqlSession session, Request request) throws SQLException, IOException {
         JsonNode body = Values.read(request.body());
         TableStructure table = table(session, request);
         return toResponse(new RowEditor(session, table, request.dryRun())
@@ -207,7 +222,7 @@ public final class DataEndpoints implements EndpointGroup {
                         objectField(body, "expected")));
     }
 
-    private static Response delete(SqlSession session, Request request) throws SQLException, IOException {
+    private Response delete(SqlSession session, Request request) throws SQLException, IOException {
         TableStructure table = table(session, request);
         return toResponse(new RowEditor(session, table, request.dryRun())
                 .delete(RowKey.of(table, request.encodedPath("row"), Request::percentDecode)));
@@ -225,9 +240,9 @@ public final class DataEndpoints implements EndpointGroup {
             boolean formulas = request.flag("formulas");
             return stream(request, "text/csv; charset=utf-8", out -> new CsvResultWriter(out, formulas));
         }
-        QueryRequest query = QueryRequest.of(request.caller(), request.body(), DEFAULT_QUERY_ROWS);
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), DEFAULT_QUERY_ROWS, dialect());
         return withSession(connectionsFor(query), query.options(), request, (session, ignored) -> {
-            SpooledDocument.Content result = out -> new QueryExecution(session, query)
+            SpooledDocument.Content result = out -> new QueryExecution(session, dialect(), query)
                     .execute()
                     .writeTo(new JsonResultWriter(out, false, MAX_DOCUMENT_BYTES));
             return cancelOnDisconnect(request, session, () -> SpooledDocument.of(result));
@@ -258,11 +273,11 @@ public final class DataEndpoints implements EndpointGroup {
      * aborts the response.
      */
     private Response stream(Request request, String mediaType, Format format) throws IOException {
-        QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0);
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0, dialect());
         SqlSession session = open(connectionsFor(query), query.options(), request);
         try {
             QueryExecution.PendingResult pendingResult =
-                    cancelOnDisconnect(request, session, () -> new QueryExecution(session, query).execute());
+                    cancelOnDisconnect(request, session, () -> new QueryExecution(session, dialect(), query).execute());
             return new Response.Streamed(mediaType, Map.of(), out -> {
                 try (session) {
                     pendingResult.writeTo(format.writer(out));

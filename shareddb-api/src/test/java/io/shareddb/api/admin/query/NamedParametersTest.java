@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.mysql.query.MySqlDialect;
 import org.junit.jupiter.api.Test;
 
 class NamedParametersTest {
     private static NamedParameters parse(String sql, String parameters) throws Exception {
         JsonNode json = new ObjectMapper().readTree(parameters);
-        return NamedParameters.of(sql, json);
+        return NamedParameters.of(sql, json, new MySqlDialect());
     }
 
     @Test

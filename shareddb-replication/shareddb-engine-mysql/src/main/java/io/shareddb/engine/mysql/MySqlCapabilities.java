@@ -4,6 +4,8 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.check.Checksummer;
+import io.shareddb.engine.monitor.StatusReader;
+import io.shareddb.engine.mysql.admin.MySqlStatusReader;
 import io.shareddb.engine.mysql.check.MySqlChecksummer;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.relay.RelayGate;
@@ -37,5 +39,10 @@ public final class MySqlCapabilities implements AdminCapabilities {
     @Override
     public Optional<RestoreEngine> restores(RestoreEngine.Cluster cluster) {
         return Optional.of(new MySqlRestoreEngine(cluster));
+    }
+
+    @Override
+    public Optional<StatusReader> statusReader() {
+        return Optional.of(new MySqlStatusReader(process));
     }
 }

@@ -10,29 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param rowsRead the number of rows that the statement has read; null if the engine does not report it
  * @param transaction the open transaction; null if there is none
  * @param blockedBy the id of the connection that holds the row lock for which this connection waits; 0 if there is none
+ * @param isWaitingForLock whether the connection waits for a lock of any kind
+ * @param isReplicating whether a commit of the connection waits for the operator's acknowledgement, and therefore for a
+ *     quorum
  */
 public record ConnectionActivity(
         long id,
         String state,
         @Nullable Long rowsRead,
         @Nullable OpenTransaction transaction,
-        long blockedBy) {
-    /** Returns whether the connection waits for a lock of any kind. */
-    public boolean isWaitingForLock() {
-        return (transaction != null && transaction.waits())
-                || state.equals("User lock")
-                || (state.startsWith("Waiting for") && state.endsWith("lock"));
-    }
-
+        long blockedBy,
+        boolean isWaitingForLock,
+        boolean isReplicating) {
     /**
-     * Returns whether a commit of the connection waits for the operator's acknowledgement, and therefore for a quorum.
-     */
-    public boolean isReplicating() {
-        return state.contains("semi-sync ACK");
-    }
-
-    /**
-     * An open InnoDB transaction.
+     * An open transaction.
      *
      * @param millis the time since the transaction started
      * @param rows the number of rows that the transaction has changed

@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.check.Checksummer;
+import io.shareddb.engine.monitor.StatusReader;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -31,6 +32,11 @@ public interface AdminCapabilities {
 
     /** Returns the part that restores earlier states to {@code cluster}. */
     default Optional<RestoreEngine> restores(RestoreEngine.Cluster cluster) {
+        return Optional.empty();
+    }
+
+    /** Returns the reader of the engine's activity, metrics and variables. */
+    default Optional<StatusReader> statusReader() {
         return Optional.empty();
     }
 }

@@ -2,7 +2,10 @@ package io.shareddb.engine.sql;
 
 import java.util.Locale;
 
-/** The JSON representation of a column's values. */
+/**
+ * The JSON representation of a column's values. Clients of the API derive it from the column's type name, so every
+ * family reports numbers and bytes under the names that {@link #of} knows.
+ */
 public enum ColumnFormat {
     /** A number if its magnitude is at most 2^53, and otherwise a string. */
     INTEGER,
@@ -53,7 +56,7 @@ public enum ColumnFormat {
     }
 
     /** Returns whether the text of a value determines how it compares and sorts, as keyset pagination requires. */
-    boolean isOrdered() {
-        return this == INTEGER || this == DECIMAL || this == TEXT;
+    public boolean isOrdered() {
+        return this == INTEGER || this == DECIMAL || this == TEXT || this == BINARY;
     }
 }

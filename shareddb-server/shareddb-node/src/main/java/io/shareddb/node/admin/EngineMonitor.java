@@ -1,58 +1,41 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.engine.monitor.EngineStatus;
-
-import io.shareddb.engine.mysql.flavor.ActivityDialect;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.monitor.ConnectionActivity;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
+import io.shareddb.engine.monitor.EngineMetric;
+import io.shareddb.engine.monitor.StatusReader;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Queries this node's engine for its connections and status. Results are cached, so the load on the engine is
+ * Queries this node's engine for its connections and metrics. Results are cached, so the load on the engine is
  * negligible. Thread-safe. Queries run on a background thread.
  */
 public final class EngineMonitor implements AutoCloseable {
-    private static final int QUERY_TIMEOUT_SECONDS = 2;
-
-    private final ThreadPoolExecutor executor;
-    private final CachedEngineQuery<Map<Long, ConnectionActivity>> connections;
-    private final CachedEngineQuery<Map<String, Double>> status;
-
-    /**
-     * The engine to monitor.
-     *
-     * @param administration provides connections with the privilege to view all other connections
-     */
-    public record Source(DataSource administration, ActivityDialect dialect) {}
+    private final Supplier<Optional<StatusReader>> engine;
+    private final ExecutorService executor = new ThreadPoolExecutor(
+            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("engine-monitor", true));
+    private final CachedQuery<Long, ConnectionActivity> connections =
+            new CachedQuery<>(StatusReader::connections, Duration.ofMillis(500));
+    private final CachedQuery<EngineMetric, Double> metrics =
+            new CachedQuery<>(StatusReader::metrics, Duration.ofSeconds(5));
 
     /**
      * Creates a monitor.
      *
-     * @param engine supplies the engine, or empty while it is not running
+     * @param engine supplies the engine's reader, or empty while this node has no engine
      */
-    public EngineMonitor(Supplier<Optional<Source>> engine) {
-        executor = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread created = new Thread(task, "engine-monitor");
-            created.setDaemon(true);
-            return created;
-        });
-        executor.allowCoreThreadTimeOut(true);
-        connections = new CachedEngineQuery<>(
-                engine, EngineMonitor::readConnections, Map.of(), Duration.ofMillis(500), executor);
-        status = new CachedEngineQuery<>(engine, EngineMonitor::status, Map.of(), Duration.ofSeconds(5), executor);
+    public EngineMonitor(Supplier<Optional<StatusReader>> engine) {
+        this.engine = engine;
     }
 
     /**
@@ -64,39 +47,48 @@ public final class EngineMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns selected values of {@code SHOW GLOBAL STATUS}, by lower-case name. Blocks for at most {@code timeout},
-     * and returns the previous values if the engine takes longer.
+     * Returns the engine's metrics. Blocks for at most {@code timeout}, and returns the previous values if the engine
+     * takes longer.
      */
-    Map<String, Double> status(Duration timeout) {
-        return status.get()
-                .completeOnTimeout(status.lastResult(), timeout.toMillis(), TimeUnit.MILLISECONDS)
+    Map<EngineMetric, Double> metrics(Duration timeout) {
+        return metrics.get()
+                .completeOnTimeout(metrics.lastResult, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-    }
-
-    private static Map<Long, ConnectionActivity> readConnections(Source source, Connection connection)
-            throws SQLException {
-        Map<Long, ConnectionActivity> activityById = new HashMap<>();
-        source.dialect().read(connection).forEach(activity -> activityById.put(activity.id(), activity));
-        return activityById;
-    }
-
-    private static Map<String, Double> status(Source source, Connection connection) throws SQLException {
-        Map<String, Double> values = new HashMap<>();
-        try (Statement statement = connection.createStatement()) {
-            statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
-            String names = String.join("', '", EngineStatus.names());
-            try (ResultSet rows =
-                    statement.executeQuery("SHOW GLOBAL STATUS WHERE Variable_name IN ('" + names + "')")) {
-                while (rows.next()) {
-                    values.put(rows.getString(1).toLowerCase(Locale.ROOT), rows.getDouble(2));
-                }
-            }
-        }
-        return values;
     }
 
     @Override
     public void close() {
         executor.shutdownNow();
+    }
+
+    /** A query whose result all callers share until it expires. */
+    private final class CachedQuery<K, V> {
+        private final Function<StatusReader, Map<K, V>> query;
+        private final Duration ttl;
+        private volatile Map<K, V> lastResult = Map.of();
+        private @Nullable CompletableFuture<Map<K, V>> cached; // Guarded by this.
+        private long startedNanos; // Guarded by this.
+
+        CachedQuery(Function<StatusReader, Map<K, V>> query, Duration ttl) {
+            this.query = query;
+            this.ttl = ttl;
+        }
+
+        /** Returns the cached or pending result. Starts a new query if the cached result has expired. */
+        synchronized CompletableFuture<Map<K, V>> get() {
+            CompletableFuture<Map<K, V>> future = cached;
+            if (future == null || (future.isDone() && System.nanoTime() - startedNanos > ttl.toNanos())) {
+                startedNanos = System.nanoTime();
+                future = CompletableFuture.supplyAsync(this::refresh, executor);
+                cached = future;
+            }
+            return future.copy(); // Return a copy, so that one caller's timeout does not affect other callers.
+        }
+
+        private Map<K, V> refresh() {
+            Map<K, V> result = engine.get().map(query).orElse(Map.of());
+            lastResult = result;
+            return result;
+        }
     }
 }

@@ -1,7 +1,5 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.engine.monitor.EngineStatus;
-
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
@@ -17,6 +15,7 @@ import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.monitor.EngineMetric;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
@@ -50,7 +49,7 @@ public final class NodeMetrics implements AutoCloseable {
      * @param peers the status of the other members
      * @param sessions the current number of client sessions
      * @param proxy the proxy's counters
-     * @param engine provides the engine's status variables
+     * @param engine provides the engine's metrics
      */
     public record Sources(
             Supplier<NodeStatus> status,
@@ -61,7 +60,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** The values of one scrape, shared by several metrics. */
     private record ScrapeValues(
-            NodeStatus status, List<PeerStatus> peers, Map<String, Long> pins, Map<String, Double> engine) {}
+            NodeStatus status, List<PeerStatus> peers, Map<String, Long> pins, Map<EngineMetric, Double> engine) {}
 
     /**
      * Registers all metrics.
@@ -86,14 +85,14 @@ public final class NodeMetrics implements AutoCloseable {
         registry.getPrometheusRegistry().register(durations::errors);
     }
 
-    private ScrapeValues takeSample(Map<String, Double> engine) {
+    private ScrapeValues takeSample(Map<EngineMetric, Double> engine) {
         return new ScrapeValues(
                 sources.status().get(), sources.peers().get(), sources.proxy().pinCounts(), engine);
     }
 
     /** Returns the metrics in the Prometheus text format. Blocks briefly for the engine's status. */
     public String scrape() {
-        latestSample = takeSample(sources.engine().status(ENGINE_TIMEOUT));
+        latestSample = takeSample(sources.engine().metrics(ENGINE_TIMEOUT));
         return registry.scrape();
     }
 
@@ -224,13 +223,12 @@ public final class NodeMetrics implements AutoCloseable {
                 "1 if this node's engine responds, otherwise 0",
                 "",
                 sample -> sample.engine().isEmpty() ? 0 : 1);
-        for (EngineStatus status : EngineStatus.values()) {
-            ToDoubleFunction<ScrapeValues> value =
-                    figures -> figures.engine().getOrDefault(status.variable(), 0.0) * status.factor;
-            if (status.counter) {
-                counter(status.metric, status.help, status.unit, Tags.empty(), value);
+        for (EngineMetric metric : EngineMetric.values()) {
+            ToDoubleFunction<ScrapeValues> value = sample -> sample.engine().getOrDefault(metric, 0.0);
+            if (metric.isCounter) {
+                counter(metric.metricName, metric.help, metric.unit, Tags.empty(), value);
             } else {
-                gauge(status.metric, status.help, status.unit, value);
+                gauge(metric.metricName, metric.help, metric.unit, value);
             }
         }
     }

@@ -25,14 +25,14 @@ import io.shareddb.api.v1.history.OutcomeEndpoints;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.monitor.StatusReader;
+import io.shareddb.engine.mysql.query.MySqlDialect;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.Diagnostics;
-import io.shareddb.node.admin.EngineVariables;
 import io.shareddb.node.admin.PeerRequests;
-import io.shareddb.proxy.mysql.admin.ProxySqlConnections;
 import io.shareddb.node.admin.RuntimeSettings;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
@@ -45,11 +45,13 @@ import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.NodeProxy;
 import io.shareddb.proxy.config.ClientAddresses;
 import io.shareddb.proxy.mysql.MySqlProxy;
+import io.shareddb.proxy.mysql.admin.ProxySqlConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -104,6 +106,10 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
             return view.nodeHistory().map(history -> history.transactions().decoder());
         }
 
+        Optional<StatusReader> engineStatus() {
+            return member.get().flatMap(joined -> joined.capabilities().statusReader());
+        }
+
         Optional<NodeId> leaderId() {
             return Optional.ofNullable(service.status().leader());
         }
@@ -145,7 +151,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         // Access control has its own sessions, so that long queries delay neither logins nor the audit log.
         ApiAccess access = ApiAccess.of(node, createConnections(node, closer), nodes, cluster.monitor(), closer);
         NodeActivity activity = closer.register(
-                "activity", new NodeActivity(node.localName(), proxy, node.view()::activity, nodes, node::nameOf));
+                "activity", new NodeActivity(node.localName(), proxy, node::engineStatus, nodes, node::nameOf));
 
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());
@@ -158,7 +164,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 BackupRoutes.of(backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings"));
         features.addAll(backupEndpoints);
         features.add(new FluxBackupEndpoints(backupEndpoints));
-        features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
+        features.add(new DataEndpoints(sqlConnections, Optional.of(new MySqlDialect()), backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));
         features.add(new ChangeEndpoints(node::archive, node::decoder, () -> node.view()
                 .readRefusalDuration()
@@ -207,15 +213,15 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
 
     private static ClusterFeatures clusterFeatures(
             Node node, NodeRequests nodes, TimingsSource timings, Closer closer) {
-        EngineVariables variables = new EngineVariables(
-                () -> node.view().activity().map(io.shareddb.node.admin.EngineMonitor.Source::administration));
         return ClusterFeatures.of(
                 node.service(),
                 new NodeUsage(
                         node.proxy().endpoint(), node.member(), node.layout().data()),
                 nodes,
                 node.settings(),
-                () -> NodeDetails.of(timings.timings(), variables.read()),
+                () -> NodeDetails.of(
+                        timings.timings(),
+                        node.engineStatus().map(StatusReader::variables).orElse(Map.of())),
                 node.layout(),
                 closer);
     }

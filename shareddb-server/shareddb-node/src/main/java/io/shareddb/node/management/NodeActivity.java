@@ -5,6 +5,7 @@ import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.v1.activity.SessionEndpoints;
 import io.shareddb.api.v1.activity.StatementEndpoints;
+import io.shareddb.engine.monitor.StatusReader;
 import io.shareddb.log.NodeId;
 import io.shareddb.node.admin.AccountRights;
 import io.shareddb.node.admin.ClientSessions;
@@ -32,13 +33,13 @@ final class NodeActivity implements AutoCloseable {
      * Creates the component and starts sampling slow statements.
      *
      * @param nodeName the node's name
-     * @param engine supplies the engine to monitor, or empty while it is not running
+     * @param engine supplies the engine's reader, or empty while this node has no engine
      * @param nodeNames maps node IDs to display names
      */
     NodeActivity(
             String nodeName,
             ClientEndpoint proxy,
-            Supplier<Optional<EngineMonitor.Source>> engine,
+            Supplier<Optional<StatusReader>> engine,
             NodeRequests nodes,
             Function<NodeId, String> nodeNames) {
         this.nodeName = nodeName;

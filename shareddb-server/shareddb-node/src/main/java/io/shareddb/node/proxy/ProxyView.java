@@ -168,18 +168,6 @@ public final class ProxyView implements ProxyHost {
         return AccountOperations.findOnPeers(joined, peers, user);
     }
 
-    /** Returns the source of the engine's connection activity, or empty if the engine is not running. */
-    public Optional<EngineMonitor.Source> activity() {
-        return runningEngine().map(MySqlProcess::of).flatMap(engine -> {
-            try {
-                return Optional.of(new EngineMonitor.Source(
-                        engine.access().administration(), engine.family().activity()));
-            } catch (EngineException e) { // The engine has just stopped.
-                return Optional.empty();
-            }
-        });
-    }
-
     @Override
     public boolean isCommitted(TransactionId gtid) {
         return member.get().filter(joined -> joined.archive().isCommitted(gtid)).isPresent();

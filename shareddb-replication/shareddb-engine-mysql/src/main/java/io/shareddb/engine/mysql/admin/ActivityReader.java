@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.admin;
 
-import io.shareddb.engine.mysql.flavor.ActivityDialect;
 import io.shareddb.engine.monitor.ConnectionActivity;
 import io.shareddb.engine.monitor.ConnectionActivity.OpenTransaction;
+import io.shareddb.engine.mysql.flavor.ActivityDialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Reads the activity of connections from tables that all engines have. Stateless.
@@ -57,18 +58,25 @@ public record ActivityReader(String rowsReadColumn, LockWaits locks) implements 
                     "SELECT ID, STATE, " + rowsReadColumn + " FROM information_schema.PROCESSLIST")) {
                 while (rows.next()) {
                     long id = rows.getLong(1);
-                    String state = rows.getString(2);
+                    String state = Objects.requireNonNullElse(rows.getString(2), "");
                     long read = rows.getLong(3);
+                    OpenTransaction transaction = open.get(id);
                     connections.add(new ConnectionActivity(
                             id,
-                            state == null ? "" : state,
+                            state,
                             rows.wasNull() ? null : read,
-                            open.get(id),
-                            blockers.getOrDefault(id, 0L)));
+                            transaction,
+                            blockers.getOrDefault(id, 0L),
+                            (transaction != null && transaction.waits()) || isLockWait(state),
+                            state.contains("semi-sync ACK")));
                 }
             }
             return connections;
         }
+    }
+
+    private static boolean isLockWait(String state) {
+        return state.equals("User lock") || (state.startsWith("Waiting for") && state.endsWith("lock"));
     }
 
     private static Map<String, Transaction> readTransactions(Statement statement) throws SQLException {

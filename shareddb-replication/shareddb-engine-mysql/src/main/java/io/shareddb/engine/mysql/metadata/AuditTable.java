@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.metadata;
 
 import io.shareddb.engine.metadata.AuditRecords;
+import io.shareddb.engine.sql.Jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -24,14 +25,14 @@ final class AuditTable implements AuditRecords {
     public void append(Function<Head, Batch> batch) {
         tables.write(connection -> {
             // The row must exist, because concurrent writers wait for its lock.
-            ClusterTables.update(
+            Jdbc.update(
                     connection,
                     "INSERT INTO shareddb.audit_head (id, number, hash, seal) VALUES (1, 0, ?, '')"
                             + " ON DUPLICATE KEY UPDATE id = id",
                     START_HASH);
             Batch next = batch.apply(readHead(connection, " FOR UPDATE"));
             for (Entry entry : next.entries()) {
-                ClusterTables.update(
+                Jdbc.update(
                         connection,
                         "INSERT INTO shareddb.audit (number, entry, hash) VALUES (?, ?, ?)",
                         entry.number(),
@@ -48,7 +49,7 @@ final class AuditTable implements AuditRecords {
     }
 
     private static Head readHead(Connection connection, String lockClause) throws SQLException {
-        List<Head> rows = ClusterTables.query(
+        List<Head> rows = Jdbc.query(
                 connection,
                 row -> new Head(row.getLong(1), row.getString(2), row.getBytes(3)),
                 "SELECT number, hash, seal FROM shareddb.audit_head WHERE id = 1" + lockClause);
@@ -56,7 +57,7 @@ final class AuditTable implements AuditRecords {
     }
 
     private static int writeHead(Connection connection, Head head) throws SQLException {
-        return ClusterTables.update(
+        return Jdbc.update(
                 connection,
                 "UPDATE shareddb.audit_head SET number = ?, hash = ?, seal = ? WHERE id = 1",
                 head.number(),
@@ -75,11 +76,8 @@ final class AuditTable implements AuditRecords {
     }
 
     private List<Entry> select(String condition) {
-        return tables.read(
-                List.of(),
-                connection -> ClusterTables.query(
-                        connection,
-                        row -> new Entry(row.getLong(1), row.getString(2), row.getString(3)),
-                        "SELECT number, hash, entry FROM shareddb.audit WHERE " + condition));
+        return tables.query(
+                row -> new Entry(row.getLong(1), row.getString(2), row.getString(3)),
+                "SELECT number, hash, entry FROM shareddb.audit WHERE " + condition);
     }
 }

@@ -3,21 +3,19 @@ package io.shareddb.engine.mysql.metadata;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +57,6 @@ final class ClusterTables implements AutoCloseable {
 
     private static final int ER_OPTION_PREVENTS_STATEMENT = 1290;
 
-    private static final Caller CLUSTER_CALLER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final SqlConnections.Options READ_OPTIONS = new SqlConnections.Options("", false, "node", TIMEOUT);
     private static final SqlConnections.Options LOCAL_READ_OPTIONS =
@@ -147,7 +144,7 @@ final class ClusterTables implements AutoCloseable {
     }
 
     private <T> T read(SqlConnections.Options options, T defaultValue, Work<T> work) throws SQLException {
-        try (SqlSession session = connections.open(CLUSTER_CALLER, options)) {
+        try (SqlSession session = connections.open(Caller.CLUSTER, options)) {
             return work.run(session.connection());
         } catch (SQLException e) {
             if (MISSING_SCHEMA_ERRORS.contains(e.getErrorCode())) {
@@ -166,7 +163,7 @@ final class ClusterTables implements AutoCloseable {
      */
     <T> T write(Work<T> work) {
         for (int attempt = 1; ; attempt++) {
-            try (SqlSession session = connections.open(CLUSTER_CALLER, WRITE_OPTIONS)) {
+            try (SqlSession session = connections.open(Caller.CLUSTER, WRITE_OPTIONS)) {
                 Connection connection = session.connection();
                 connection.setAutoCommit(false);
                 try {
@@ -190,43 +187,18 @@ final class ClusterTables implements AutoCloseable {
         }
     }
 
-    /** Executes {@code sql} with {@code values} as its parameters, and returns the number of affected rows. */
-    static int update(Connection connection, String sql, Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, values);
-            return statement.executeUpdate();
-        }
+    /** Executes one statement as a {@link #write}, and returns the number of affected rows. */
+    int update(String sql, @Nullable Object... values) {
+        return write(connection -> Jdbc.update(connection, sql, values));
     }
 
-    /** Converts the current row of a result. */
-    @FunctionalInterface
-    interface RowMapper<T> {
-        T map(ResultSet row) throws SQLException;
-    }
-
-    /** Executes {@code sql} with {@code values} as its parameters, and returns all rows. */
-    static <T> List<T> query(Connection connection, RowMapper<T> mapper, String sql, Object... values)
-            throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, values);
-            try (ResultSet rows = statement.executeQuery()) {
-                List<T> mapped = new ArrayList<>();
-                while (rows.next()) {
-                    mapped.add(mapper.map(rows));
-                }
-                return mapped;
-            }
-        }
-    }
-
-    private static void bind(PreparedStatement statement, Object[] values) throws SQLException {
-        for (int i = 0; i < values.length; i++) {
-            statement.setObject(i + 1, values[i]);
-        }
+    /** Executes one query as a {@link #read}. The result is empty if the tables do not exist yet. */
+    <T> List<T> query(Jdbc.RowMapper<T> mapper, String sql, Object... values) {
+        return read(List.of(), connection -> Jdbc.query(connection, mapper, sql, values));
     }
 
     private void createSchema() {
-        try (SqlSession session = connections.open(CLUSTER_CALLER, WRITE_OPTIONS);
+        try (SqlSession session = connections.open(Caller.CLUSTER, WRITE_OPTIONS);
                 Statement statement = session.connection().createStatement()) {
             for (String ddl : SCHEMA_DDL) {
                 statement.execute(ddl);

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.metadata;
 
 import io.shareddb.engine.metadata.IdempotencyRecords;
+import io.shareddb.engine.sql.Jdbc;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ final class IdempotencyTable implements IdempotencyRecords {
         return tables.write(connection -> {
             try {
                 String sql = "INSERT INTO shareddb.requests (id, sealed, expires_millis) VALUES (?, ?, ?)";
-                return ClusterTables.update(connection, sql, id, ciphertext, expiresMillis) > 0;
+                return Jdbc.update(connection, sql, id, ciphertext, expiresMillis) > 0;
             } catch (SQLIntegrityConstraintViolationException e) {
                 return false;
             }
@@ -28,7 +29,7 @@ final class IdempotencyTable implements IdempotencyRecords {
     @Override
     public Optional<byte[]> find(String id) {
         // A write transaction runs on the leader. This node may not have the row yet.
-        List<byte[]> rows = tables.write(connection -> ClusterTables.query(
+        List<byte[]> rows = tables.write(connection -> Jdbc.query(
                 connection,
                 row -> row.getBytes(1),
                 "SELECT sealed FROM shareddb.requests WHERE id = ? FOR UPDATE",
@@ -38,18 +39,17 @@ final class IdempotencyTable implements IdempotencyRecords {
 
     @Override
     public void update(String id, byte[] ciphertext) {
-        tables.write(connection -> ClusterTables.update(
-                connection, "UPDATE shareddb.requests SET sealed = ? WHERE id = ?", ciphertext, id));
+        tables.update("UPDATE shareddb.requests SET sealed = ? WHERE id = ?", ciphertext, id);
     }
 
     @Override
     public void delete(String id) {
-        tables.write(connection -> ClusterTables.update(connection, "DELETE FROM shareddb.requests WHERE id = ?", id));
+        tables.update("DELETE FROM shareddb.requests WHERE id = ?", id);
     }
 
     @Override
     public void deleteExpired(long nowMillis) {
-        tables.writeAsync(connection -> ClusterTables.update(
-                connection, "DELETE FROM shareddb.requests WHERE expires_millis < ? LIMIT 100", nowMillis));
+        tables.writeAsync(connection ->
+                Jdbc.update(connection, "DELETE FROM shareddb.requests WHERE expires_millis < ? LIMIT 100", nowMillis));
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.metadata;
 
 import io.shareddb.engine.metadata.LogoutRecords;
+import io.shareddb.engine.sql.Jdbc;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ final class LogoutTable implements LogoutRecords {
     @Override
     public void add(String sessionId, long expiresMillis, long nowMillis) {
         tables.writeAsync(connection -> {
-            ClusterTables.update(connection, "DELETE FROM shareddb.logouts WHERE expires_millis < ?", nowMillis);
-            return ClusterTables.update(
+            Jdbc.update(connection, "DELETE FROM shareddb.logouts WHERE expires_millis < ?", nowMillis);
+            return Jdbc.update(
                     connection,
                     "INSERT IGNORE INTO shareddb.logouts (id, expires_millis) VALUES (?, ?)",
                     sessionId,
@@ -29,7 +30,7 @@ final class LogoutTable implements LogoutRecords {
     public Map<String, Long> readLocally() {
         List<Map.Entry<String, Long>> rows = tables.readLocally(
                 List.of(),
-                connection -> ClusterTables.query(
+                connection -> Jdbc.query(
                         connection,
                         row -> Map.entry(row.getString(1), row.getLong(2)),
                         "SELECT id, expires_millis FROM shareddb.logouts"));

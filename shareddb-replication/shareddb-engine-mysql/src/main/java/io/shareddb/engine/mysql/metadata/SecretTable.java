@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.metadata;
 
 import io.shareddb.engine.metadata.SecretRecords;
+import io.shareddb.engine.sql.Jdbc;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -21,7 +22,7 @@ final class SecretTable implements SecretRecords {
         String sql = "SELECT name, version, changed_millis, changed_by, read_millis, read_by FROM shareddb.secrets s"
                 + " WHERE version = (SELECT MAX(version) FROM shareddb.secrets o WHERE o.name = s.name)"
                 + " ORDER BY name";
-        return tables.read(List.of(), connection -> ClusterTables.query(connection, SecretTable::mapSummary, sql));
+        return tables.query(SecretTable::mapSummary, sql);
     }
 
     private static Summary mapSummary(ResultSet row) throws SQLException {
@@ -48,7 +49,7 @@ final class SecretTable implements SecretRecords {
 
     private static List<Version> select(Connection connection, String condition, Object... values) throws SQLException {
         String sql = "SELECT name, version, sealed, changed_by, changed_millis, read_millis FROM shareddb.secrets";
-        return ClusterTables.query(connection, SecretTable::mapVersion, sql + condition, values);
+        return Jdbc.query(connection, SecretTable::mapVersion, sql + condition, values);
     }
 
     private static Version mapVersion(ResultSet row) throws SQLException {
@@ -64,7 +65,7 @@ final class SecretTable implements SecretRecords {
                             .orElse(0)
                     + 1;
             Content added = content.apply(version);
-            ClusterTables.update(
+            Jdbc.update(
                     connection,
                     "INSERT INTO shareddb.secrets"
                             + " (name, version, sealed, changed_by, changed_millis) VALUES (?, ?, ?, ?, ?)",
@@ -80,17 +81,12 @@ final class SecretTable implements SecretRecords {
 
     @Override
     public void replaceCiphertext(String name, int version, byte[] sealed) {
-        tables.write(connection -> ClusterTables.update(
-                connection,
-                "UPDATE shareddb.secrets SET sealed = ? WHERE name = ? AND version = ?",
-                sealed,
-                name,
-                version));
+        tables.update("UPDATE shareddb.secrets SET sealed = ? WHERE name = ? AND version = ?", sealed, name, version);
     }
 
     @Override
     public void recordRead(String name, int version, String reader, long readMillis) {
-        tables.writeAsync(connection -> ClusterTables.update(
+        tables.writeAsync(connection -> Jdbc.update(
                 connection,
                 "UPDATE shareddb.secrets SET read_by = ?, read_millis = ? WHERE name = ? AND version = ?",
                 reader,
@@ -105,7 +101,6 @@ final class SecretTable implements SecretRecords {
     }
 
     private static int deleteUpTo(Connection connection, String name, int version) throws SQLException {
-        return ClusterTables.update(
-                connection, "DELETE FROM shareddb.secrets WHERE name = ? AND version <= ?", name, version);
+        return Jdbc.update(connection, "DELETE FROM shareddb.secrets WHERE name = ? AND version <= ?", name, version);
     }
 }

@@ -1,10 +1,9 @@
 package io.shareddb.engine.mysql.metadata;
 
 import io.shareddb.engine.metadata.TokenRecords;
-import java.sql.PreparedStatement;
+import io.shareddb.engine.sql.Jdbc;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,7 +28,7 @@ final class TokenTable implements TokenRecords {
     private List<Token> select(String condition, Object... values) {
         String sql = "SELECT id, name, scope, created_by, created_millis, expires_millis, used_millis"
                 + " FROM shareddb.tokens " + condition;
-        return tables.read(List.of(), connection -> ClusterTables.query(connection, TokenTable::mapToken, sql, values));
+        return tables.query(TokenTable::mapToken, sql, values);
     }
 
     private static Token mapToken(ResultSet row) throws SQLException {
@@ -46,36 +45,26 @@ final class TokenTable implements TokenRecords {
 
     @Override
     public void add(String hash, Token token) {
-        tables.write(connection -> {
-            try (PreparedStatement insert = connection.prepareStatement("INSERT INTO shareddb.tokens"
-                    + " (id, name, scope, hash, created_by, created_millis, expires_millis)"
-                    + " VALUES (?, ?, ?, ?, ?, ?, ?)")) {
-                insert.setString(1, token.id());
-                insert.setString(2, token.name());
-                insert.setString(3, token.scope());
-                insert.setString(4, hash);
-                insert.setString(5, token.createdBy());
-                insert.setLong(6, token.createdMillis());
-                if (token.expiresMillis() == 0) {
-                    insert.setNull(7, Types.BIGINT);
-                } else {
-                    insert.setLong(7, token.expiresMillis());
-                }
-                return insert.executeUpdate();
-            }
-        });
+        tables.update(
+                "INSERT INTO shareddb.tokens (id, name, scope, hash, created_by, created_millis, expires_millis)"
+                        + " VALUES (?, ?, ?, ?, ?, ?, NULLIF(?, 0))",
+                token.id(),
+                token.name(),
+                token.scope(),
+                hash,
+                token.createdBy(),
+                token.createdMillis(),
+                token.expiresMillis());
     }
 
     @Override
     public void recordUse(String hash, long usedMillis) {
-        tables.writeAsync(connection -> ClusterTables.update(
-                connection, "UPDATE shareddb.tokens SET used_millis = ? WHERE hash = ?", usedMillis, hash));
+        tables.writeAsync(connection ->
+                Jdbc.update(connection, "UPDATE shareddb.tokens SET used_millis = ? WHERE hash = ?", usedMillis, hash));
     }
 
     @Override
     public boolean delete(String id) {
-        return tables.write(
-                        connection -> ClusterTables.update(connection, "DELETE FROM shareddb.tokens WHERE id = ?", id))
-                > 0;
+        return tables.update("DELETE FROM shareddb.tokens WHERE id = ?", id) > 0;
     }
 }

@@ -46,7 +46,7 @@ public final class SqlProblems {
         }
     }
 
-    static Problem problem(SQLException error) {
+    private static Problem problem(SQLException error) {
         String message = String.valueOf(error.getMessage());
         String sqlState = error.getSQLState() == null ? "" : error.getSQLState();
         String code = "ERROR " + error.getErrorCode() + " (" + (sqlState.isEmpty() ? "HY000" : sqlState) + ")";

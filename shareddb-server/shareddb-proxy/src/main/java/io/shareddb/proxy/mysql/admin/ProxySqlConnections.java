@@ -24,7 +24,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.xnio.Options;
 
 /**
  * Opens SQL sessions through this node's own client port. Privileges, routing, consistency and statement rules

@@ -108,7 +108,7 @@ final class ProxySqlSession implements SqlSession {
                 Statement statement = control.createStatement()) {
             statement.execute("KILL QUERY " + connectionId);
         } catch (Exception e) { // The session has already closed, or the server does not respond.
-            log.debug("statement of session {} cannot be ended: {}", connectionId, e.toString());
+            log.debug("cannot cancel the statement of session {}: {}", connectionId, e.toString());
         }
     }
 
@@ -117,7 +117,7 @@ final class ProxySqlSession implements SqlSession {
         try {
             connection.abort(Runnable::run);
         } catch (SQLException e) {
-            log.debug("session {} cannot be hung up: {}", connectionId, e.toString());
+            log.debug("cannot abort session {}: {}", connectionId, e.toString());
         }
     }
 

@@ -1,0 +1,59 @@
+package io.shareddb.engine.sql;
+
+import java.util.Optional;
+
+/** The SQL expressions with which the data browser reads, compares and sorts one column. Immutable. */
+public interface ColumnSql {
+    /** Returns the quoted column name. */
+    String quotedName();
+
+    /** Returns the expression that equals the column's displayed value, which may be rounded. */
+    String displayedValue();
+
+    /** Returns a condition that holds if the value contains the text of one placeholder. */
+    String contains();
+
+    /** Returns whether the column's type is meant for long text, bytes or JSON. */
+    boolean holdsLongValues();
+
+    /** Returns the first {@code length} characters or bytes of the value. */
+    String prefix(int length);
+
+    /**
+     * Returns two select expressions: the value, and its length in bytes. A value of more than {@code maxBytes} is cut
+     * to {@code prefixLength} characters or bytes.
+     */
+    String valueAndLength(int maxBytes, int prefixLength);
+
+    /** Returns whether different values can have the same Unicode text, such as {@code ?} for unmapped bytes. */
+    boolean mayLoseCharacters();
+
+    /**
+     * Returns the value's Unicode text in a form that is compared byte by byte. Requires {@link #mayLoseCharacters}.
+     */
+    String exactText();
+
+    /**
+     * Returns a condition that holds if the value's Unicode text converts back to the same bytes. Requires {@link
+     * #mayLoseCharacters}.
+     */
+    String roundTripCondition();
+
+    /** Returns the term for {@code ORDER BY}. It must treat NULL as less than all other values. */
+    String sortTerm(boolean descending);
+
+    /** Returns whether comparisons of the column agree with its sort order, as keyset pagination requires. */
+    boolean comparesAsSorted();
+
+    /**
+     * Returns the value in seconds since the Unix epoch if the column is an instant that is displayed in local time,
+     * and otherwise empty. Local time is ambiguous when daylight saving time ends.
+     */
+    Optional<String> epochSeconds();
+
+    /**
+     * Returns a loose bound with which the engine can use an index to find the rows that follow a value of {@link
+     * #epochSeconds}, or empty if there is no such bound.
+     */
+    Optional<String> indexBound(long seconds, boolean descending);
+}
