@@ -23,10 +23,6 @@
       <artifactId>shareddb-cluster</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.shareddb</groupId>
-      <artifactId>shareddb-engine-mysql</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.undertow</groupId>
       <artifactId>undertow-core</artifactId>
     </dependency>
@@ -60,6 +56,11 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>io.shareddb</groupId>
+          <artifactId>shareddb-engine-mysql</artifactId>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>io.shareddb</groupId>
           <artifactId>shareddb-test-rules</artifactId>

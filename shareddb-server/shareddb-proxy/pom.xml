@@ -24,6 +24,11 @@
       <artifactId>shareddb-engine-mysql</artifactId>
     </dependency>
     <dependency>
+      <!-- The management API's sessions. The engine module already depends on the driver. -->
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
     </dependency>

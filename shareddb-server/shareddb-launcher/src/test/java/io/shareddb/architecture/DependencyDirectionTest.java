@@ -91,7 +91,7 @@ class DependencyDirectionTest {
     void librariesStayInTheirPackages() {
         confine("io.microraft..", "io.shareddb.log.raft..");
         confine("io.undertow..", API);
-        confine("com.mysql..", MYSQL, NODE);
+        confine("com.mysql..", MYSQL, "io.shareddb.proxy.mysql.admin");
         confine("com.zaxxer..", MYSQL);
         confine("io.micrometer..", "io.shareddb.node.admin..");
         confine("io.prometheus..", "io.shareddb.node.admin..");

@@ -40,6 +40,9 @@ public interface NodeProxy extends AutoCloseable {
     /** Returns a loader that sends its statements through this proxy. */
     InitialLoader initialLoader();
 
+    /** Creates a client of this proxy for the management API, without connecting. The caller closes it. */
+    AdminClient newAdminClient(AdminClient.NodeNames names);
+
     /** Closes the endpoint and stops all threads. */
     @Override
     void close();

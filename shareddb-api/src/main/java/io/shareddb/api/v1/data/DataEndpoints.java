@@ -25,7 +25,6 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.sql.TableStructure;
 import java.io.IOException;
@@ -34,7 +33,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -58,23 +56,19 @@ public final class DataEndpoints implements EndpointGroup {
     private static final long MAX_DOCUMENT_BYTES = 64 << 20;
 
     private final SqlConnections connections;
-    private final Optional<SqlDialect> dialect;
+
     private final Function<String, SqlConnections> pointInTimeConnections;
 
     /**
      * Creates the endpoints.
      *
      * @param connections opens connections to the current data
-     * @param dialect empty if the engine has no SQL
      * @param pointInTimeConnections returns connections to the data as of a sequence number
      */
-    public DataEndpoints(
-            SqlConnections connections,
-            Optional<SqlDialect> dialect,
-            Function<String, SqlConnections> pointInTimeConnections) {
+    public DataEndpoints(SqlConnections connections, Function<String, SqlConnections> pointInTimeConnections) {
+
         this.pointInTimeConnections = pointInTimeConnections;
         this.connections = connections;
-        this.dialect = dialect;
     }
 
     @Override
@@ -84,7 +78,8 @@ public final class DataEndpoints implements EndpointGroup {
                         "GET",
                         "/v1/databases",
                         Scope.READ,
-                        reading((session, request) -> Response.json(dialect().readDatabases(session.connection())))),
+                        reading((session, request) ->
+                                Response.json(connections.dialect().readDatabases(session.connection())))),
                 Endpoint.of("GET", TABLE_PATH, Scope.READ, reading(this::structure)),
                 Endpoint.of("GET", TABLE_PATH + "/rows", Scope.READ, reading(this::rows)),
                 Endpoint.of(
@@ -104,10 +99,6 @@ public final class DataEndpoints implements EndpointGroup {
         return "data";
     }
 
-    private SqlDialect dialect() {
-        return dialect.orElseThrow(() -> new ProblemException(Problem.notSupported("SQL")));
-    }
-
     private interface Task {
         Response execute(SqlSession session, Request request) throws SQLException, IOException;
     }
@@ -120,9 +111,9 @@ public final class DataEndpoints implements EndpointGroup {
         return request -> withSession(connections, SqlConnections.Options.readWrite(), request, task);
     }
 
-    private Response withSession(SqlConnections connections, SqlConnections.Options options, Request request, Task task)
+    private Response withSession(SqlConnections source, SqlConnections.Options options, Request request, Task task)
             throws IOException {
-        try (SqlSession session = open(connections, options, request)) {
+        try (SqlSession session = open(source, options, request)) {
             try {
                 return task.execute(session, request);
             } catch (SQLException e) {
@@ -135,11 +126,11 @@ public final class DataEndpoints implements EndpointGroup {
         return query.atSeq().isEmpty() ? connections : pointInTimeConnections.apply(query.atSeq());
     }
 
-    private SqlSession open(SqlConnections connections, SqlConnections.Options options, Request request) {
+    private SqlSession open(SqlConnections source, SqlConnections.Options options, Request request) {
         try {
-            return connections.open(request.caller(), options);
+            return source.open(request.caller(), options);
         } catch (SQLException e) {
-            throw dialect().toProblem(e);
+            throw connections.dialect().toProblem(e);
         }
     }
 
@@ -152,7 +143,7 @@ public final class DataEndpoints implements EndpointGroup {
                         "the statement was killed",
                         "Reduce the number of rows that the statement reads, for example with an index, or"
                                 + " raise timeoutSeconds."))
-                : dialect().toProblem(error);
+                : connections.dialect().toProblem(error);
     }
 
     /**
@@ -172,8 +163,11 @@ public final class DataEndpoints implements EndpointGroup {
         String database = request.path("database");
         String name = request.path("table");
         checkTokenAccess(
-                request, !dialect().isSystemDatabase(database), "the database " + database.toLowerCase(Locale.ROOT));
-        return dialect()
+                request,
+                !connections.dialect().isSystemDatabase(database),
+                "the database " + database.toLowerCase(Locale.ROOT));
+        return connections
+                .dialect()
                 .readTable(session.connection(), database, name)
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
@@ -184,7 +178,7 @@ public final class DataEndpoints implements EndpointGroup {
 
     private Response structure(SqlSession session, Request request) throws SQLException {
         TableStructure table = table(session, request);
-        return Response.json(table.withForeignKeys(dialect().readForeignKeys(session.connection(), table)));
+        return Response.json(table.withForeignKeys(connections.dialect().readForeignKeys(session.connection(), table)));
     }
 
     private static JsonNode objectField(Request request, String name) {
@@ -240,9 +234,10 @@ public final class DataEndpoints implements EndpointGroup {
             boolean formulas = request.flag("formulas");
             return stream(request, "text/csv; charset=utf-8", out -> new CsvResultWriter(out, formulas));
         }
-        QueryRequest query = QueryRequest.of(request.caller(), request.body(), DEFAULT_QUERY_ROWS, dialect());
+        QueryRequest query =
+                QueryRequest.of(request.caller(), request.body(), DEFAULT_QUERY_ROWS, connections.dialect());
         return withSession(connectionsFor(query), query.options(), request, (session, ignored) -> {
-            SpooledDocument.Content result = out -> new QueryExecution(session, dialect(), query)
+            SpooledDocument.Content result = out -> new QueryExecution(session, connections.dialect(), query)
                     .execute()
                     .writeTo(new JsonResultWriter(out, false, MAX_DOCUMENT_BYTES));
             return cancelOnDisconnect(request, session, () -> SpooledDocument.of(result));
@@ -273,11 +268,11 @@ public final class DataEndpoints implements EndpointGroup {
      * aborts the response.
      */
     private Response stream(Request request, String mediaType, Format format) throws IOException {
-        QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0, dialect());
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0, connections.dialect());
         SqlSession session = open(connectionsFor(query), query.options(), request);
         try {
-            QueryExecution.PendingResult pendingResult =
-                    cancelOnDisconnect(request, session, () -> new QueryExecution(session, dialect(), query).execute());
+            QueryExecution.PendingResult pendingResult = cancelOnDisconnect(
+                    request, session, () -> new QueryExecution(session, connections.dialect(), query).execute());
             return new Response.Streamed(mediaType, Map.of(), out -> {
                 try (session) {
                     pendingResult.writeTo(format.writer(out));

@@ -1,6 +1,5 @@
 package io.shareddb.api.v1.history;
 
-import io.shareddb.engine.mysql.query.SqlProblems;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
@@ -44,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * tables. Thread-safe.
  */
 public final class HistoryEndpoints implements EndpointGroup {
-    static final Caller CLUSTER_CALLER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
 
     private static final Instant MAX_TIME = Instant.parse("9999-12-31T23:59:59Z");
     private static final int BUCKETS = 120;
@@ -261,7 +259,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         OnConflict onConflict = OnConflict.of(requested)
                 .orElseThrow(() -> new ProblemException(
                         Problem.badRequest("onConflict: " + requested + " (expected: refuse, keep or overwrite)")));
-        try (SqlSession catalog = connections.open(CLUSTER_CALLER, UNDO_OPTIONS);
+        try (SqlSession catalog = connections.open(Caller.CLUSTER, UNDO_OPTIONS);
                 SqlSession session = connections.openForReplay(request.caller(), UNDO_OPTIONS)) {
             return Response.json(undo.run(new Undo.Request(
                     transaction,
@@ -274,7 +272,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         } catch (Undo.RefusedException e) {
             throw new ProblemException(toProblem(e, transaction.seq()));
         } catch (SQLException e) {
-            throw SqlProblems.of(e);
+            throw connections.dialect().toProblem(e);
         }
     }
 

@@ -8,6 +8,7 @@ import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.history.origin.OriginJournal;
 import io.shareddb.engine.history.search.TransactionHistory;
@@ -133,9 +134,7 @@ public final class OriginEndpoints implements EndpointGroup {
     private <T> List<T> queryPeers(String path, Map<String, String> query, Class<T> type, Set<String> unreachableNodes)
             throws IOException {
         Peers peers = Peers.broadcast(
-                        nodes,
-                        node -> ForwardedRequest.get(
-                                "/v1/nodes/" + node.value() + path, query, HistoryEndpoints.CLUSTER_CALLER))
+                        nodes, node -> ForwardedRequest.get("/v1/nodes/" + node.value() + path, query, Caller.CLUSTER))
                 .within(PEER_TIMEOUT);
         return peers.collect(type, node -> unreachableNodes.add(nodeNames.apply(node)));
     }

@@ -1,6 +1,8 @@
 package io.shareddb.engine.sql;
 
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import java.sql.SQLException;
 import java.time.Duration;
 
@@ -11,7 +13,7 @@ public interface SqlConnections {
      * Opens a session with the privileges of the caller's account, or of its scope if it has no account. Blocks.
      *
      * @throws SQLException if the database refuses the connection
-     * @throws io.shareddb.engine.admin.ProblemException if too many sessions are open
+     * @throws ProblemException if too many sessions are open
      */
     SqlSession open(Caller caller, Options options) throws SQLException;
 
@@ -20,6 +22,15 @@ public interface SqlConnections {
      */
     default SqlSession openForReplay(Caller caller, Options options) throws SQLException {
         return open(caller, options);
+    }
+
+    /**
+     * Returns the dialect of the sessions.
+     *
+     * @throws ProblemException with status 501 if the engine has no SQL dialect
+     */
+    default SqlDialect dialect() {
+        throw new ProblemException(Problem.notSupported("SQL"));
     }
 
     /**

@@ -5,7 +5,6 @@ import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.audit.AuditLog;
 import io.shareddb.api.admin.audit.AuditWriter;
-import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.secret.SecretStore;
@@ -19,12 +18,11 @@ import io.shareddb.api.v1.security.SecretEndpoints;
 import io.shareddb.api.v1.security.TokenEndpoints;
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
 import io.shareddb.engine.metadata.MetadataStore;
-import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.proxy.mysql.admin.EndpointAccounts;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.tls.NodeTrust;
+import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.config.ClientAddresses;
 import java.io.IOException;
 import java.time.Clock;
@@ -47,22 +45,18 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
     /**
      * Creates the access control from the node's settings.
      *
-     * @param connections opens sessions through the node's own client port
+     * @param client opens sessions through the node's own client port
      * @param monitor records events
      * @param closer receives the resources to close
      */
     static ApiAccess of(
-            ManagementApi.Node node,
-            SqlConnections connections,
-            NodeRequests nodes,
-            ClusterMonitor monitor,
-            Closer closer)
+            ManagementApi.Node node, AdminClient client, NodeRequests nodes, ClusterMonitor monitor, Closer closer)
             throws IOException {
         NodeConfig config = node.config();
         NodeTrust trust = node.trust();
         ClientAddresses clients = node.clients();
         NodeLayout layout = new NodeLayout(config.dataDirectory());
-        MetadataStore metadata = closer.register("cluster tables", new MySqlMetadataStore(connections));
+        MetadataStore metadata = closer.register("cluster tables", client.newMetadataStore());
         ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
         SecretStore secrets =
                 new SecretStore(metadata.secrets(), trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
@@ -79,7 +73,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
                 metadata.logouts(),
-                new EndpointAccounts(connections, node.proxy()::accountsSeq));
+                client.accounts());
 
         Predicate<String> mayReadSecrets = address -> config.access().secretsByAddress()
                 && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))

@@ -26,7 +26,6 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.monitor.StatusReader;
-import io.shareddb.engine.mysql.query.MySqlDialect;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.NodeId;
@@ -41,11 +40,10 @@ import io.shareddb.node.member.ClusterMember;
 import io.shareddb.node.member.CurrentMember;
 import io.shareddb.node.proxy.ProxyView;
 import io.shareddb.node.tls.NodeTrust;
+import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.NodeProxy;
 import io.shareddb.proxy.config.ClientAddresses;
-import io.shareddb.proxy.mysql.MySqlProxy;
-import io.shareddb.proxy.mysql.admin.ProxySqlConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -81,7 +79,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
             NodeTrust trust,
             ClientAddresses clients,
             Optional<SSLContext> tls)
-            implements ProxySqlConnections.NodeNameSource {
+            implements AdminClient.NodeNames {
         NodeConfig config() {
             return settings.current();
         }
@@ -142,14 +140,14 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         ManagementService service = node.service();
         ClientEndpoint proxy = node.proxy().endpoint();
         NodeRequests nodes = new PeerRequests(service.member().id(), node::leaderId, node::members, node.peers());
-        ProxySqlConnections sqlConnections = createConnections(node, closer);
+        AdminClient sqlConnections = newClient(node, closer);
         TimingsSource timings = new CommitStages(
                 () -> node.member().get().flatMap(ClusterMember::captureTimings),
                 () -> node.member().get().map(ClusterMember::logTimings),
                 proxy::metrics);
         ClusterFeatures cluster = clusterFeatures(node, nodes, timings, closer);
         // Access control has its own sessions, so that long queries delay neither logins nor the audit log.
-        ApiAccess access = ApiAccess.of(node, createConnections(node, closer), nodes, cluster.monitor(), closer);
+        ApiAccess access = ApiAccess.of(node, newClient(node, closer), nodes, cluster.monitor(), closer);
         NodeActivity activity = closer.register(
                 "activity", new NodeActivity(node.localName(), proxy, node::engineStatus, nodes, node::nameOf));
 
@@ -164,7 +162,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 BackupRoutes.of(backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings"));
         features.addAll(backupEndpoints);
         features.add(new FluxBackupEndpoints(backupEndpoints));
-        features.add(new DataEndpoints(sqlConnections, Optional.of(new MySqlDialect()), backups::connectionsAt));
+        features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));
         features.add(new ChangeEndpoints(node::archive, node::decoder, () -> node.view()
                 .readRefusalDuration()
@@ -202,13 +200,8 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 new OutcomeEndpoints(() -> view.nodeHistory().map(NodeHistory::outcomes)));
     }
 
-    private static ProxySqlConnections createConnections(Node node, Closer closer) {
-        return closer.register(
-                "SQL connections",
-                new ProxySqlConnections(
-                        node.address(node.proxy().endpoint().port()),
-                        ((MySqlProxy) node.proxy().endpoint()).apiLogin(),
-                        node));
+    private static AdminClient newClient(Node node, Closer closer) {
+        return closer.register("admin client", node.proxy().newAdminClient(node));
     }
 
     private static ClusterFeatures clusterFeatures(

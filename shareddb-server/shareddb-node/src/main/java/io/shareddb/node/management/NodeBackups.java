@@ -14,8 +14,8 @@ import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
-import io.shareddb.proxy.mysql.admin.ProxySqlConnections;
 import io.shareddb.node.member.ClusterMember;
+import io.shareddb.proxy.AdminClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /** Gives backups and restores access to their node. Thread-safe. */
-record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) implements BackupHost {
+record NodeBackups(ManagementApi.Node node, AdminClient connections) implements BackupHost {
     @Override
     public BackupSettings settings() {
         return node.config().backups();

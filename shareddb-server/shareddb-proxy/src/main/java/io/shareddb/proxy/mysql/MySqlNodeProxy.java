@@ -7,6 +7,7 @@ import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.InitialLoader;
 import io.shareddb.proxy.NodeProxy;
@@ -17,6 +18,7 @@ import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.accounts.LeaderOnlyAccounts;
 import io.shareddb.proxy.mysql.accounts.LoginCheck;
 import io.shareddb.proxy.mysql.accounts.PasswordReset;
+import io.shareddb.proxy.mysql.admin.MySqlAdminClient;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -103,6 +105,12 @@ final class MySqlNodeProxy implements NodeProxy {
     @Override
     public InitialLoader initialLoader() {
         return new MySqlInitialLoader(new InetSocketAddress(bindAddress, proxy.port()), proxy.apiLogin());
+    }
+
+    @Override
+    public AdminClient newAdminClient(AdminClient.NodeNames names) {
+        return new MySqlAdminClient(
+                new InetSocketAddress(bindAddress, proxy.port()), proxy.apiLogin(), names, cluster::accountsSeq);
     }
 
     @Override

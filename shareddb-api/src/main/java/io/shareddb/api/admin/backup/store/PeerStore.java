@@ -5,7 +5,6 @@ import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
-import io.shareddb.engine.admin.Scope;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.List;
@@ -17,8 +16,6 @@ import java.util.concurrent.CompletionException;
 public record PeerStore(String name, NodeId node, NodeRequests nodes) implements BackupStore {
     /** The query parameter that restricts a backup request to the receiving node's own directory. */
     public static final String LOCAL_ONLY_PARAMETER = "here";
-
-    private static final Caller CLUSTER_CALLER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
 
     @Override
     public List<Backup> list() throws IOException {
@@ -57,7 +54,7 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
     }
 
     private static ForwardedRequest request(String method, String path, Map<String, String> query) {
-        return new ForwardedRequest(method, "/v1/backups" + path, query, CLUSTER_CALLER, new byte[0]);
+        return new ForwardedRequest(method, "/v1/backups" + path, query, Caller.CLUSTER, new byte[0]);
     }
 
     private byte[] awaitBody(CompletableFuture<ForwardedResponse> future) throws IOException {

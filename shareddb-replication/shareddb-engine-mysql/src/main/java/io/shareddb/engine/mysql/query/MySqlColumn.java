@@ -6,15 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL expressions for a MariaDB or MySQL column.
  *
  * @param type the column type, for example {@code int(10) unsigned}
- * @param charset the character set; null if the column has none
+ * @param charset the character set; empty if the column has none
  */
-record MySqlColumn(String name, String type, @Nullable String charset) implements ColumnSql {
+record MySqlColumn(String name, String type, String charset) implements ColumnSql {
     private static final long DAY_SECONDS = 86_400;
 
     /** Engines compare these types differently from how they sort them, or sort them by a prefix only. */
@@ -58,7 +57,7 @@ record MySqlColumn(String name, String type, @Nullable String charset) implement
 
     @Override
     public boolean mayLoseCharacters() {
-        return charset != null && !charset.matches("utf8.*|latin1|binary");
+        return !charset.isEmpty() && !charset.matches("utf8.*|latin1|binary");
     }
 
     @Override

@@ -1,6 +1,10 @@
 package io.shareddb.engine.mysql.query;
 
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.metadata.MetadataStore;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.Column;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.sql.DatabaseList;
 import io.shareddb.engine.sql.SqlDialect;
@@ -8,35 +12,135 @@ import io.shareddb.engine.sql.TableStructure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The SQL dialect of MariaDB and MySQL. Stateless. */
 public final class MySqlDialect implements SqlDialect {
+    private static final List<String> SYSTEM_DATABASES =
+            List.of("information_schema", "performance_schema", "mysql", "sys", MetadataStore.DATABASE);
+
     /** How long the engine waits for a client that has stopped reading rows. */
     private static final int WRITE_TIMEOUT_SECONDS = 600;
 
     @Override
     public boolean isSystemDatabase(String name) {
-        return BrowserCatalog.SYSTEM_DATABASES.contains(name.toLowerCase(Locale.ROOT));
+        return SYSTEM_DATABASES.contains(name.toLowerCase(Locale.ROOT));
     }
 
     @Override
     public DatabaseList readDatabases(Connection connection) throws SQLException {
-        return new BrowserCatalog(connection).databases();
+        Catalog<SQLException> catalog = Catalog.of(connection).hiding(SYSTEM_DATABASES);
+        Map<String, List<DatabaseList.Table>> databases = new LinkedHashMap<>();
+        catalog.databases().forEach(name -> databases.put(name, new ArrayList<>()));
+        Map<String, List<String>> columns = catalog.columnNames();
+        for (Catalog.TableStatus status : catalog.tableStatuses()) {
+            TableName table = status.table();
+            List<DatabaseList.Table> tables = databases.get(table.database());
+            if (tables != null) { // Otherwise the database was created after the first query.
+                tables.add(new DatabaseList.Table(
+                        table.name(),
+                        kind(table),
+                        status.rows(),
+                        status.dataBytes() + status.indexBytes(),
+                        columns.getOrDefault(table.quoted(), List.of())));
+            }
+        }
+        return new DatabaseList(databases.entrySet().stream()
+                .map(entry -> new DatabaseList.Database(
+                        entry.getKey(),
+                        entry.getValue().stream()
+                                .mapToLong(DatabaseList.Table::bytes)
+                                .sum(),
+                        entry.getValue()))
+                .toList());
+    }
+
+    private static String kind(TableName table) {
+        return table.type().contains("VIEW") ? "view" : table.isSequence() ? "sequence" : "table";
     }
 
     @Override
     public Optional<TableStructure> readTable(Connection connection, String database, String name) throws SQLException {
-        return new BrowserCatalog(connection).table(database, name);
+        Catalog<SQLException> catalog = Catalog.of(connection);
+        // The engine may also find a table whose name is spelled differently.
+        Optional<Catalog.TableStatus> found = catalog.tableStatus(database, name)
+                .filter(status -> status.table().database().equals(database)
+                        && status.table().name().equals(name));
+        List<Column> columns = catalog.columns(database, name);
+        if (found.isEmpty() || columns.isEmpty()) {
+            return Optional.empty();
+        }
+        Catalog.TableStatus status = found.get();
+        boolean mariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+        return Optional.of(new TableStructure(
+                database,
+                name,
+                kind(status.table()),
+                emptyToNull(status.table().engine()),
+                emptyToNull(status.collation().split("_", 2)[0]),
+                status.createdAt() == 0
+                        ? null
+                        : Instant.ofEpochSecond(status.createdAt()).toString(),
+                status.rows(),
+                columns.stream().map(column -> toField(column, mariaDb)).toList(),
+                catalog.indexes(database, name).stream()
+                        .map(MySqlDialect::toIndex)
+                        .toList(),
+                List.of(),
+                status.table().quoted()));
+    }
+
+    private static TableStructure.Field toField(Column column, boolean mariaDb) {
+        String defaultValue = column.defaultValue();
+        return new TableStructure.Field(
+                column.name(),
+                column.columnType(),
+                column.nullable(),
+                defaultValue != null && mariaDb ? unquote(defaultValue) : defaultValue,
+                emptyToNull(column.extra()),
+                emptyToNull(column.comment()),
+                new MySqlColumn(column.name(), column.columnType(), column.charset()));
+    }
+
+    /** Unquotes a default value, which MariaDB reports as a SQL literal such as {@code 'new'} or {@code NULL}. */
+    private static @Nullable String unquote(String sql) {
+        if (sql.equals("NULL")) {
+            return null;
+        }
+        boolean quoted = sql.length() > 1 && sql.startsWith("'") && sql.endsWith("'");
+        return quoted ? sql.substring(1, sql.length() - 1).replace("''", "'") : sql;
+    }
+
+    private static @Nullable String emptyToNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    private static TableStructure.Index toIndex(Catalog.Index index) {
+        List<String> parts = index.columns().stream()
+                .map(column -> column.isEmpty() ? "(expression)" : column)
+                .toList();
+        return new TableStructure.Index(index.name(), parts, index.unique());
     }
 
     @Override
     public List<TableStructure.ForeignKey> readForeignKeys(Connection connection, TableStructure table)
             throws SQLException {
-        return new BrowserCatalog(connection).foreignKeys(table.database(), table.name());
+        return Catalog.of(connection).foreignKeys(table.database(), table.name()).stream()
+                .map(key -> new TableStructure.ForeignKey(
+                        key.name(),
+                        key.columns(),
+                        key.parentDatabase() + "." + key.parentTable() + " (" + String.join(", ", key.parentColumns())
+                                + ")",
+                        key.onDelete(),
+                        key.onUpdate()))
+                .toList();
     }
 
     @Override

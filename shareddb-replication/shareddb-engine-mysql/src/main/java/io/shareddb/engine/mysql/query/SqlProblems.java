@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * Converts database errors to API problems. The problem code is the error as the MySQL client displays it. Stateless.
  */
-public final class SqlProblems {
+final class SqlProblems {
     private static final int READ_ONLY_TRANSACTION = 1792;
     private static final int SYNTAX_ERROR = 1064;
     private static final String MANUAL_HINT = "; check the manual";
@@ -24,7 +24,7 @@ public final class SqlProblems {
     private SqlProblems() {}
 
     /** Converts {@code error} to a problem with a matching HTTP status. */
-    public static ProblemException of(SQLException error) {
+    static ProblemException of(SQLException error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof ProblemException refusal) { // The driver has wrapped the session's exception.
                 return refusal;

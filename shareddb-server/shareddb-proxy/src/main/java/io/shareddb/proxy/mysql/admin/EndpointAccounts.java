@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.admin;
 
-import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -16,14 +16,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Verifies an account by logging in to this node's client port, so that the proxy's login rules apply. Thread-safe. */
-public final class EndpointAccounts implements DatabaseAccounts {
+final class EndpointAccounts implements DatabaseAccounts {
     /**
      * The error codes for access denied, host not allowed, password expired (MySQL, MariaDB) and account locked (MySQL,
      * MariaDB).
      */
     private static final Set<Integer> LOGIN_DENIED_CODES = Set.of(1045, 1130, 1820, 1862, 3118, 4151);
+
+    /**
+     * Matches a global grant. Only privilege names may precede {@code ON}, because a table or role name can imitate a
+     * global grant.
+     */
+    private static final Pattern GLOBAL_GRANT = Pattern.compile("GRANT ([A-Z_, ]+) ON \\*\\.\\* TO .*", Pattern.DOTALL);
+
+    private static final List<String> ADMIN_PRIVILEGES = List.of("ALL PRIVILEGES", "ALL", "SUPER");
 
     /** Uses eventual consistency, so that the check also works while there is no leader. */
     private static final SqlConnections.Options SESSION_OPTIONS =
@@ -37,7 +47,7 @@ public final class EndpointAccounts implements DatabaseAccounts {
      *
      * @param accountsSeq supplies the sequence number of the last account change in the transaction history
      */
-    public EndpointAccounts(SqlConnections connections, LongSupplier accountsSeq) {
+    EndpointAccounts(SqlConnections connections, LongSupplier accountsSeq) {
         this.connections = connections;
         this.accountsSeq = accountsSeq;
     }
@@ -57,10 +67,25 @@ public final class EndpointAccounts implements DatabaseAccounts {
             while (rows.next()) {
                 grants.add(rows.getString(1));
             }
-            return GrantedScope.of(grants);
+            return scopeOf(grants);
         } catch (SQLException e) {
             throw new ProblemException(toProblem(e));
         }
+    }
+
+    /**
+     * Derives the API scope from the rows of {@code SHOW GRANTS}. An account that may administer the database server
+     * gets the admin scope. Any other account gets the write scope, within the limits of its database privileges.
+     */
+    private static Scope scopeOf(List<String> grants) {
+        for (String grant : grants) {
+            Matcher global = GLOBAL_GRANT.matcher(grant);
+            if (global.matches()
+                    && List.of(global.group(1).split(", ?", -1)).stream().anyMatch(ADMIN_PRIVILEGES::contains)) {
+                return Scope.ADMIN;
+            }
+        }
+        return Scope.WRITE;
     }
 
     private static Problem toProblem(SQLException e) {

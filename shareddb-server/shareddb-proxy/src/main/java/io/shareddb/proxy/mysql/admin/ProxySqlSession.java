@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.admin;
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.proxy.AdminClient;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -25,7 +26,7 @@ final class ProxySqlSession implements SqlSession {
     private static final long GRACE_MILLIS = 5000;
 
     private final Connection connection;
-    private final ProxySqlConnections.NodeNameSource nodeNames;
+    private final AdminClient.NodeNames nodeNames;
     private final Callable<Connection> controlConnections;
     private final Runnable onClose;
     private final long connectionId;
@@ -44,7 +45,7 @@ final class ProxySqlSession implements SqlSession {
      */
     ProxySqlSession(
             Connection connection,
-            ProxySqlConnections.NodeNameSource nodeNames,
+            AdminClient.NodeNames nodeNames,
             SqlConnections.Options options,
             ScheduledExecutorService timer,
             Callable<Connection> controlConnections,

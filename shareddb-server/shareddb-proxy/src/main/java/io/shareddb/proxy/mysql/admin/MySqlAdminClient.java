@@ -3,14 +3,20 @@ package io.shareddb.proxy.mysql.admin;
 import com.mysql.cj.jdbc.Driver;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.api.admin.monitor.NodeNames;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
-import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
+import io.shareddb.engine.mysql.query.MySqlDialect;
+import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,14 +29,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.xnio.Options;
 
 /**
- * Opens SQL sessions through this node's own client port. Privileges, routing, consistency and statement rules
- * therefore apply as they do to any client. Callers without a database account use the cluster's internal account.
- * Thread-safe.
+ * Opens JDBC sessions through this node's own MySQL client port. Callers without a database account use the cluster's
+ * internal account. Thread-safe.
  */
-public final class ProxySqlConnections implements SqlConnections, AutoCloseable {
+public final class MySqlAdminClient implements AdminClient {
     // The HTTP server has more threads than this, so it can still serve other requests.
     private static final int MAX_SESSIONS = 10;
     private static final int ACQUIRE_TIMEOUT_SECONDS = 5;
@@ -38,36 +45,28 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
 
     private final InetSocketAddress endpoint;
     private final ApiLogin login;
-    private final NodeNameSource nodeNames;
+    private final NodeNames nodeNames;
+    private final LongSupplier accountsSeq;
     private final Driver driver;
     private final Semaphore sessionPermits = new Semaphore(MAX_SESSIONS);
     private final Semaphore largeRowPermit = new Semaphore(1, true);
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(TIMER_THREADS, new DefaultThreadFactory("api-statements", true));
 
-    /** Provides the names of this node and the leader. Thread-safe and non-blocking. */
-    public interface NodeNameSource {
-        /** Returns this node's name. */
-        String localName();
-
-        /** Returns the leader's name, or an empty string while the leader is unknown. */
-        String leaderName();
-
-        boolean isLeader();
-    }
-
     /**
-     * Creates the session factory without opening a connection.
+     * Creates the client without opening a connection.
      *
      * @param endpoint the address on which the proxy listens
      * @param login the credentials with which the API logs in to the proxy
+     * @param accountsSeq supplies the sequence number of the last account change in the transaction history
      */
-    public ProxySqlConnections(InetSocketAddress endpoint, ApiLogin login, NodeNameSource nodeNames) {
+    public MySqlAdminClient(InetSocketAddress endpoint, ApiLogin login, NodeNames nodeNames, LongSupplier accountsSeq) {
         InetAddress bindAddress = endpoint.getAddress();
         this.endpoint = new InetSocketAddress(
                 bindAddress.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bindAddress, endpoint.getPort());
         this.login = login;
         this.nodeNames = nodeNames;
+        this.accountsSeq = accountsSeq;
         timer.setRemoveOnCancelPolicy(true);
         try {
             driver = new Driver();
@@ -76,7 +75,22 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         }
     }
 
-    /** Returns the login of the cluster's internal account. Its sessions do not count toward the session limit. */
+    @Override
+    public MetadataStore newMetadataStore() {
+        return new MySqlMetadataStore(this);
+    }
+
+    @Override
+    public DatabaseAccounts accounts() {
+        return new EndpointAccounts(this, accountsSeq);
+    }
+
+    @Override
+    public SqlDialect dialect() {
+        return new MySqlDialect();
+    }
+
+    @Override
     public RestoreEngine.ProxyLogin clusterLogin() {
         return new RestoreEngine.ProxyLogin(
                 endpoint, new Credentials(ApiLogin.CLUSTER_USER, login.key()), login.attributes("127.0.0.1", false));
@@ -87,7 +101,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         return open(endpoint, caller, options);
     }
 
-    /** Opens a session on another server on this machine. Such a server cannot report the origin of its results. */
+    @Override
     public SqlSession open(InetSocketAddress server, Caller caller, Options options) throws SQLException {
         return open(server, caller, options, login.attributes(caller.address(), !options.write()));
     }
