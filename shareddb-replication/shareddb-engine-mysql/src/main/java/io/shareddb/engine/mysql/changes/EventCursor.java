@@ -11,7 +11,9 @@ import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +32,18 @@ public final class EventCursor {
     private static final int FLAGS_OFFSET = EventHeader.BYTES + 6;
 
     private static final int STATEMENT_END_FLAG = 1;
+    private static final int TYPE_OFFSET = 4;
     private static final int LENGTH_OFFSET = 9;
 
-    private final TransactionRecord transaction;
+    private final @Nullable TransactionRecord transaction; // Null for a cursor over one buffer.
     private final long transactionBytes;
     private final Iterator<ByteBuffer> chunks;
     private final @Nullable ByteBuf reusedHead;
-    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private ByteBuffer chunk;
     private int chunkStart;
     private ByteBuf head = Unpooled.EMPTY_BUFFER;
+    private boolean headerCopied;
+    private int typeInBuffer;
     private long start;
     private long end;
     private long bytesRead;
@@ -58,7 +63,21 @@ public final class EventCursor {
         this.transaction = transaction;
         this.transactionBytes = transaction.eventBytes();
         this.chunks = transaction.events();
+        this.chunk = ByteBuffer.allocate(0);
         this.reusedHead = reusedHead;
+    }
+
+    /**
+     * Creates a cursor over the complete events in {@code events}, whose position does not change. The cursor stops
+     * before a partial or malformed event. {@link #next}, {@link #type} and {@link #view} copy nothing, so the commit
+     * path can use them.
+     */
+    public EventCursor(ByteBuffer events) {
+        this.transaction = null;
+        this.transactionBytes = events.remaining();
+        this.chunks = Collections.emptyIterator();
+        this.reusedHead = null;
+        this.chunk = events.slice().order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** Moves to the next event and returns false if there is none. Performs file I/O. */
@@ -67,10 +86,12 @@ public final class EventCursor {
             return false;
         }
         skipRest();
+        if (transaction == null) {
+            return nextInBuffer();
+        }
         start = end;
-        head = reusedHead == null ? Unpooled.buffer() : reusedHead.clear();
-        fill(EventHeader.BYTES);
-        long length = EventHeader.length(head);
+        headerCopied = false;
+        long length = EventHeader.length(head());
         if (length < EventHeader.BYTES + Checksum.CRC32.bytes()) {
             throw new LogCorruptException("binlog event of " + length + " bytes in the log");
         }
@@ -78,9 +99,24 @@ public final class EventCursor {
         return true;
     }
 
+    private boolean nextInBuffer() {
+        if (chunk.remaining() < EventHeader.BYTES) {
+            return false;
+        }
+        long length = Integer.toUnsignedLong(chunk.getInt(chunk.position() + LENGTH_OFFSET));
+        if (length < EventHeader.BYTES || length > chunk.remaining()) {
+            return false;
+        }
+        typeInBuffer = Byte.toUnsignedInt(chunk.get(chunk.position() + TYPE_OFFSET));
+        headerCopied = false;
+        start = end;
+        end = start + length;
+        return true;
+    }
+
     /** Returns the event type, a constant of {@link io.shareddb.protocol.binlog.EventType}. */
     public int type() {
-        return EventHeader.type(head);
+        return headerCopied ? EventHeader.type(head) : typeInBuffer;
     }
 
     /** Returns the byte offset in the transaction at which this event starts. */
@@ -116,7 +152,7 @@ public final class EventCursor {
      * the log's bytes and may be modified.
      */
     public ByteBuf head() {
-        return head;
+        return headerCopied ? head : fill(EventHeader.BYTES);
     }
 
     /** Reads the entire event into memory. Callers should check {@link #length} first. */
@@ -174,11 +210,15 @@ public final class EventCursor {
     }
 
     private ByteBuf fill(int bytes) {
+        if (!headerCopied) {
+            head = reusedHead == null ? Unpooled.buffer() : reusedHead.clear();
+            headerCopied = true;
+        }
         if (head.capacity() < bytes) {
             head.capacity(bytes);
         }
         while (head.readableBytes() < bytes) {
-            head.writeBytes(readChunk(bytes - head.readableBytes()));
+            head.writeBytes(take(bytes - head.readableBytes()));
         }
         return head;
     }
@@ -188,9 +228,15 @@ public final class EventCursor {
      * methods cannot read further into this event.
      */
     public ByteBuffer readChunk(long maxBytes) {
+        head();
+        return take(maxBytes);
+    }
+
+    private ByteBuffer take(long maxBytes) {
         while (!chunk.hasRemaining()) {
             if (!chunks.hasNext()) {
-                throw new LogCorruptException("transaction " + transaction.seq() + " ends within an event");
+                String name = transaction == null ? "the buffer" : "transaction " + transaction.seq();
+                throw new LogCorruptException(name + " ends within an event");
             }
             chunk = chunks.next();
             chunkStart = chunk.position();
@@ -205,7 +251,7 @@ public final class EventCursor {
     /** Skips the unread bytes of the current event. */
     public void skipRest() {
         while (bytesRead < end) {
-            readChunk(end - bytesRead);
+            take(end - bytesRead);
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.shareddb.engine.mysql.history;
 
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.changes.EventCursor;
+import io.shareddb.protocol.binlog.EventType;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Set;
@@ -13,10 +15,7 @@ import org.jspecify.annotations.Nullable;
  * that only changes rows never matches. Stateless.
  */
 final class AccountStatements {
-    private static final int HEADER_BYTES = 19;
-    private static final int TYPE_OFFSET = 4;
-    private static final int LENGTH_OFFSET = 9;
-    private static final byte QUERY_EVENT = 2;
+
     private static final int CHUNK_BYTES = 4096;
     private static final int MAX_KEYWORD_LENGTH = "privileges".length();
     private static final Set<String> KEYWORDS = Set.of("user", "role", "grant", "revoke", "password", "privileges");
@@ -33,20 +32,17 @@ final class AccountStatements {
         if (events == null) {
             return false;
         }
-        ByteBuffer buffer = events.duplicate().order(ByteOrder.LITTLE_ENDIAN);
-        if (buffer.remaining() < HEADER_BYTES) {
+        EventCursor cursor = new EventCursor(events);
+        boolean hasSecondEvent = cursor.next() && cursor.next();
+        if (!hasSecondEvent || cursor.type() != EventType.QUERY) {
             return false;
         }
-        long queryOffset = buffer.position() + Integer.toUnsignedLong(buffer.getInt(buffer.position() + LENGTH_OFFSET));
-        if (queryOffset + HEADER_BYTES > buffer.limit() || buffer.get((int) queryOffset + TYPE_OFFSET) != QUERY_EVENT) {
-            return false;
-        }
-        long end = Math.min(
-                buffer.limit(), queryOffset + Integer.toUnsignedLong(buffer.getInt((int) queryOffset + LENGTH_OFFSET)));
-        for (int offset = (int) queryOffset; offset < end; offset += CHUNK_BYTES - MAX_KEYWORD_LENGTH) {
-            byte[] text = new byte[(int) Math.min(CHUNK_BYTES, end - offset)];
-            buffer.get(offset, text);
-            String lowerCase = new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
+        ByteBuf query = cursor.view();
+        int length = query.readableBytes();
+        for (int offset = 0; offset < length; offset += CHUNK_BYTES - MAX_KEYWORD_LENGTH) {
+            String lowerCase = query.toString(
+                            offset, Math.min(CHUNK_BYTES, length - offset), StandardCharsets.ISO_8859_1)
+                    .toLowerCase(Locale.ROOT);
             if (KEYWORDS.stream().anyMatch(lowerCase::contains)) {
                 return true;
             }

@@ -1,10 +1,9 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.log.archive.CommitObserver;
 import io.shareddb.protocol.binlog.Checksum;
-import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.QueryEvent;
 import java.nio.ByteBuffer;
@@ -41,15 +40,10 @@ public record LoggedDdl(long seq, String database, String sql) {
      * changes.
      */
     private static Optional<LoggedDdl> parse(long seq, ByteBuffer transactionEvents) {
-        ByteBuf events = Unpooled.wrappedBuffer(transactionEvents);
-        while (events.readableBytes() >= EventHeader.BYTES && EventHeader.type(events) != EventType.TABLE_MAP) {
-            long length = EventHeader.length(events);
-            if (length < EventHeader.BYTES || length > events.readableBytes()) {
-                break;
-            }
-            ByteBuf event = events.readSlice((int) length);
-            if (EventHeader.type(event) == EventType.QUERY) {
-                return fromQueryEvent(seq, event);
+        EventCursor events = new EventCursor(transactionEvents);
+        while (events.next() && events.type() != EventType.TABLE_MAP) {
+            if (events.type() == EventType.QUERY) {
+                return fromQueryEvent(seq, events.view());
             }
         }
         return Optional.empty();

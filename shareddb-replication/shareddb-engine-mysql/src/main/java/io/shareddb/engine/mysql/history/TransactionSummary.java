@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
@@ -53,7 +53,7 @@ public final class TransactionSummary {
         Iterator<ByteBuffer> chunks = transaction.events();
         if (chunks.hasNext()) {
             try {
-                read(Unpooled.wrappedBuffer(chunks.next()), parts);
+                read(new EventCursor(chunks.next()), parts);
             } catch (MalformedPacketException | IndexOutOfBoundsException e) {
                 parts.add("events of an unknown format");
             }
@@ -61,16 +61,11 @@ public final class TransactionSummary {
         return String.join(", ", parts);
     }
 
-    /** Reads the complete events in the buffer and ignores a trailing partial event. */
-    private static void read(ByteBuf events, Set<String> parts) {
+    private static void read(EventCursor events, Set<String> parts) {
         Map<Long, String> tables = new HashMap<>();
-        while (events.readableBytes() >= EventHeader.BYTES && parts.size() < MAX_PARTS) {
-            long length = EventHeader.length(events);
-            if (length < EventHeader.BYTES || length > events.readableBytes()) {
-                return;
-            }
-            ByteBuf event = events.readSlice((int) length);
-            switch (EventHeader.type(event)) {
+        while (parts.size() < MAX_PARTS && events.next()) {
+            ByteBuf event = events.view();
+            switch (events.type()) {
                 case EventType.TABLE_MAP -> tables.put(tableId(event), readTableName(event));
                 case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> parts.add("INSERT " + tableOf(event, tables));
                 case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_V1, EventType.PARTIAL_UPDATE_ROWS ->

@@ -36,6 +36,22 @@ class EventCursorTest {
     }
 
     @Test
+    void cursorOverABufferStopsBeforeAPartialEvent() {
+        int skipped = events[0].length;
+        for (int missing = 1; missing <= events[3].length; missing++) {
+            ByteBuffer buffer = ByteBuffer.wrap(allBytes, skipped, allBytes.length - skipped - missing);
+            EventCursor cursor = new EventCursor(buffer);
+            assertThat(cursor.next()).isTrue();
+            assertThat(cursor.type()).isEqualTo(EventType.QUERY);
+            assertThat(ByteBufUtil.getBytes(cursor.view())).isEqualTo(events[1]);
+            assertThat(cursor.next()).isTrue();
+            assertThat(ByteBufUtil.getBytes(cursor.readFully())).isEqualTo(events[2]);
+            assertThat(cursor.next()).isFalse();
+            assertThat(buffer.position()).isEqualTo(skipped);
+        }
+    }
+
+    @Test
     void reusedBufferHoldsEachHeader() {
         ByteBuf header = Unpooled.buffer();
         EventCursor cursor = new EventCursor(new ChunkedTransaction(allBytes, 11), header);
