@@ -88,6 +88,7 @@ public final class CheckScheduler implements AutoCloseable {
         return monitor.findNode(monitor.localMember().id().value())
                         .filter(node -> node.role().equals("leader"))
                         .isPresent()
+                && check.isSupported()
                 && check.preview(false).allowed()
                 && !monitor.isRunningOnPeer(SelfCheck.KIND);
     }

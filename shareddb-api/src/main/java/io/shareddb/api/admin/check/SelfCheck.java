@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -47,22 +48,26 @@ public final class SelfCheck {
     private final StateStore store;
     private final Clock clock;
     private final Supplier<Optional<CheckedEngine>> engine;
+    private final BooleanSupplier supported;
     private final CheckLock lock = new CheckLock();
 
     /**
      * Creates the service without starting a check.
      *
      * @param engine supplies the node's engine; empty on a witness, and until the node has joined
+     * @param supported returns false if the engine family has no self-check
      * @param store the store for the last report
      */
     public SelfCheck(
             ManagementService service,
             Supplier<Optional<CheckedEngine>> engine,
+            BooleanSupplier supported,
             ClusterMonitor monitor,
             NodeRequests nodes,
             StateStore store,
             Clock clock) {
         this.engine = engine;
+        this.supported = supported;
         this.monitor = monitor;
         this.changes = new ClusterChanges(service, monitor);
         this.nodes = nodes;
@@ -75,7 +80,19 @@ public final class SelfCheck {
         return participant;
     }
 
+    boolean isSupported() {
+        return supported.getAsBoolean();
+    }
+
+    /**
+     * Returns whether a check can start now.
+     *
+     * @throws ProblemException if the engine family has no self-check
+     */
     public Preview preview(boolean repair) {
+        if (!isSupported()) {
+            throw new ProblemException(Problem.notSupported("the self-check"));
+        }
         Preview.Builder checks = new Preview.Builder();
         long serving = Comparison.dataNodes(monitor.view()).stream()
                 .filter(NodeView::healthy)

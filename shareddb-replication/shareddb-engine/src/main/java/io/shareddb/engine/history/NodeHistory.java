@@ -91,6 +91,10 @@ public final class NodeHistory implements AutoCloseable {
         return transactions;
     }
 
+    public ChangeDecoder decoder() {
+        return transactions.decoder();
+    }
+
     public OriginJournal origins() {
         return origins;
     }

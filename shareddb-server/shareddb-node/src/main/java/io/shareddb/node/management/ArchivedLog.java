@@ -1,10 +1,10 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.compat.LoggedTransactions;
-import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.node.member.ClusterMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,24 +14,26 @@ import java.util.function.Supplier;
 /**
  * Looks up the transactions in this node's log by time. Thread-safe.
  *
- * @param archive supplies the archive, or empty before the node has joined a cluster
- * @param decoder supplies the decoder, or empty before the node has joined a cluster
+ * @param member supplies the cluster member, or empty before the node has joined a cluster
  */
-record ArchivedLog(Supplier<Optional<LogArchive>> archive, Supplier<Optional<ChangeDecoder>> decoder)
-        implements LoggedTransactions {
+record ArchivedLog(Supplier<Optional<ClusterMember>> member) implements LoggedTransactions {
     private static final Duration READ_TIMEOUT = Duration.ofMillis(100);
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(5);
 
     @Override
     public Optional<DateRange> dateRange() {
-        return archive.get().flatMap(log -> read(log, log.firstSeq(), 0, Long.MAX_VALUE, 1).stream()
-                .findFirst()
-                .map(first -> new DateRange(first.timestamp(), log.committed().timestampMillis())));
+        return member.get()
+                .map(ClusterMember::archive)
+                .flatMap(log -> read(log, log.firstSeq(), 0, Long.MAX_VALUE, 1).stream()
+                        .findFirst()
+                        .map(first ->
+                                new DateRange(first.timestamp(), log.committed().timestampMillis())));
     }
 
     @Override
     public List<Entry> between(long startMillis, long endMillis, int maxEntries) {
-        return archive.get()
+        return member.get()
+                .map(ClusterMember::archive)
                 .map(log -> read(log, log.seqBefore(startMillis) + 1, startMillis, endMillis, maxEntries))
                 .orElse(List.of());
     }
@@ -58,6 +60,9 @@ record ArchivedLog(Supplier<Optional<LogArchive>> archive, Supplier<Optional<Cha
     }
 
     private String summarize(TransactionRecord transaction) {
-        return decoder.get().map(available -> available.summarize(transaction)).orElse("");
+        return member.get()
+                .flatMap(ClusterMember::nodeHistory)
+                .map(history -> history.decoder().summarize(transaction))
+                .orElse("");
     }
 }

@@ -23,6 +23,8 @@ import io.shareddb.api.v1.history.HistoryEndpoints;
 import io.shareddb.api.v1.history.OriginEndpoints;
 import io.shareddb.api.v1.history.OutcomeEndpoints;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.monitor.StatusReader;
@@ -100,8 +102,14 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
             return member.get().map(ClusterMember::archive);
         }
 
-        Optional<ChangeDecoder> decoder() {
-            return view.nodeHistory().map(history -> history.transactions().decoder());
+        /**
+         * Returns the transaction history, or empty until the node has joined its cluster.
+         *
+         * @throws ProblemException if the engine family has no history
+         */
+        Optional<NodeHistory> history() {
+            return member.get().map(joined -> joined.nodeHistory()
+                    .orElseThrow(() -> new ProblemException(Problem.notSupported("the transaction history"))));
         }
 
         Optional<StatusReader> engineStatus() {
@@ -164,12 +172,13 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         features.add(new FluxBackupEndpoints(backupEndpoints));
         features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));
-        features.add(new ChangeEndpoints(node::archive, node::decoder, () -> node.view()
-                .readRefusalDuration()
-                .isPresent()));
+        features.add(
+                new ChangeEndpoints(node::archive, () -> node.history().map(NodeHistory::decoder), () -> node.view()
+                        .readRefusalDuration()
+                        .isPresent()));
         features.add(activity.sessionEndpoints());
         features.add(activity.statementEndpoints());
-        features.add(new FluxEndpoints(service, new ArchivedLog(node::archive, node::decoder), access.endpoints()));
+        features.add(new FluxEndpoints(service, new ArchivedLog(node.member()), access.endpoints()));
 
         ManagementServer server = new ManagementServer(
                 node.address(node.config().ports().admin()),
@@ -187,17 +196,17 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
     }
 
     private static List<EndpointGroup> historyEndpoints(Node node, NodeRequests nodes, SqlConnections sqlConnections) {
-        ProxyView view = node.view();
+
         OriginEndpoints origins =
-                new OriginEndpoints(() -> view.nodeHistory().map(NodeHistory::origins), nodes, node::nameOf);
+                new OriginEndpoints(() -> node.history().map(NodeHistory::origins), nodes, node::nameOf);
         return List.of(
                 new HistoryEndpoints(
-                        () -> view.nodeHistory().map(NodeHistory::transactions),
+                        () -> node.history().map(NodeHistory::transactions),
                         origins,
                         sqlConnections,
                         Clock.systemUTC()),
                 origins,
-                new OutcomeEndpoints(() -> view.nodeHistory().map(NodeHistory::outcomes)));
+                new OutcomeEndpoints(() -> node.history().map(NodeHistory::outcomes)));
     }
 
     private static AdminClient newClient(Node node, Closer closer) {
@@ -225,6 +234,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         SelfCheck check = new SelfCheck(
                 node.service(),
                 () -> node.member().get().flatMap(ClusterMember::checkedEngine),
+                () -> node.member().get().map(ClusterMember::supportsSelfCheck).orElse(true),
                 cluster.monitor(),
                 nodes,
                 node.settings().store(),

@@ -37,6 +37,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
 import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
@@ -113,7 +114,7 @@ public final class ClusterMember implements AutoCloseable {
     private final ReplicatedLog log;
     private final LogArchive archive;
     private final PendingDdlChecks pendingDdlChecks;
-    private final NodeHistory nodeHistory;
+    private final Optional<NodeHistory> nodeHistory;
     private final Optional<EngineProcess> engine;
     private final Optional<EngineReplication> replication;
     private final PeerStatusPoller poller;
@@ -225,13 +226,7 @@ public final class ClusterMember implements AutoCloseable {
             role = nodeRole;
             status = new RoleStatus(nodeRole, parts, staleReadPolicy);
         }
-        nodeHistory = new NodeHistory(
-                id,
-                layout.archive(),
-                archive,
-                provider.newDecoder().orElseThrow(),
-                new CommitOutcomes.Leader(this::writableEpoch, this::readBarrier),
-                config.access().historyStatements());
+        nodeHistory = openHistory(config, layout, provider.newDecoder());
         role.addListener(absence);
         leadership.role = role;
         // The administrator of an external engine may need its replication log.
@@ -249,6 +244,20 @@ public final class ClusterMember implements AutoCloseable {
                 status::status,
                 poller::statuses,
                 Clock.systemUTC());
+    }
+
+    private Optional<NodeHistory> openHistory(NodeConfig config, NodeLayout layout, Optional<ChangeDecoder> decoder)
+            throws IOException {
+        if (decoder.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new NodeHistory(
+                localId,
+                layout.archive(),
+                archive,
+                decoder.get(),
+                new CommitOutcomes.Leader(this::writableEpoch, this::readBarrier),
+                config.access().historyStatements()));
     }
 
     private RoleDependencies parts(
@@ -322,7 +331,7 @@ public final class ClusterMember implements AutoCloseable {
             }
             opened.start(archive);
             logStarted = true;
-            nodeHistory.start();
+            nodeHistory.ifPresent(NodeHistory::start);
         } catch (LogCorruptException e) {
             replacement.request(String.valueOf(e.getMessage()));
             throw e;
@@ -534,6 +543,11 @@ public final class ClusterMember implements AutoCloseable {
                         new CheckedEngine(checksummer, archive, donors -> allowedDonors = donors, pendingDdlChecks));
     }
 
+    /** Returns false if this node has an engine whose family has no self-check. */
+    public boolean supportsSelfCheck() {
+        return replication.isEmpty() || capabilities().checksummer().isPresent();
+    }
+
     public MembershipManager membershipManager() {
         return membershipManager;
     }
@@ -546,7 +560,8 @@ public final class ClusterMember implements AutoCloseable {
         return archive;
     }
 
-    public NodeHistory nodeHistory() {
+    /** Returns the transaction history, or empty if the engine family cannot decode its log. */
+    public Optional<NodeHistory> nodeHistory() {
         return nodeHistory;
     }
 
@@ -669,7 +684,7 @@ public final class ClusterMember implements AutoCloseable {
         storageThread.shutdownNow();
         disk.close();
         retention.close();
-        nodeHistory.close();
+        nodeHistory.ifPresent(NodeHistory::close);
         replication.ifPresent(EngineReplication::closeRelay);
         log.close();
         archive.close();

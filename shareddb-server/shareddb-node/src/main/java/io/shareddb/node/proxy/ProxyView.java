@@ -77,7 +77,7 @@ public final class ProxyView implements ProxyHost {
 
     @Override
     public Optional<NodeHistory> nodeHistory() {
-        return member.get().map(ClusterMember::nodeHistory);
+        return member.get().flatMap(ClusterMember::nodeHistory);
     }
 
     @Override
