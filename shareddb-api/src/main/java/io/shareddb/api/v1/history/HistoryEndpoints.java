@@ -11,14 +11,14 @@ import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.RowChange;
 import io.shareddb.engine.history.changes.TransactionOverview;
-import io.shareddb.engine.history.changes.Undo;
-import io.shareddb.engine.history.changes.Undo.OnConflict;
 import io.shareddb.engine.history.search.HistoryBucket;
 import io.shareddb.engine.history.search.HistoryFilter;
 import io.shareddb.engine.history.search.HistoryPage;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.Undo;
+import io.shareddb.engine.sql.Undo.OnConflict;
 import io.shareddb.log.archive.TransactionRecord;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -54,6 +54,7 @@ public final class HistoryEndpoints implements EndpointGroup {
 
     private final Supplier<Optional<TransactionHistory>> history;
     private final SqlConnections connections;
+    private final Optional<Undo> undo;
     private final OriginEndpoints origins;
     private final Clock clock;
     private final Semaphore readerPermits = new Semaphore(2, true);
@@ -63,15 +64,18 @@ public final class HistoryEndpoints implements EndpointGroup {
      *
      * @param history supplies the history; empty until the node has joined a cluster
      * @param connections opens the connections that change rows on behalf of callers
+     * @param undo empty if the engine family cannot undo transactions
      */
     public HistoryEndpoints(
             Supplier<Optional<TransactionHistory>> history,
             OriginEndpoints origins,
             SqlConnections connections,
+            Optional<Undo> undo,
             Clock clock) {
         this.origins = origins;
         this.history = history;
         this.connections = connections;
+        this.undo = undo;
         this.clock = clock;
     }
 
@@ -253,7 +257,7 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     private Response undo(Request request) throws InterruptedException {
-        Undo undo = history().decoder().undo().orElseThrow(() -> new ProblemException(Problem.notSupported("undo")));
+        Undo available = undo.orElseThrow(() -> new ProblemException(Problem.notSupported("undo")));
         TransactionRecord transaction = find(history(), parseSeq(request.path("seq")));
         String requested = request.json().path("onConflict").asText("refuse");
         OnConflict onConflict = OnConflict.of(requested)
@@ -261,13 +265,12 @@ public final class HistoryEndpoints implements EndpointGroup {
                         Problem.badRequest("onConflict: " + requested + " (expected: refuse, keep or overwrite)")));
         try (SqlSession catalog = connections.open(Caller.CLUSTER, UNDO_OPTIONS);
                 SqlSession session = connections.openForReplay(request.caller(), UNDO_OPTIONS)) {
-            return Response.json(undo.run(new Undo.Request(
+            return Response.json(available.run(new Undo.Request(
                     transaction,
                     history().formatOf(transaction),
                     onConflict,
                     request.dryRun(),
-                    session.connection(),
-                    () -> session.origin().seq(),
+                    session,
                     catalog.connection())));
         } catch (Undo.RefusedException e) {
             throw new ProblemException(toProblem(e, transaction.seq()));

@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
 import io.shareddb.engine.mysql.flavor.mysql.MySqlExternalDialect;
 import io.shareddb.engine.mysql.history.BinlogDecoder;
+import io.shareddb.engine.mysql.history.TransactionUndo;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
@@ -24,6 +25,7 @@ import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.engine.spi.ExternalServer;
+import io.shareddb.engine.sql.Undo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -100,6 +102,11 @@ public final class MySqlProvider implements EngineProvider {
     @Override
     public void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {
         ScratchEngine.deleteLeftovers(parent);
+    }
+
+    @Override
+    public Optional<Undo> undo() {
+        return Optional.of(TransactionUndo::run);
     }
 
     private record Installation(EngineBinaries binaries) implements EngineInstallation {

@@ -3,6 +3,7 @@ package io.shareddb.engine.spi;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.sql.Undo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -110,4 +111,9 @@ public interface EngineProvider {
      * files there. Blocks. A family with {@linkplain AdminCapabilities#backups backups} must override this method.
      */
     default void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {}
+
+    /** Returns the means to undo transactions. It uses only client sessions, so it works on witnesses too. */
+    default Optional<Undo> undo() {
+        return Optional.empty();
+    }
 }

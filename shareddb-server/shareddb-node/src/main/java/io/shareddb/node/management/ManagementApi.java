@@ -204,6 +204,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                         () -> node.history().map(NodeHistory::transactions),
                         origins,
                         sqlConnections,
+                        node.config().engineProvider().undo(),
                         Clock.systemUTC()),
                 origins,
                 new OutcomeEndpoints(() -> node.history().map(NodeHistory::outcomes)));

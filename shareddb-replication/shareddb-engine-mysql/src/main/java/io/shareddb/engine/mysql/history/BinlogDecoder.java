@@ -5,13 +5,11 @@ import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.ChangeStream;
 import io.shareddb.engine.history.changes.RowChange;
 import io.shareddb.engine.history.changes.TransactionOverview;
-import io.shareddb.engine.history.changes.Undo;
 import io.shareddb.engine.mysql.changes.BinlogChangeStream;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -87,10 +85,5 @@ public final class BinlogDecoder implements ChangeDecoder {
     @Override
     public ChangeStream openStream(String tables) {
         return new BinlogChangeStream(tables, largeEventPermit);
-    }
-
-    @Override
-    public Optional<Undo> undo() {
-        return Optional.of(TransactionUndo::run);
     }
 }

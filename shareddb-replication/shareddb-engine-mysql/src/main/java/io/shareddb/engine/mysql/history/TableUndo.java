@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
-import io.shareddb.engine.history.changes.Undo.Conflict;
-import io.shareddb.engine.history.changes.Undo.RefusedException;
+import io.shareddb.engine.sql.Undo.Conflict;
+import io.shareddb.engine.sql.Undo.RefusedException;
 import io.shareddb.protocol.binlog.row.ColumnTypeName;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowImage;

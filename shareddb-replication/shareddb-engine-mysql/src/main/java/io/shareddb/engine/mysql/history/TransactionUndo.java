@@ -2,12 +2,13 @@ package io.shareddb.engine.mysql.history;
 
 import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
-import io.shareddb.engine.history.changes.Undo;
-import io.shareddb.engine.history.changes.Undo.Check;
-import io.shareddb.engine.history.changes.Undo.Conflict;
-import io.shareddb.engine.history.changes.Undo.OnConflict;
-import io.shareddb.engine.history.changes.Undo.RefusedException;
-import io.shareddb.engine.history.changes.Undo.Result;
+import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.Undo;
+import io.shareddb.engine.sql.Undo.Check;
+import io.shareddb.engine.sql.Undo.Conflict;
+import io.shareddb.engine.sql.Undo.OnConflict;
+import io.shareddb.engine.sql.Undo.RefusedException;
+import io.shareddb.engine.sql.Undo.Result;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Undoes one transaction by applying the inverse of its changes, in reverse order, as a new transaction. Rows that a
  * later transaction changed are conflicts. Not thread-safe.
  */
-final class TransactionUndo {
+public final class TransactionUndo {
     private static final int MAX_ROWS = 100_000;
     private static final int MAX_BYTES = 16 << 20;
     private static final int MAX_ROWS_WITH_TRIGGERS = 20_000;
@@ -37,7 +38,7 @@ final class TransactionUndo {
     private static final int MAX_CONFLICTS = 100;
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "shareddb");
 
-    private final Connection session;
+    private final SqlSession session;
     private final Connection catalog;
     private final ByteBuffer formatDescription;
     private final Set<String> cascadedTables = new TreeSet<>();
@@ -59,9 +60,9 @@ final class TransactionUndo {
     }
 
     /** Implements {@link Undo#run}. */
-    static Result run(Undo.Request request) throws SQLException {
+    public static Result run(Undo.Request request) throws SQLException {
         TransactionUndo undo = new TransactionUndo(request);
-        return request.dryRun() ? undo.preview() : undo.execute(request.sessionSeq());
+        return request.dryRun() ? undo.preview() : undo.execute();
     }
 
     /** Finds the conflicts without writing any data. */
@@ -74,7 +75,7 @@ final class TransactionUndo {
         }
     }
 
-    private Result execute(Undo.SeqSource sessionSeq) throws SQLException {
+    private Result execute() throws SQLException {
         boolean committed = false;
         try {
             plan();
@@ -90,7 +91,7 @@ final class TransactionUndo {
             }
             executeSql("COMMIT");
             committed = true;
-            return result(sessionSeq.get());
+            return result(session.origin().seq());
         } catch (SQLException e) {
             if (irreversibleRows > 0) {
                 throw cannotUndo(String.valueOf(e.getMessage()));
@@ -277,7 +278,7 @@ final class TransactionUndo {
     private TableUndo table(TableMapEvent map) throws SQLException {
         TableUndo cached = tables.get(map.tableId());
         if (cached == null) {
-            cached = TableUndo.open(session, map, CurrentTable.read(catalog, map), this::cannotUndo);
+            cached = TableUndo.open(session.connection(), map, CurrentTable.read(catalog, map), this::cannotUndo);
             tables.put(map.tableId(), cached);
         }
         return cached;
@@ -288,7 +289,7 @@ final class TransactionUndo {
     }
 
     private void executeSql(String sql) throws SQLException {
-        try (Statement statement = session.createStatement()) {
+        try (Statement statement = session.connection().createStatement()) {
             statement.execute(sql);
         }
     }

@@ -74,9 +74,4 @@ public interface ChangeDecoder {
      * @throws IllegalArgumentException if a name is malformed or belongs to a system database
      */
     ChangeStream openStream(String tables);
-
-    /** Returns the means to undo transactions, or empty if the family has none. */
-    default Optional<Undo> undo() {
-        return Optional.empty();
-    }
 }

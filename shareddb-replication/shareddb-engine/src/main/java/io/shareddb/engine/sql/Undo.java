@@ -1,5 +1,6 @@
-package io.shareddb.engine.history.changes;
+package io.shareddb.engine.sql;
 
+import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.log.archive.TransactionRecord;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -25,7 +26,7 @@ public interface Undo {
      *
      * @param format the format description of the transaction's epoch
      * @param dryRun whether to find the conflicts without writing any data
-     * @param session the caller's connection, which may replay logged changes
+     * @param session the caller's session, which may replay logged changes
      * @param catalog a connection whose account can see all table definitions
      */
     record Request(
@@ -33,15 +34,8 @@ public interface Undo {
             ByteBuffer format,
             OnConflict onConflict,
             boolean dryRun,
-            Connection session,
-            SeqSource sessionSeq,
+            SqlSession session,
             Connection catalog) {}
-
-    /** Supplies a sequence number up to which the history contains all commits of a session. */
-    @FunctionalInterface
-    interface SeqSource {
-        String get() throws SQLException;
-    }
 
     /** The policy for rows that were changed again after the transaction that is being undone. */
     enum OnConflict {
