@@ -115,9 +115,8 @@ final class MySqlNodeProxy implements NodeProxy {
 
     @Override
     public void close() {
-        try (accounts;
-                loginCheck) {
-            proxy.close();
-        }
+        proxy.close();
+        loginCheck.close();
+        accounts.close();
     }
 }
