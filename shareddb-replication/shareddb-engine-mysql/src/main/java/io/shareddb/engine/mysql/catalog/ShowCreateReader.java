@@ -62,7 +62,7 @@ public final class ShowCreateReader {
      *
      * @param object the type and quoted name, such as {@code TABLE `a`.`b`}
      */
-    public static String definitionOf(AdminSession session, String object) {
+    private static String definitionOf(AdminSession session, String object) {
         String definition = read(session, object);
         return object.startsWith(TABLE_PREFIX) && definition.contains("?")
                 ? ENUM_OR_SET_COLUMN
@@ -128,7 +128,7 @@ public final class ShowCreateReader {
      * Returns the row of {@code SHOW CREATE}. The engine converts the text from the character set in which the object
      * was created.
      */
-    public static Optional<Map<String, @Nullable String>> row(AdminSession session, String object) {
+    private static Optional<Map<String, @Nullable String>> row(AdminSession session, String object) {
         session.execute("SET character_set_results=utf8mb4");
         try {
             return session.row("SHOW CREATE " + object);

@@ -5,38 +5,67 @@ import io.shareddb.engine.EngineFamily;
 /**
  * A flavor of database engine: MariaDB or MySQL. Stateless and thread-safe.
  *
- * <p>All differences between the two are hidden behind this interface and the dialects that it returns. No code outside
+ * <p>All differences between the two are hidden behind this class and the dialects that it returns. No code outside
  * a flavor's package depends on the flavor.
  */
-public interface MySqlFlavor extends EngineFamily {
+public abstract class MySqlFlavor implements EngineFamily {
+    private final Dialects dialects;
+
+    /** The stateless parts of a flavor. The accessors of {@link MySqlFlavor} describe them. */
+    public record Dialects(
+            CaptureDialect capture,
+            RelayDialect relay,
+            SessionDialect sessions,
+            ActivityDialect activity,
+            AccountDialect accounts,
+            StatementPolicy statements,
+            DdlDialect ddl) {}
+
+    protected MySqlFlavor(Dialects dialects) {
+        this.dialects = dialects;
+    }
 
     /** Returns the dialect with which the leader's operator reads the engine's transactions. */
-    CaptureDialect capture();
+    public final CaptureDialect capture() {
+        return dialects.capture();
+    }
 
     /** Returns the dialect with which a follower's operator feeds transactions to the engine. */
-    RelayDialect relay();
+    public final RelayDialect relay() {
+        return dialects.relay();
+    }
 
     /**
      * Returns the dialect for setting up, tracking and killing client sessions, and for making them wait for
      * transactions.
      */
-    SessionDialect sessions();
+    public final SessionDialect sessions() {
+        return dialects.sessions();
+    }
 
     /** Returns the dialect for reading the activity of connections. */
-    ActivityDialect activity();
+    public final ActivityDialect activity() {
+        return dialects.activity();
+    }
 
     /** Returns the dialect that lets clients use the engine's own accounts. */
-    AccountDialect accounts();
+    public final AccountDialect accounts() {
+        return dialects.accounts();
+    }
 
     /** Returns the policy that refuses statements which would bypass the log. */
-    StatementPolicy statements();
+    public final StatementPolicy statements() {
+        return dialects.statements();
+    }
 
     /** Returns the dialect that makes DDL produce the same result on every engine. */
-    DdlDialect ddl();
+    public final DdlDialect ddl() {
+        return dialects.ddl();
+    }
 
     /** Returns the copier for the files of a running engine. */
-    DataDirectoryCopier dataDirectoryCopier();
+    public abstract DataDirectoryCopier dataDirectoryCopier();
 
     /** Returns the administration interface of a running engine. */
-    MySqlAdministration administer(EngineAccess access);
+    public abstract MySqlAdministration administer(EngineAccess access);
 }

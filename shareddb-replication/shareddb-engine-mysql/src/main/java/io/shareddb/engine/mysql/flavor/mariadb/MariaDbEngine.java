@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.copy.LoadMarker;
 import io.shareddb.engine.mysql.copy.RowReaders;
 import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -51,8 +52,8 @@ final class MariaDbEngine extends SqlEngine {
     private static final int ERROR_STATEMENT_TIMEOUT = 1969;
     private static final int ERROR_LOCK_WAIT_TIMEOUT = 1205;
 
-    MariaDbEngine(EngineAccess access) {
-        super(access, TERMS, new MariaDbSessionDialect(), RefusedStatements.TABLE);
+    MariaDbEngine(EngineAccess access, SessionDialect sessions) {
+        super(access, TERMS, sessions, RefusedStatements.TABLE);
     }
 
     @Override

@@ -4,33 +4,68 @@ import io.shareddb.engine.EngineState;
 import io.shareddb.engine.mysql.admin.ActivityReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import io.shareddb.engine.mysql.flavor.ActivityDialect;
-import io.shareddb.engine.mysql.flavor.CaptureDialect;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
-import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
-import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
-import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.flavor.mariadb.ddl.MariaDbDdlDialect;
 import io.shareddb.engine.mysql.history.TransactionSummary;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /** The flavor for MariaDB 10.6 and newer. */
-public final class MariaDbFlavor implements MySqlFlavor {
+public final class MariaDbFlavor extends MySqlFlavor {
+    private static final SessionDialect SESSIONS = new SessionDialect(
+            "SET SESSION session_track_system_variables='%s', session_track_schema=1, session_track_state_change=1,"
+                    + " session_track_transaction_info='CHARACTERISTICS'",
+            SessionDialect.commonVariablesAnd("tx_isolation", "last_gtid", "sql_log_bin", "binlog_format"),
+            Map.of("sql_log_bin", "ON", "binlog_format", "ROW"),
+            /* gtidVariable= */ "last_gtid",
+            (position, timeout) -> String.format(
+                    Locale.ROOT,
+                    "SELECT MASTER_GTID_WAIT(%s, %.3f)",
+                    Quoting.string(position),
+                    Math.max(0, timeout.toMillis()) / 1000.0),
+            // A hard kill would commit a transaction that is waiting for its quorum, and KILL QUERY would even report
+            // success to the client.
+            "KILL SOFT",
+            /* resetRestoresDefaultCharset= */ false,
+            /* idleTimeoutMessage= */ Optional.empty(),
+            // Before 11.0, MariaDB presents itself as an old MySQL, so that MySQL drivers request no newer features.
+            /* greeting= */ version -> version.startsWith("10.") ? "5.5.5-" + version : version,
+            /* processInfo= */ version -> true);
 
-    private static final AccountDialect ACCOUNTS = new MariaDbAccountDialect();
+    private static final AccountDialect ACCOUNTS = new AccountDialect(
+            Optional.empty(),
+            Optional.of("SET GLOBAL proxy_protocol_networks = (SELECT IF(known = '*' OR FIND_IN_SET(address, known),"
+                    + " known, CONCAT_WS(',', NULLIF(known, ''), address))"
+                    + " FROM (SELECT REPLACE(@@GLOBAL.proxy_protocol_networks, ' ', '') AS known, ? AS"
+                    + " address) AS networks)"));
+
     private static final ActivityDialect ACTIVITY = new ActivityReader(
             "EXAMINED_ROWS",
             statement -> ActivityReader.readWaits(
                     statement, "SELECT requesting_trx_id, blocking_trx_id FROM information_schema.INNODB_LOCK_WAITS"));
-    private static final SessionDialect SESSIONS = new MariaDbSessionDialect();
-    private static final DdlDialect DDL = new MariaDbDdlDialect();
-    private static final StatementPolicy STATEMENT_POLICY = new RuleBasedStatementPolicy(RefusedStatements.TABLE);
+
+    private static final Dialects DIALECTS = new Dialects(
+            new MariaDbCaptureDialect(),
+            new MariaDbRelayDialect(),
+            SESSIONS,
+            ACTIVITY,
+            ACCOUNTS,
+            new RuleBasedStatementPolicy(RefusedStatements.TABLE),
+            new MariaDbDdlDialect());
+
+    public MariaDbFlavor() {
+        super(DIALECTS);
+    }
 
     @Override
     public String name() {
@@ -62,48 +97,13 @@ public final class MariaDbFlavor implements MySqlFlavor {
     }
 
     @Override
-    public CaptureDialect capture() {
-        return new MariaDbCaptureDialect();
-    }
-
-    @Override
-    public RelayDialect relay() {
-        return new MariaDbRelayDialect();
-    }
-
-    @Override
-    public SessionDialect sessions() {
-        return SESSIONS;
-    }
-
-    @Override
-    public ActivityDialect activity() {
-        return ACTIVITY;
-    }
-
-    @Override
-    public AccountDialect accounts() {
-        return ACCOUNTS;
-    }
-
-    @Override
-    public StatementPolicy statements() {
-        return STATEMENT_POLICY;
-    }
-
-    @Override
-    public DdlDialect ddl() {
-        return DDL;
-    }
-
-    @Override
     public DataDirectoryCopier dataDirectoryCopier() {
         return new MariaDbFileStage();
     }
 
     @Override
     public MySqlAdministration administer(EngineAccess access) {
-        return new MariaDbEngine(access);
+        return new MariaDbEngine(access, SESSIONS);
     }
 
     @Override

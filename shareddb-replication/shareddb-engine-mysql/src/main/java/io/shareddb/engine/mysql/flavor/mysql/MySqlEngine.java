@@ -13,6 +13,7 @@ import io.shareddb.engine.mysql.copy.LoadMarker;
 import io.shareddb.engine.mysql.copy.RowReaders;
 import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -45,8 +46,8 @@ final class MySqlEngine extends SqlEngine {
     private static final int ER_LOCK_WAIT_TIMEOUT = 1205;
     private static final int READ_ONLY_TIMEOUT_SECONDS = 20;
 
-    MySqlEngine(EngineAccess access) {
-        super(access, TERMS, new MySqlSessionDialect(), RefusedStatements.TABLE);
+    MySqlEngine(EngineAccess access, SessionDialect sessions) {
+        super(access, TERMS, sessions, RefusedStatements.TABLE);
     }
 
     /**

@@ -4,29 +4,70 @@ import io.shareddb.engine.EngineState;
 import io.shareddb.engine.mysql.admin.ActivityReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import io.shareddb.engine.mysql.flavor.ActivityDialect;
-import io.shareddb.engine.mysql.flavor.CaptureDialect;
 import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
-import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
-import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
-import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.history.TransactionSummary;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /** The flavor for MySQL 8.0.26 and newer. */
-public final class OracleMySqlFlavor implements MySqlFlavor {
+public final class OracleMySqlFlavor extends MySqlFlavor {
+    private static final SessionDialect SESSIONS = new SessionDialect(
+            // The list of variables is assigned last, because any later change of a listed variable is reported and
+            // would close the session.
+            "SET SESSION session_track_gtids=OWN_GTID, session_track_schema=ON, session_track_state_change=ON,"
+                    + " session_track_transaction_info=CHARACTERISTICS, session_track_system_variables='%s'",
+            SessionDialect.commonVariablesAnd(
+                    "transaction_isolation", "sql_log_bin", "binlog_format", "gtid_next", "session_track_gtids"),
+            Map.of(
+                    "sql_log_bin",
+                    "ON",
+                    "binlog_format",
+                    "ROW",
+                    "gtid_next",
+                    "AUTOMATIC",
+                    "session_track_gtids",
+                    "OWN_GTID"),
+            /* gtidVariable= */ "",
+            // A timeout of 0 would wait forever.
+            (gtidSet, timeout) -> String.format(
+                    Locale.ROOT,
+                    "SELECT WAIT_FOR_EXECUTED_GTID_SET(%s, %.3f)",
+                    Quoting.string(gtidSet),
+                    Math.max(1, timeout.toMillis()) / 1000.0),
+            "KILL",
+            /* resetRestoresDefaultCharset= */ true,
+            Optional.of("The client was disconnected by the server because of inactivity."
+                    + " See wait_timeout and interactive_timeout for configuring this behavior."),
+            /* greeting= */ version -> version,
+            /* processInfo= */ version -> version.startsWith("8."));
 
-    private static final AccountDialect ACCOUNTS = new MySqlAccountDialect();
+    private static final AccountDialect ACCOUNTS =
+            new AccountDialect(Optional.of("SET SESSION print_identified_with_as_hex=1"), Optional.empty());
+
     private static final ActivityDialect ACTIVITY = new ActivityReader("NULL", new MySqlLockWaits());
-    private static final SessionDialect SESSIONS = new MySqlSessionDialect();
-    private static final DdlDialect DDL = new MySqlDdlDialect();
-    private static final StatementPolicy STATEMENT_POLICY = new RuleBasedStatementPolicy(RefusedStatements.TABLE);
+
+    private static final Dialects DIALECTS = new Dialects(
+            new MySqlCaptureDialect(),
+            new MySqlRelayDialect(),
+            SESSIONS,
+            ACTIVITY,
+            ACCOUNTS,
+            new RuleBasedStatementPolicy(RefusedStatements.TABLE),
+            new MySqlDdlDialect());
+
+    public OracleMySqlFlavor() {
+        super(DIALECTS);
+    }
 
     @Override
     public String name() {
@@ -57,48 +98,13 @@ public final class OracleMySqlFlavor implements MySqlFlavor {
     }
 
     @Override
-    public CaptureDialect capture() {
-        return new MySqlCaptureDialect();
-    }
-
-    @Override
-    public RelayDialect relay() {
-        return new MySqlRelayDialect();
-    }
-
-    @Override
-    public SessionDialect sessions() {
-        return SESSIONS;
-    }
-
-    @Override
-    public ActivityDialect activity() {
-        return ACTIVITY;
-    }
-
-    @Override
-    public AccountDialect accounts() {
-        return ACCOUNTS;
-    }
-
-    @Override
-    public StatementPolicy statements() {
-        return STATEMENT_POLICY;
-    }
-
-    @Override
-    public DdlDialect ddl() {
-        return DDL;
-    }
-
-    @Override
     public DataDirectoryCopier dataDirectoryCopier() {
         return new MySqlFileStage();
     }
 
     @Override
     public MySqlAdministration administer(EngineAccess access) {
-        return new MySqlEngine(access);
+        return new MySqlEngine(access, SESSIONS);
     }
 
     @Override
