@@ -10,15 +10,11 @@ import java.util.Set;
  * @param statements the refused statements, identified by their first words
  * @param variables the system variables that clients may not set
  * @param tables the system tables that replication depends on and that clients may not write to
- * @param tableReason the reason reported for a refused write to one of those tables
  * @param hints lower-case words, at least one of which occurs in every text that these rules refuse
  */
 public record RefusalTable(
-        List<Statement> statements,
-        List<Variable> variables,
-        Set<String> tables,
-        String tableReason,
-        List<String> hints) {
+        List<Statement> statements, List<Variable> variables, Set<String> tables, List<String> hints) {
+
     /** Matches a statement that ends after its first word. */
     public static final String END_OF_STATEMENT = "";
 
@@ -45,6 +41,7 @@ public record RefusalTable(
 
     static final String SYSTEM_DATABASE_REASON = "it holds the accounts and the engine's replication position";
 
+    static final String TABLE_REASON = "the cluster stores the engine's replication position or its own settings there";
     static final String LOCAL_FLUSH_REASON = "accounts would change on one node only; omit LOCAL";
 
     public RefusalTable {
@@ -65,13 +62,6 @@ public record RefusalTable(
             return second.contains(word) || second.contains(ANYTHING);
         }
     }
-
-    /** Refuses the engine's own {@code KILL}, which could terminate the wrong session or a pending commit. */
-    public static final Statement KILL = new Statement(
-            "KILL",
-            Set.of(ANYTHING),
-            "the cluster assigns session ids, and an engine's own KILL can abort a commit that"
-                    + " waits for a quorum; send KILL [QUERY] with an id as a separate statement");
 
     /**
      * A rule that refuses assignments to a system variable.

@@ -294,8 +294,8 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                         && tokens.kind() != Kind.STRING
                         && tokens.matches(name)
                         && isTable()) {
-                    return Optional.of(
-                            new Refusal(firstWord + " … mysql." + name.toLowerCase(Locale.ROOT), table.tableReason()));
+                    return Optional.of(new Refusal(
+                            firstWord + " … mysql." + name.toLowerCase(Locale.ROOT), RefusalTable.TABLE_REASON));
                 }
             }
             return Optional.empty();
