@@ -161,13 +161,13 @@ public abstract class SqlEngine implements MySqlAdministration {
 
     /** Restarts the applier threads. The engine keeps receiving transactions meanwhile. */
     private void restartAppliers(AdminSession session, Runnable whileStopped) {
-        ApplierLock.acquire(session, Duration.ZERO);
+        NamedLock.APPLIER.acquire(session, Duration.ZERO);
         try {
             session.execute("STOP " + terms.replicaKeyword() + " SQL_THREAD");
             whileStopped.run();
             session.execute("START " + terms.replicaKeyword() + " SQL_THREAD");
         } finally {
-            ApplierLock.release(session);
+            NamedLock.APPLIER.release(session);
         }
     }
 

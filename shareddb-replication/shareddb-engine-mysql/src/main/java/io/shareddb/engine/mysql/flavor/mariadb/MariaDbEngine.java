@@ -4,8 +4,8 @@ import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
-import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -64,7 +64,7 @@ final class MariaDbEngine extends SqlEngine {
                                     + " @@GLOBAL.read_only AS readonly")
                     .orElseThrow();
             // Checked first, because the lock is released when the applier runs again.
-            boolean applierLocked = ApplierLock.isHeld(session);
+            boolean applierLocked = NamedLock.APPLIER.isHeld(session);
             Optional<Map<String, @Nullable String>> replicaStatus = replicaStatus(session);
             return new EngineState(
                     MariaDbPosition.parse(AdminSession.text(local, "applied")),

@@ -4,8 +4,8 @@ import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
-import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
@@ -46,6 +46,9 @@ final class MySqlEngine extends SqlEngine {
     private static final int ER_LOCK_WAIT_TIMEOUT = 1205;
     private static final int READ_ONLY_TIMEOUT_SECONDS = 20;
 
+    /** The longest wait for {@link NamedLock#READ_ONLY}. */
+    static final Duration READ_ONLY_LOCK_TIMEOUT = Duration.ofSeconds(10);
+
     MySqlEngine(EngineAccess access, SessionDialect sessions) {
         super(access, TERMS, sessions, RefusedStatements.TABLE);
     }
@@ -58,7 +61,7 @@ final class MySqlEngine extends SqlEngine {
     public EngineState state() {
         try (AdminSession session = openSession()) {
             // Read first: the lock is released once the applier runs again.
-            boolean applierLocked = ApplierLock.isHeld(session);
+            boolean applierLocked = NamedLock.APPLIER.isHeld(session);
             Optional<Map<String, @Nullable String>> replicaStatus = replicaStatus(session);
             return new EngineState(
                     MySqlPosition.executed(session),
@@ -160,22 +163,13 @@ final class MySqlEngine extends SqlEngine {
 
     @Override
     protected void allowWrites(AdminSession session) {
-        acquireReadOnlyLock(session);
+        NamedLock.READ_ONLY.acquire(session, READ_ONLY_LOCK_TIMEOUT);
         try {
             session.execute("SET GLOBAL super_read_only=0");
             session.execute("SET GLOBAL read_only=0");
         } finally {
-            releaseReadOnlyLock(session);
+            NamedLock.READ_ONLY.release(session);
         }
-    }
-
-    /** Takes the lock that serializes all code that disables {@code super_read_only}. Waits at most ten seconds. */
-    static void acquireReadOnlyLock(AdminSession session) {
-        session.execute("DO GET_LOCK('shareddb_read_only', 10)");
-    }
-
-    static void releaseReadOnlyLock(AdminSession session) {
-        session.execute("DO RELEASE_LOCK('shareddb_read_only')");
     }
 
     /**

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProgress;
+import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.external.EngineProblem;
@@ -57,7 +58,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
     /** Lifts {@code super_read_only} on a follower. The lock keeps this method from undoing a promotion. */
     @Override
     public void writeLocally(AdminSession session, Runnable write) {
-        MySqlEngine.acquireReadOnlyLock(session);
+        NamedLock.READ_ONLY.acquire(session, MySqlEngine.READ_ONLY_LOCK_TIMEOUT);
         try {
             boolean superReadOnly =
                     session.value("SELECT @@GLOBAL.super_read_only").equals("1");
@@ -72,7 +73,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
                 }
             }
         } finally {
-            MySqlEngine.releaseReadOnlyLock(session);
+            NamedLock.READ_ONLY.release(session);
         }
     }
 

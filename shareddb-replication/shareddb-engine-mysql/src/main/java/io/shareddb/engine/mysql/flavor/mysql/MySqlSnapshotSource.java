@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
@@ -74,7 +74,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         MySqlPosition run() throws IOException {
             SESSION_SETUP.forEach(admin::execute);
             admin.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
-            ApplierLock.acquire(admin, APPLIER_LOCK_TIMEOUT);
+            NamedLock.APPLIER.acquire(admin, APPLIER_LOCK_TIMEOUT);
             boolean following = admin.row("SHOW REPLICA STATUS")
                     .filter(row -> AdminSession.text(row, "replica_sql_running").equals("Yes"))
                     .isPresent();
@@ -102,7 +102,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 } else {
                     admin.execute("UNLOCK TABLES");
                 }
-                ApplierLock.release(admin);
+                NamedLock.APPLIER.release(admin);
             }
             target.write(MySqlAccounts.dumpAccounts(admin));
             target.copyRows(

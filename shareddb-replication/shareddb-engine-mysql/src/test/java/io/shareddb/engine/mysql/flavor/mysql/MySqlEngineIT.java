@@ -9,7 +9,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
-import io.shareddb.engine.mysql.admin.ApplierLock;
+import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
@@ -125,15 +125,34 @@ class MySqlEngineIT {
             assertThat(admin.state().following()).isTrue();
             try (AdminSession snapshotSession =
                     AdminSession.open(engine.process().access().administration())) {
-                ApplierLock.acquire(snapshotSession, Duration.ZERO);
+                NamedLock.APPLIER.acquire(snapshotSession, Duration.ZERO);
                 snapshotSession.execute("STOP REPLICA SQL_THREAD");
                 assertThat(admin.state().following()).isTrue();
                 assertThatThrownBy(() -> admin.applyInParallel(false))
                         .isInstanceOf(EngineException.class)
                         .hasMessageContaining("paused for a copy");
-                ApplierLock.release(snapshotSession);
+                NamedLock.APPLIER.release(snapshotSession);
             }
             assertThat(admin.state().following()).isFalse();
+        }
+    }
+
+    @Test
+    void readOnlyLockFailsWhileAnotherSessionHoldsIt() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory);
+                AdminSession holder =
+                        AdminSession.open(engine.process().access().administration());
+                AdminSession waiter =
+                        AdminSession.open(engine.process().access().administration())) {
+            NamedLock.READ_ONLY.acquire(holder, Duration.ZERO);
+
+            assertThatThrownBy(() -> NamedLock.READ_ONLY.acquire(waiter, Duration.ZERO))
+                    .isInstanceOf(EngineException.class)
+                    .hasMessageContaining("read-only mode");
+
+            NamedLock.READ_ONLY.release(holder);
+            NamedLock.READ_ONLY.acquire(waiter, Duration.ZERO);
+            assertThat(NamedLock.READ_ONLY.isHeld(holder)).isTrue();
         }
     }
 

@@ -1,0 +1,43 @@
+package io.shareddb.engine.mysql.admin;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.AdminSession;
+import java.time.Duration;
+
+/** A lock in the engine ({@code GET_LOCK}) that coordinates the operator's sessions. Closing a session releases it. */
+public enum NamedLock {
+    /** Held while the applier is paused temporarily. A stopped applier is then left alone, because it will restart. */
+    APPLIER("'shareddb.applier'", "the engine's applier is paused for a copy, or is restarting (try again later)"),
+
+    /** Serializes the code that disables MySQL's {@code super_read_only}. */
+    READ_ONLY("'shareddb_read_only'", "another session is changing the engine's read-only mode (try again later)");
+
+    private final String literal;
+    private final String busyMessage;
+
+    NamedLock(String literal, String busyMessage) {
+        this.literal = literal;
+        this.busyMessage = busyMessage;
+    }
+
+    /**
+     * Acquires the lock, waiting if necessary.
+     *
+     * @param timeout the maximum wait, truncated to whole seconds
+     * @throws EngineException if another session holds the lock for longer than that
+     */
+    public void acquire(AdminSession session, Duration timeout) {
+        if (!"1".equals(session.value("SELECT GET_LOCK(" + literal + ", " + timeout.toSeconds() + ")"))) {
+            throw new EngineException(busyMessage);
+        }
+    }
+
+    public void release(AdminSession session) {
+        session.execute("DO RELEASE_LOCK(" + literal + ")");
+    }
+
+    /** Returns whether any session holds the lock. */
+    public boolean isHeld(AdminSession session) {
+        return "0".equals(session.value("SELECT IS_FREE_LOCK(" + literal + ")"));
+    }
+}
