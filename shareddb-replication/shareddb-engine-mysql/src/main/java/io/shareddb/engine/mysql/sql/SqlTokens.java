@@ -398,7 +398,7 @@ public final class SqlTokens {
         char quote = contentStart > 0 ? sql.charAt(contentStart - 1) : 0;
         for (int i = contentStart; i < contentEnd; i++) {
             char c = sql.charAt(i);
-            if (kind == Kind.STRING && backslashEscapes && c == '\\' && i + 1 < contentEnd) {
+            if (kind == Kind.STRING && allowsEscapes(quote) && c == '\\' && i + 1 < contentEnd) {
                 i++;
                 // These two keep their backslash for LIKE.
                 text.append(sql.charAt(i) == '%' || sql.charAt(i) == '_' ? "\\" : "");

@@ -40,6 +40,16 @@ class SqlTokensTest {
         assertThat(select("a 'b' `c` @d @'e' @@f @", SqlTokens::isQuoted)).containsExactly("'b'", "`c`", "@'e'");
     }
 
+    @Test
+    void backslashInDoubleQuotesIsLiteralUnderAnsiQuotes() {
+        SqlTokens tokens = new SqlTokens("\"a\\n\\\"\"b\" 'a\\n'", true, true);
+
+        tokens.advance();
+        assertThat(tokens.text()).isEqualTo("a\\n\\\"b");
+        tokens.advance();
+        assertThat(tokens.text()).isEqualTo("a\n");
+    }
+
     private static List<String> select(String sql, Predicate<SqlTokens> filter) {
         List<String> selected = new ArrayList<>();
         SqlTokens tokens = new SqlTokens(sql, true);
