@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.protocol.auth.CachingSha2Password;
@@ -14,7 +15,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -23,8 +23,6 @@ import java.util.function.Predicate;
  * Stateless.
  */
 public final class AccountReader {
-    /** The error codes with which various statements report an unknown account. */
-    private static final Set<Integer> UNKNOWN_ACCOUNT_ERRORS = Set.of(1133, 1141, 1396);
 
     private static final int QUERY_TIMEOUT_SECONDS = 5;
     private static final String GRANTEES = "SELECT DISTINCT GRANTEE FROM information_schema.USER_PRIVILEGES";
@@ -145,7 +143,7 @@ public final class AccountReader {
 
     /** Returns whether {@code error} reports an unknown account. */
     static boolean isUnknownAccount(SQLException error) {
-        return UNKNOWN_ACCOUNT_ERRORS.contains(error.getErrorCode());
+        return EngineErrors.UNKNOWN_ACCOUNT.contains(error.getErrorCode());
     }
 
     private static boolean isSupportedMethod(String method) {

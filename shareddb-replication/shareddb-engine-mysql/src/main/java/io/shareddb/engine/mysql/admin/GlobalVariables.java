@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.admin;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.RefusalTable;
@@ -43,8 +44,6 @@ public final class GlobalVariables {
     private static final String PERSISTED_PREFIX = "PERSIST ";
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
-    private static final int NO_SUCH_TABLE = 1146;
-    private static final int WRONG_TYPE = 1232;
 
     /** A condition that selects the variables that can affect the success or the result of a DDL statement. */
     private static final String AFFECTS_DDL = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
@@ -151,7 +150,7 @@ public final class GlobalVariables {
                 session.executeRaw(
                         target + variable + "=" + (NUMBER.matcher(value).matches() ? value : text));
             } catch (SQLException e) {
-                if (e.getErrorCode() != WRONG_TYPE) {
+                if (e.getErrorCode() != EngineErrors.WRONG_VARIABLE_TYPE) {
                     throw e;
                 }
                 session.executeRaw(target + variable + "=" + text);
@@ -201,7 +200,7 @@ public final class GlobalVariables {
         try {
             replace(session, changed);
         } catch (SQLException e) {
-            if (e.getErrorCode() != NO_SUCH_TABLE) {
+            if (e.getErrorCode() != EngineErrors.UNKNOWN_TABLE) {
                 throw new EngineException("cannot store global variables: " + e.getMessage(), e);
             }
             session.execute(createTableSql()); // The table was dropped.

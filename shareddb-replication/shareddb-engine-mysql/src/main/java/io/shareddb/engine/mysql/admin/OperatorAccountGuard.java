@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.sql.SQLException;
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class OperatorAccountGuard implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OperatorAccountGuard.class);
     private static final int POLL_INTERVAL_MILLIS = 500;
-    private static final int ACCESS_DENIED = 1045;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
     private final DataSource administration;
@@ -104,7 +104,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
 
     private static boolean isAccessDenied(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SQLException error && error.getErrorCode() == ACCESS_DENIED) {
+            if (cause instanceof SQLException error && error.getErrorCode() == EngineErrors.LOGIN_DENIED) {
                 return true;
             }
         }

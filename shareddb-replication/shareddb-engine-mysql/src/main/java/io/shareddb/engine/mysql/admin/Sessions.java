@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.sql.SQLException;
 import java.util.Map;
@@ -23,8 +24,6 @@ public final class Sessions {
     /** A condition that selects the sessions of all operators, including their capture connections. */
     public static final String OPERATORS = "user='" + EngineAccess.OPERATOR + "'";
 
-    private static final int ERROR_NO_SUCH_THREAD = 1094;
-
     private Sessions() {}
 
     /** Kills all sessions that match {@code condition}, except for the calling session. */
@@ -36,7 +35,7 @@ public final class Sessions {
                 session.executeRaw("KILL " + AdminSession.text(row, "id"));
                 killed++;
             } catch (SQLException e) {
-                if (e.getErrorCode() != ERROR_NO_SUCH_THREAD) {
+                if (e.getErrorCode() != EngineErrors.UNKNOWN_THREAD) {
                     throw new EngineException("cannot end a session of the engine: " + e.getMessage(), e);
                 }
             }

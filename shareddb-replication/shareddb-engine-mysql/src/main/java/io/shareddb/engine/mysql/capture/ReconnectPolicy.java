@@ -1,18 +1,15 @@
 package io.shareddb.engine.mysql.capture;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.protocol.packet.SqlException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 
 /** Decides whether and when the capture reconnects after it has lost the binlog stream. Event loop only. */
 final class ReconnectPolicy {
     private static final Duration MIN_DELAY = Duration.ofMillis(20);
     private static final Duration MAX_DELAY = Duration.ofSeconds(1);
-
-    /** The errors which mean that the engine is shutting down or has too many connections. */
-    private static final Set<Integer> TRANSIENT_ERRORS = Set.of(1040, 1053, 1077, 1079, 1129, 1927);
 
     /** The number of consecutive failures to read the same transaction after which the failure counts as permanent. */
     static final int MAX_READ_FAILURES = 3;
@@ -26,7 +23,8 @@ final class ReconnectPolicy {
      */
     boolean shouldGiveUp(Throwable cause) {
         if (cause instanceof SqlException sqlException) {
-            return !TRANSIENT_ERRORS.contains(sqlException.error().number());
+            return !EngineErrors.ENGINE_UNAVAILABLE.contains(
+                    sqlException.error().number());
         }
         if (cause instanceof EngineException) {
             return true;

@@ -10,6 +10,7 @@ import io.shareddb.engine.check.RowSample;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.client.RowSink;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
@@ -34,7 +35,6 @@ final class ReadView implements ConsistentRead {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration YIELD_AFTER = Duration.ofSeconds(1);
-    private static final int QUERY_INTERRUPTED = 1317;
 
     /** The storage engines whose rows are compared. All others store their rows elsewhere or lose them at a restart. */
     private static final Set<String> PERSISTENT_ENGINES = Set.of("innodb", "myisam", "aria", "csv", "archive");
@@ -143,7 +143,7 @@ final class ReadView implements ConsistentRead {
             if (!(e.getCause() instanceof SQLException cause)) {
                 throw e;
             }
-            String error = cause.getErrorCode() == QUERY_INTERRUPTED
+            String error = cause.getErrorCode() == EngineErrors.QUERY_INTERRUPTED
                     ? "the read was aborted because it blocked a statement that needed the table"
                     : "error " + cause.getErrorCode() + ": " + cause.getMessage();
             return new Fingerprint("", Checksum.EMPTY, false, error);

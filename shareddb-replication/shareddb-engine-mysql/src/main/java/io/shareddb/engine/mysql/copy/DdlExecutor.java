@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,12 +20,6 @@ import org.slf4j.LoggerFactory;
 /** Executes the DDL and account statements of a snapshot. Not thread-safe. */
 final class DdlExecutor {
     private static final Logger log = LoggerFactory.getLogger(DdlExecutor.class);
-
-    /**
-     * The errors for an unknown column, table or routine, a default role that was not granted, and a proxy privilege
-     * that the operator lacks.
-     */
-    private static final Set<Integer> DANGLING_REFERENCE_ERRORS = Set.of(1054, 1146, 1305, 3530, 1698);
 
     private final AdminSession session;
     private final LoadDialect dialect;
@@ -124,7 +118,7 @@ final class DdlExecutor {
 
     /** Skips a statement that cannot succeed, which means that its object is invalid on the source as well. */
     private static void skipInvalid(SnapshotFrame.Statement statement, SQLException cause) {
-        if (statement.kind() == Kind.GRANT && !DANGLING_REFERENCE_ERRORS.contains(cause.getErrorCode())) {
+        if (statement.kind() == Kind.GRANT && !EngineErrors.DANGLING_GRANT.contains(cause.getErrorCode())) {
             throw createFailure(statement, cause);
         }
         log.warn("skipping an invalid definition in the copy: {} reason={}", statement.name(), cause.getMessage());

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -37,9 +36,6 @@ public final class Schema {
      * views.
      */
     public static final String PLACEHOLDER_MARKER = "shareddb_stand_in";
-
-    /** The errors which mean that a view refers to a missing column, table, database or function. */
-    private static final Set<Integer> INVALID_VIEW_ERRORS = Set.of(1049, 1054, 1146, 1305, 1356);
 
     /**
      * Matches the directory options, which are removed because a copy of a table must not use the files of the
@@ -189,7 +185,7 @@ public final class Schema {
         try {
             session.rows("SHOW COLUMNS FROM " + view.quoted());
         } catch (EngineException e) {
-            if (INVALID_VIEW_ERRORS.contains(EngineErrors.code(e))) {
+            if (EngineErrors.INVALID_VIEW.contains(EngineErrors.code(e))) {
                 String placeholder = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
                         + SchemaObject.INVALID_VIEW;
                 return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, placeholder);

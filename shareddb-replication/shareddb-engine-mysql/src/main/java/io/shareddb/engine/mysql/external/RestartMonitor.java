@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;
@@ -28,8 +29,6 @@ final class RestartMonitor implements AutoCloseable {
 
     /** The engine reports its uptime in whole seconds. */
     private static final long UPTIME_TOLERANCE_SECONDS = 2;
-
-    private static final int ERROR_TOO_MANY_CONNECTIONS = 1040;
 
     private final DataSource administration;
     private final Consumer<String> onLost;
@@ -86,7 +85,7 @@ final class RestartMonitor implements AutoCloseable {
                     pause();
                 }
             } catch (EngineException | SQLException e) {
-                if (errorCode(e) == ERROR_TOO_MANY_CONNECTIONS) {
+                if (errorCode(e) == EngineErrors.TOO_MANY_CONNECTIONS) {
                     lastResponseNanos = System.nanoTime(); // An overloaded engine is still running.
                 } else if (System.nanoTime() - lastResponseNanos > UNREACHABLE_AFTER_NANOS) {
                     reason = "the engine does not answer: " + rootMessage(e);

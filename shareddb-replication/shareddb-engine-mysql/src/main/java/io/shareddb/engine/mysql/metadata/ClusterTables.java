@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.metadata;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
@@ -11,7 +12,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
 final class ClusterTables implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterTables.class);
 
-    private static final Set<Integer> MISSING_SCHEMA_ERRORS = Set.of(1049, 1146);
-    private static final Set<Integer> RETRYABLE_ERRORS = Set.of(1205, 1213);
     private static final int MAX_ATTEMPTS = 5;
 
     private static final String UTF8_BINARY = " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
@@ -54,8 +52,6 @@ final class ClusterTables implements AutoCloseable {
                     + " ENGINE=InnoDB",
             "CREATE TABLE IF NOT EXISTS shareddb.logouts (id VARCHAR(40)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
                     + " expires_millis BIGINT NOT NULL) ENGINE=InnoDB");
-
-    private static final int ER_OPTION_PREVENTS_STATEMENT = 1290;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final SqlConnections.Options READ_OPTIONS = new SqlConnections.Options("", false, "node", TIMEOUT);
@@ -123,7 +119,7 @@ final class ClusterTables implements AutoCloseable {
         try {
             return read(READ_OPTIONS, defaultValue, work);
         } catch (SQLException e) {
-            if (e.getErrorCode() != ER_OPTION_PREVENTS_STATEMENT) {
+            if (e.getErrorCode() != EngineErrors.OPTION_PREVENTS_STATEMENT) {
                 throw unavailable(e);
             }
         }
@@ -147,7 +143,7 @@ final class ClusterTables implements AutoCloseable {
         try (SqlSession session = connections.open(Caller.CLUSTER, options)) {
             return work.run(session.connection());
         } catch (SQLException e) {
-            if (MISSING_SCHEMA_ERRORS.contains(e.getErrorCode())) {
+            if (EngineErrors.MISSING_TABLE.contains(e.getErrorCode())) {
                 return defaultValue;
             }
             throw e;
@@ -175,12 +171,12 @@ final class ClusterTables implements AutoCloseable {
                     throw e;
                 }
             } catch (SQLException e) {
-                boolean retryable =
-                        MISSING_SCHEMA_ERRORS.contains(e.getErrorCode()) || RETRYABLE_ERRORS.contains(e.getErrorCode());
+                boolean retryable = EngineErrors.MISSING_TABLE.contains(e.getErrorCode())
+                        || EngineErrors.LOCK_CONFLICT.contains(e.getErrorCode());
                 if (!retryable || attempt == MAX_ATTEMPTS) {
                     throw unavailable(e);
                 }
-                if (MISSING_SCHEMA_ERRORS.contains(e.getErrorCode())) {
+                if (EngineErrors.MISSING_TABLE.contains(e.getErrorCode())) {
                     createSchema();
                 }
             }

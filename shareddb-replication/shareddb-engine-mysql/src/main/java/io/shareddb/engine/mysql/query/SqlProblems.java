@@ -2,24 +2,14 @@ package io.shareddb.engine.mysql.query;
 
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import java.sql.SQLException;
-import java.util.Set;
 
 /**
  * Converts database errors to API problems. The problem code is the error as the MySQL client displays it. Stateless.
  */
 final class SqlProblems {
-    private static final int READ_ONLY_TRANSACTION = 1792;
-    private static final int SYNTAX_ERROR = 1064;
     private static final String MANUAL_HINT = "; check the manual";
-
-    /**
-     * The errors for denied access to a database, table, column, routine or another user's session, or for another
-     * missing privilege.
-     */
-    private static final Set<Integer> ACCESS_DENIED_ERRORS = Set.of(1044, 1095, 1142, 1143, 1227, 1370, 1410, 1419);
-
-    private static final Set<Integer> LOGIN_ERRORS = Set.of(1045, 1698, 1862, 3118, 4151);
 
     private SqlProblems() {}
 
@@ -35,11 +25,11 @@ final class SqlProblems {
 
     /** Throws a syntax error if {@code sql} was rejected as a write but does not start with a statement keyword. */
     static void checkFirstWord(String sql, SQLException error) {
-        if (error.getErrorCode() == READ_ONLY_TRANSACTION) {
+        if (error.getErrorCode() == EngineErrors.READ_ONLY_TRANSACTION) {
             StatementKeywords.unknownFirstWord(sql).ifPresent(word -> {
                 throw new ProblemException(new Problem(
                         400,
-                        "ERROR " + SYNTAX_ERROR + " (42000)",
+                        "ERROR " + EngineErrors.SYNTAX_ERROR + " (42000)",
                         "You have an error in your SQL syntax",
                         "no statement begins with '" + word + "'"));
             });
@@ -51,7 +41,7 @@ final class SqlProblems {
         String sqlState = error.getSQLState() == null ? "" : error.getSQLState();
         String code = "ERROR " + error.getErrorCode() + " (" + (sqlState.isEmpty() ? "HY000" : sqlState) + ")";
         int errorCode = error.getErrorCode();
-        if (errorCode == READ_ONLY_TRANSACTION) {
+        if (errorCode == EngineErrors.READ_ONLY_TRANSACTION) {
             return new Problem(
                     403,
                     "read-only",
@@ -59,7 +49,7 @@ final class SqlProblems {
                     "a request without \"write\": true can run only a single read-only statement",
                     "Allow writes to run this statement.");
         }
-        if (errorCode == SYNTAX_ERROR && message.contains(MANUAL_HINT)) {
+        if (errorCode == EngineErrors.SYNTAX_ERROR && message.contains(MANUAL_HINT)) {
             int near = message.indexOf("near '");
             return new Problem(
                     400,
@@ -74,23 +64,25 @@ final class SqlProblems {
         if (sqlState.startsWith("08")) {
             return problem.withRemedy("If the statement was a write, check whether it was committed before you retry.");
         }
-        return ACCESS_DENIED_ERRORS.contains(errorCode)
+        return EngineErrors.ACCESS_DENIED.contains(errorCode)
                 ? problem.withRemedy("Use an account with the required privilege, or grant the privilege.")
                 : problem;
     }
 
     private static int status(int errorCode, String sqlState) {
-        if (LOGIN_ERRORS.contains(errorCode)) {
+        if (EngineErrors.LOGIN_REFUSED.contains(errorCode)) {
             return 401;
         }
-        if (ACCESS_DENIED_ERRORS.contains(errorCode)) {
+        if (EngineErrors.ACCESS_DENIED.contains(errorCode)) {
             return 403;
         }
         if (sqlState.startsWith("23")) {
             return 409;
         }
-        boolean retryable =
-                sqlState.startsWith("08") || sqlState.equals("40001") || errorCode == 1290 || errorCode == 1040;
+        boolean retryable = sqlState.startsWith("08")
+                || sqlState.equals("40001")
+                || errorCode == EngineErrors.OPTION_PREVENTS_STATEMENT
+                || errorCode == EngineErrors.TOO_MANY_CONNECTIONS;
         return retryable ? 503 : 400;
     }
 }

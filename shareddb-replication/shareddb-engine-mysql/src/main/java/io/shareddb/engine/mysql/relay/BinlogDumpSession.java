@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.PositionResolution;
@@ -35,7 +36,6 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the session
 final class BinlogDumpSession implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BinlogDumpSession.class);
-    private static final int ERROR_MASTER_FATAL = 1236;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final TransactionArchive archive;
@@ -164,8 +164,8 @@ final class BinlogDumpSession implements Runnable {
         log.warn("refusing to stream the binlog to the engine: {}", message);
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(1);
-        ByteBuf packet =
-                PayloadEncoder.frame(channel.alloc(), new ErrPacket(ERROR_MASTER_FATAL, "HY000", message), sequence);
+        ByteBuf packet = PayloadEncoder.frame(
+                channel.alloc(), new ErrPacket(EngineErrors.BINLOG_READ_FAILED, "HY000", message), sequence);
         channel.writeAndFlush(packet).addListener(ChannelFutureListener.CLOSE);
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.relay;
 
 import io.shareddb.engine.history.changes.ArchiveTail;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.LogArchive;
@@ -82,7 +83,7 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
     /** Returns the error for a reader that is ahead of this node. Replicas retry after this error. */
     static SqlException aheadError(LogArchive archive) {
         return new SqlException(new ErrPacket(
-                1290,
+                EngineErrors.OPTION_PREVENTS_STATEMENT,
                 "HY000",
                 "the position is not in the transaction history of this node, which ends at transaction "
                         + archive.committed().seq() + "; try again, or use another node"));
@@ -90,6 +91,6 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
 
     /** Returns an error after which replicas stop. */
     static SqlException fatalError(String message) {
-        return new SqlException(new ErrPacket(1236, "HY000", message));
+        return new SqlException(new ErrPacket(EngineErrors.BINLOG_READ_FAILED, "HY000", message));
     }
 }

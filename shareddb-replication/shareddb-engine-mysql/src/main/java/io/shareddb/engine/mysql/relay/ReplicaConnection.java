@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.capability.Capabilities;
@@ -79,7 +80,7 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
         try {
             from = session.position(payload);
         } catch (IllegalArgumentException e) {
-            ctx.writeAndFlush(new ErrPacket(1236, "HY000", String.valueOf(e.getMessage())));
+            ctx.writeAndFlush(new ErrPacket(EngineErrors.BINLOG_READ_FAILED, "HY000", String.valueOf(e.getMessage())));
             return;
         }
         streaming = true;
@@ -97,7 +98,9 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
                 handleQuery(ctx, payload.toString(start, payload.writerIndex() - start, StandardCharsets.UTF_8));
             }
             case COM_PING, COM_REGISTER_SLAVE -> ctx.writeAndFlush(OkPacket.of(ServerStatus.AUTOCOMMIT));
-            default -> ctx.writeAndFlush(new ErrPacket(1047, "08S01", "This is a binlog server: unknown command"));
+            default ->
+                ctx.writeAndFlush(new ErrPacket(
+                        EngineErrors.UNKNOWN_COMMAND, "08S01", "This is a binlog server: unknown command"));
         }
         sequence.reset();
     }

@@ -13,7 +13,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,19 +33,6 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
 
     private static final Logger log = LoggerFactory.getLogger(RestoreJournal.class);
     private static final int LOCK_WAIT_SECONDS = 15;
-    static final int ER_LOCK_WAIT_TIMEOUT = 1205;
-    private static final Set<Integer> MISSING_TABLE_ERRORS = Set.of(1049, 1146);
-
-    /**
-     * Errors after which the step is retried later: a full disk, a shutdown, a lost leader, a lock conflict or a killed
-     * statement.
-     */
-    private static final Set<Integer> TRANSIENT_ERRORS =
-            Set.of(0, 3, 1021, 1030, 1037, 1041, 1047, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927, 2013);
-
-    /** Errors of a step that has already run: its object exists, or the table that it renames no longer does. */
-    private static final Set<Integer> ALREADY_DONE_ERRORS =
-            Set.of(1005, 1007, 1022, 1049, 1050, 1061, 1146, 1304, 1359, 1537, 1826);
 
     static boolean hasSteps(EngineAccess engine) {
         return countSteps(engine) > 0;
@@ -57,7 +43,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         try (AdminSession admin = AdminSession.open(engine.administration(), Engine.LEADER_READ_TIMEOUT)) {
             return Long.parseLong(admin.value("SELECT COUNT(*) FROM " + TABLE));
         } catch (EngineException e) {
-            if (MISSING_TABLE_ERRORS.contains(EngineErrors.code(e))) {
+            if (EngineErrors.MISSING_TABLE.contains(EngineErrors.code(e))) {
                 return -1;
             }
             throw e;
@@ -116,7 +102,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
                     throw e;
                 }
                 log.warn("skipping a restore step: repeated={} error={}", repeated, EngineErrors.code(e));
-                if (!repeated || !ALREADY_DONE_ERRORS.contains(EngineErrors.code(e))) {
+                if (!repeated || !EngineErrors.ALREADY_APPLIED.contains(EngineErrors.code(e))) {
                     failures.add(String.valueOf(e.getMessage()));
                     // A staged table may be the only copy now, so no leader may drop it.
                     session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + RestoreDatabases.DROP_STAGING
@@ -139,7 +125,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         try {
             step.execute(session);
         } catch (EngineException e) {
-            if (EngineErrors.code(e) != ER_LOCK_WAIT_TIMEOUT) {
+            if (EngineErrors.code(e) != EngineErrors.LOCK_WAIT_TIMEOUT) {
                 throw e;
             }
             log.warn("a client is blocking a restore; closing all client connections to the engine");
@@ -151,7 +137,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     }
 
     private static boolean isTransient(EngineException e) {
-        return TRANSIENT_ERRORS.contains(EngineErrors.code(e))
+        return EngineErrors.TRANSIENT.contains(EngineErrors.code(e))
                 || (e.getCause() instanceof SQLException cause
                         && String.valueOf(cause.getSQLState()).startsWith("08"));
     }

@@ -110,7 +110,7 @@ final class RestoreTransaction {
                                 "LOCK TABLES, which waits for open transactions");
                 return;
             } catch (EngineException e) {
-                if (EngineErrors.code(e) != RestoreJournal.ER_LOCK_WAIT_TIMEOUT || attempt == MAX_LOCK_ATTEMPTS) {
+                if (EngineErrors.code(e) != EngineErrors.LOCK_WAIT_TIMEOUT || attempt == MAX_LOCK_ATTEMPTS) {
                     throw e;
                 }
             }

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Loads a dump into a scratch engine. Not thread-safe; each instance loads one dump. */
@@ -39,17 +38,6 @@ public final class DumpLoader {
     private static final Pattern NON_ASCII_CHARSET = Pattern.compile("ucs2|utf16|utf32|swe7|filename");
     private static final Pattern PLAIN_TEXT = Pattern.compile("[\\s -~]*");
     private static final int MAX_REPORTED_LINES = 10;
-    private static final int NO_DATABASE = 1046;
-    private static final int UNKNOWN_DATABASE = 1049;
-    private static final int TABLE_EXISTS = 1050;
-    private static final int UNKNOWN_TABLE = 1146;
-    private static final int UNKNOWN_COLUMN = 1054;
-    private static final int SYNTAX_ERROR = 1064;
-
-    /**
-     * Error codes that the dump is not responsible for, such as a full disk, a lack of memory or a killed statement.
-     */
-    private static final Set<Integer> ENVIRONMENT_ERRORS = Set.of(3, 1021, 1030, 1037, 1041, 1053, 1114, 1317);
 
     private final ScratchEngine engine;
     private final boolean trusted;
@@ -111,7 +99,7 @@ public final class DumpLoader {
                     }
                 } catch (EngineException e) {
                     if (!(trusted || script.isOwnDump())
-                            || EngineErrors.code(e) != UNKNOWN_COLUMN
+                            || EngineErrors.code(e) != EngineErrors.UNKNOWN_COLUMN
                             || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
                         throw toLoadException(e, script.line());
                     }
@@ -163,7 +151,7 @@ public final class DumpLoader {
         try {
             engine.execute("GRANT /*M!100502 SET USER */ /*!80200 SET_ANY_DEFINER */" + grantSuffix);
         } catch (EngineException e) {
-            if (EngineErrors.code(e) != SYNTAX_ERROR) {
+            if (EngineErrors.code(e) != EngineErrors.SYNTAX_ERROR) {
                 throw e;
             }
             engine.execute("GRANT SET_USER_ID" + grantSuffix); // This is the name of the privilege before MySQL 8.2.
@@ -237,18 +225,19 @@ public final class DumpLoader {
         try {
             return connection.execute(statement.read(0), statement.size(), "a statement of the dump");
         } catch (EngineException e) {
-            if (EngineErrors.code(e) == NO_DATABASE && !database.isEmpty()) {
+            if (EngineErrors.code(e) == EngineErrors.NO_DATABASE && !database.isEmpty()) {
                 connection.execute(cluster.map(context -> context.createDatabaseSql(database))
                         .orElse("CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database)));
                 connection.execute("USE " + Quoting.identifier(database));
                 return execute(connection, statement, "");
             }
-            boolean missing = EngineErrors.code(e) == UNKNOWN_TABLE || EngineErrors.code(e) == UNKNOWN_DATABASE;
+            boolean missing = EngineErrors.code(e) == EngineErrors.UNKNOWN_TABLE
+                    || EngineErrors.code(e) == EngineErrors.UNKNOWN_DATABASE;
             List<TableName> tables = missing && cluster.isPresent() && DumpRules.createsView(statement.head(HEAD_BYTES))
                     ? cluster.get().tablesNamedIn(String.valueOf(e.getMessage()))
                     : List.of();
             if (tables.isEmpty()) {
-                String existing = cluster.filter(context -> EngineErrors.code(e) == UNKNOWN_DATABASE)
+                String existing = cluster.filter(context -> EngineErrors.code(e) == EngineErrors.UNKNOWN_DATABASE)
                         .flatMap(context -> context.databaseNamedIn(String.valueOf(e.getMessage())))
                         .orElseThrow(() -> e);
                 connection.execute(cluster.orElseThrow().createDatabaseSql(existing));
@@ -279,7 +268,8 @@ public final class DumpLoader {
         try {
             engine.execute(sql);
         } catch (EngineException e) {
-            if (EngineErrors.code(e) != TABLE_EXISTS && EngineErrors.code(e) != UNKNOWN_DATABASE) {
+            if (EngineErrors.code(e) != EngineErrors.TABLE_EXISTS
+                    && EngineErrors.code(e) != EngineErrors.UNKNOWN_DATABASE) {
                 throw e;
             }
         }
@@ -289,8 +279,8 @@ public final class DumpLoader {
         int code = EngineErrors.code(refusal);
         String message = "line " + line + ": error " + code + ": "
                 + Objects.requireNonNullElse(refusal.getCause(), refusal).getMessage()
-                + (code == NO_DATABASE ? "; name a database when you upload the dump" : "");
-        return code == 0 || ENVIRONMENT_ERRORS.contains(code)
+                + (code == EngineErrors.NO_DATABASE ? "; name a database when you upload the dump" : "");
+        return code == 0 || EngineErrors.ENVIRONMENT.contains(code)
                 ? new IOException(message, refusal)
                 : new DumpException(message, refusal);
     }

@@ -10,6 +10,7 @@ import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.copy.LoadMarker;
 import io.shareddb.engine.mysql.copy.RowReaders;
 import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
@@ -45,12 +46,6 @@ final class MariaDbEngine extends SqlEngine {
             "binlog_commit_wait_count",
             "binlog_commit_wait_usec",
             false);
-
-    /** The error for a position that is older than the engine's own binlog. */
-    private static final int ERROR_OLDER_THAN_BINLOG = 1947;
-
-    private static final int ERROR_STATEMENT_TIMEOUT = 1969;
-    private static final int ERROR_LOCK_WAIT_TIMEOUT = 1205;
 
     MariaDbEngine(EngineAccess access, SessionDialect sessions) {
         super(access, TERMS, sessions, RefusedStatements.TABLE);
@@ -138,7 +133,7 @@ final class MariaDbEngine extends SqlEngine {
         } catch (SQLException e) {
             String message = "cannot set the engine's position to '" + from.text() + "': error " + e.getErrorCode()
                     + " " + e.getMessage();
-            throw e.getErrorCode() == ERROR_OLDER_THAN_BINLOG
+            throw e.getErrorCode() == EngineErrors.POSITION_OLDER_THAN_BINLOG
                     ? new DivergedException(message, e)
                     : new EngineException(message, e);
         }
@@ -189,7 +184,8 @@ final class MariaDbEngine extends SqlEngine {
                 session.executeRaw("SET GLOBAL read_only=1");
                 return true;
             } catch (SQLException e) {
-                if (e.getErrorCode() == ERROR_STATEMENT_TIMEOUT || e.getErrorCode() == ERROR_LOCK_WAIT_TIMEOUT) {
+                if (e.getErrorCode() == EngineErrors.STATEMENT_TIMEOUT
+                        || e.getErrorCode() == EngineErrors.LOCK_WAIT_TIMEOUT) {
                     return false;
                 }
                 throw new EngineException("cannot make the engine read-only: " + e.getMessage(), e);

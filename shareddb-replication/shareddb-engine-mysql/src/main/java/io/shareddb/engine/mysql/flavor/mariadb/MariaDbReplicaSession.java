@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class MariaDbReplicaSession implements ReplicaSession {
         if (lowerCase.startsWith("show variables like 'rpl_semi_sync_master_enabled'")) {
             return variableRow("rpl_semi_sync_master_enabled", "OFF");
         }
-        return new Refused(1193, "This binlog server does not support: " + text);
+        return new Refused(EngineErrors.UNKNOWN_VARIABLE, "This binlog server does not support: " + text);
     }
 
     private void parseSetStatement(String text) {

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,12 +46,6 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
      */
     private static final String GLOBAL_READ_LOCK =
             "SET STATEMENT max_statement_time=2, lock_wait_timeout=2 FOR FLUSH TABLES WITH READ LOCK";
-
-    /**
-     * The error codes that indicate concurrent DDL: table definition changed since the read began; lock wait timeout;
-     * unknown database, table or trigger; wrong object type; unknown sequence.
-     */
-    private static final Set<Integer> SCHEMA_CHANGE_ERRORS = Set.of(1412, 1205, 1049, 1146, 1360, 1347, 4089);
 
     private final EngineAccess access;
 
@@ -127,7 +120,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             try {
                 return writeSnapshot(following);
             } catch (EngineException e) {
-                if (SCHEMA_CHANGE_ERRORS.contains(EngineErrors.code(e))) {
+                if (EngineErrors.CONCURRENT_DDL.contains(EngineErrors.code(e))) {
                     throw new SchemaChangedException(String.valueOf(e.getMessage()));
                 }
                 throw e;

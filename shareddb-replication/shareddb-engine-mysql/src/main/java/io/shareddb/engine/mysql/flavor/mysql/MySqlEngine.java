@@ -9,6 +9,7 @@ import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.copy.LoadMarker;
 import io.shareddb.engine.mysql.copy.RowReaders;
 import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
@@ -43,7 +44,6 @@ final class MySqlEngine extends SqlEngine {
             "binlog_group_commit_sync_delay",
             true);
 
-    private static final int ER_LOCK_WAIT_TIMEOUT = 1205;
     private static final int READ_ONLY_TIMEOUT_SECONDS = 20;
 
     /** The longest wait for {@link NamedLock#READ_ONLY}. */
@@ -186,7 +186,7 @@ final class MySqlEngine extends SqlEngine {
                 session.executeRaw("SET GLOBAL super_read_only=1");
                 return true;
             } catch (SQLException e) {
-                if (e.getErrorCode() == ER_LOCK_WAIT_TIMEOUT) {
+                if (e.getErrorCode() == EngineErrors.LOCK_WAIT_TIMEOUT) {
                     return false;
                 }
                 throw new EngineException("cannot make the engine read-only: " + e.getMessage(), e);

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.capability.Capabilities;
@@ -51,7 +52,7 @@ final class MySqlReplicaSession implements ReplicaSession {
             case "@@global.gtid_mode" -> row(name, "ON");
             case "@source_binlog_checksum", "@master_binlog_checksum" -> row(name, "CRC32");
             case "@@global.rpl_semi_sync_source_enabled", "@@global.rpl_semi_sync_master_enabled" -> row(name, "0");
-            default -> new Refused(1193, "This binlog server does not support: " + text);
+            default -> new Refused(EngineErrors.UNKNOWN_VARIABLE, "This binlog server does not support: " + text);
         };
     }
 

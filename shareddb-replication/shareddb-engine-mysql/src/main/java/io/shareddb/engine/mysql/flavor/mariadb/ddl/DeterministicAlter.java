@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.sql.AlterTable;
 import io.shareddb.engine.mysql.sql.AlterTable.Item;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
@@ -38,8 +39,6 @@ final class DeterministicAlter {
      */
     private static final int SMALL_TABLE_ROWS = 2_000;
 
-    private static final int ACCESS_DENIED = 1044;
-    private static final int UNKNOWN_COLUMN = 1054;
     private static final Pattern NON_COPYING_ALGORITHM = Pattern.compile("(?i)ALGORITHM[ =]+(INSTANT|NOCOPY|INPLACE)");
     private static final String COMMIT = "COMMIT AND NO CHAIN NO RELEASE";
     private static final String UNLOCK = "UNLOCK TABLES";
@@ -139,7 +138,8 @@ final class DeterministicAlter {
      * the default of the invisible column.
      */
     private void lockIfPermitted() {
-        block.addStatement("BEGIN DECLARE EXIT HANDLER FOR " + ACCESS_DENIED + " SET shareddb_locked=FALSE");
+        block.addStatement(
+                "BEGIN DECLARE EXIT HANDLER FOR " + EngineErrors.DATABASE_ACCESS_DENIED + " SET shareddb_locked=FALSE");
         lock();
         block.addStatement("END");
     }
@@ -255,7 +255,8 @@ final class DeterministicAlter {
      * role. The probe therefore tries to create an invalid trigger and checks the error code.
      */
     private void probeTriggerPrivilege() {
-        block.addStatement("BEGIN DECLARE EXIT HANDLER FOR " + UNKNOWN_COLUMN + " SET shareddb_sees_triggers=TRUE");
+        block.addStatement(
+                "BEGIN DECLARE EXIT HANDLER FOR " + EngineErrors.UNKNOWN_COLUMN + " SET shareddb_sees_triggers=TRUE");
         block.addStatement("DECLARE EXIT HANDLER FOR SQLEXCEPTION SET shareddb_sees_triggers=FALSE");
         block.addDynamic("CREATE TRIGGER " + stagingTable + " BEFORE UPDATE ON " + alter.table()
                 + " FOR EACH ROW SET NEW." + prefix + "_none=0");
