@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.catalog;
 
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -50,10 +51,10 @@ public record TableDefinition(String database, String table, String sql) {
         return new ForeignKey(
                 database,
                 table,
-                unquote(key.group(2)),
+                Quoting.unquote(key.group(2)),
                 unquoteAll(key.group(3)),
-                key.group(4) == null ? database : unquote(key.group(4)),
-                unquote(key.group(5)),
+                key.group(4) == null ? database : Quoting.unquote(key.group(4)),
+                Quoting.unquote(key.group(5)),
                 unquoteAll(key.group(6)),
                 action(key.group(7), "DELETE"),
                 action(key.group(7), "UPDATE"));
@@ -73,11 +74,7 @@ public record TableDefinition(String database, String table, String sql) {
         return QUOTED_NAME
                 .matcher(names)
                 .results()
-                .map(name -> unquote(name.group()))
+                .map(name -> Quoting.unquote(name.group()))
                 .toList();
-    }
-
-    private static String unquote(String name) {
-        return name.substring(1, name.length() - 1).replace("``", "`");
     }
 }

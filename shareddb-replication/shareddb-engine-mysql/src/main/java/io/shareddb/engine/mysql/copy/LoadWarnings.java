@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.copy;
 
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,10 +34,7 @@ final class LoadWarnings {
 
     private static boolean changesValue(SnapshotFrame.Table table, String code, String message) {
         for (int i = 0; i < table.columns().size(); i++) {
-            String quoted = table.columns().get(i);
-            String name = quoted.startsWith("`")
-                    ? quoted.substring(1, quoted.length() - 1).replace("``", "`")
-                    : quoted;
+            String name = Quoting.unquote(table.columns().get(i));
             boolean mentionsColumn = message.contains("'" + name + "'") || message.contains("`" + name + "`");
             boolean isUnlabeledEnum =
                     code.equals(DATA_TRUNCATED) && !table.loads().get(i).isEmpty();

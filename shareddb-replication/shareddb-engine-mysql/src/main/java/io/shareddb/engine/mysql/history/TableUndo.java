@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.history;
 
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.sql.Undo.Conflict;
 import io.shareddb.engine.sql.Undo.RefusedException;
 import io.shareddb.protocol.binlog.row.ColumnTypeName;
@@ -71,7 +72,7 @@ final class TableUndo {
         this.cannotUndo = cannotUndo;
         this.connection = connection;
         this.table = table;
-        this.sqlName = quote(table.database()) + "." + quote(table.table());
+        this.sqlName = Quoting.qualified(table.database(), table.table());
         this.visibleColumns = IntStream.range(0, table.columns().size())
                 .filter(column -> !isHidden(table.columns().get(column).name(), current))
                 .boxed()
@@ -84,10 +85,6 @@ final class TableUndo {
 
     private static boolean isHidden(String column, CurrentTable current) {
         return HIDDEN_COLUMN.matcher(column).matches() && !current.columns().contains(column);
-    }
-
-    private static String quote(String name) {
-        return "`" + name.replace("`", "``") + "`";
     }
 
     /**
@@ -383,7 +380,7 @@ final class TableUndo {
                 continue;
             }
             List<@Nullable Object> values = new ArrayList<>();
-            String sql = "SELECT 1 FROM " + quote(cascade.database()) + "." + quote(cascade.table()) + " WHERE ("
+            String sql = "SELECT 1 FROM " + Quoting.qualified(cascade.database(), cascade.table()) + " WHERE ("
                     + quoteAll(cascade.columns()) + ") = (SELECT " + quoteAll(cascade.referenced()) + " FROM " + sqlName
                     + whereClause(row, values) + " FOR UPDATE) LIMIT 1 FOR UPDATE";
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -400,11 +397,11 @@ final class TableUndo {
     }
 
     private static String quoteAll(List<String> names) {
-        return names.stream().map(TableUndo::quote).collect(Collectors.joining(", "));
+        return names.stream().map(Quoting::identifier).collect(Collectors.joining(", "));
     }
 
     private String quotedColumn(int column) {
-        return quote(table.columns().get(column).name());
+        return Quoting.identifier(table.columns().get(column).name());
     }
 
     /**

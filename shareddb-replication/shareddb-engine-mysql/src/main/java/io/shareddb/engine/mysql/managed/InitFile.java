@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -115,6 +116,6 @@ final class InitFile {
     }
 
     private static String quote(String text) {
-        return "'" + text.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n") + "'";
+        return Quoting.string(text).replace("\n", "\\n");
     }
 }

@@ -12,6 +12,7 @@ import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.dump.StatementBatch;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -132,9 +133,8 @@ final class RowPatch implements AutoCloseable {
             this.deleteBatch = StatementBatch.ofDeletes(table, taskContext, batchTarget(deletes));
             this.replaceBatch = StatementBatch.ofRows(
                     "REPLACE INTO " + table.quoted(), key.table().columns(), taskContext, batchTarget(replacements));
-            this.columns = key.table().columns().names().stream()
-                    .map(name -> name.substring(1, name.length() - 1).replace("``", "`"))
-                    .toList();
+            this.columns =
+                    key.table().columns().names().stream().map(Quoting::unquote).toList();
         }
 
         private void merge(RowScan before, RowScan after) throws IOException {

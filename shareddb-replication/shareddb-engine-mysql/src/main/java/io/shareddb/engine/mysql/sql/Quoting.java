@@ -12,6 +12,11 @@ public final class Quoting {
         return "`" + name.replace("`", "``") + "`";
     }
 
+    /** Reverses {@link #identifier}. Returns a name without backticks unchanged. */
+    public static String unquote(String name) {
+        return name.startsWith("`") ? name.substring(1, name.length() - 1).replace("``", "`") : name;
+    }
+
     /** Quotes the name of an object together with its database. */
     public static String qualified(String database, String name) {
         return identifier(database) + "." + identifier(name);

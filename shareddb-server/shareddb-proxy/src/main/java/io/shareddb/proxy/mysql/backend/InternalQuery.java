@@ -5,6 +5,7 @@ import static io.shareddb.protocol.wire.Packets.HEADER_BYTES;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.ServerStatus;
@@ -110,7 +111,7 @@ public final class InternalQuery implements ResponseStream.Listener {
 
     /** Selects {@code database} as the default database of {@code backend}, which must be idle. */
     public static CompletionStage<Result> use(Backend backend, String database) {
-        byte[] sql = ("USE `" + database.replace("`", "``") + "`").getBytes(backend.charset());
+        byte[] sql = ("USE " + Quoting.identifier(database)).getBytes(backend.charset());
         return run(backend, new String(sql, StandardCharsets.ISO_8859_1));
     }
 
