@@ -30,6 +30,7 @@ import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.cluster.repair.SnapshotFetcher;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.tls.NodeTls;
 import java.io.IOException;
@@ -69,20 +70,14 @@ public final class HttpPeerClient
      */
     public HttpPeerClient(NodeId self, Optional<NodeTls> tls) {
         this.tls = tls;
-        this.executor = Executors.newFixedThreadPool(2, task -> newDaemonThread(task, self + "-peer-client"));
-        this.timer = Executors.newSingleThreadScheduledExecutor(task -> newDaemonThread(task, self + "-peer-timer"));
+        this.executor = Executors.newFixedThreadPool(2, DaemonThreads.factory(self + "-peer-client"));
+        this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(self + "-peer-timer"));
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_TIMEOUT)
                 .executor(executor);
         tls.ifPresent(nodeTls -> builder.sslContext(nodeTls.context()).sslParameters(nodeTls.parameters()));
         this.client = builder.build();
-    }
-
-    private static Thread newDaemonThread(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,7 +43,7 @@ public final class FluxInstances implements AutoCloseable {
 
     private FluxInstances(URI location) {
         this.location = location;
-        executor = new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("flux", true));
+        executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("flux"));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.storage;
 
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -53,11 +54,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         this.beforeProbe = beforeProbe;
         this.directory = directory;
         this.file = file;
-        this.prober = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, threadName);
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.prober = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(threadName));
         var unused = prober.scheduleWithFixedDelay(this::probe, 0, PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 

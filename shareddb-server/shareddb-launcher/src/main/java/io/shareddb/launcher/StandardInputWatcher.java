@@ -1,5 +1,6 @@
 package io.shareddb.launcher;
 
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -9,14 +10,10 @@ final class StandardInputWatcher {
 
     /** Starts a daemon thread that calls {@code onClosed} once when standard input is closed. */
     static void start(Runnable onClosed) {
-        Thread thread = new Thread(
-                () -> {
-                    drain(System.in);
-                    onClosed.run();
-                },
-                "standard-input");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("standard-input", () -> {
+            drain(System.in);
+            onClosed.run();
+        });
     }
 
     private static void drain(InputStream in) {

@@ -3,6 +3,7 @@ package io.shareddb.launcher;
 import io.shareddb.launcher.ClusterPlan.NodePlan;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,11 +26,8 @@ final class Supervisor {
     private final List<OperatorProcess> operators;
     private final Terminal terminal;
     private final NodeProbe probe;
-    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "supervisor");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService executor =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("supervisor"));
     private final Map<OperatorProcess, Run> runs = new HashMap<>(); // Accessed by the supervisor thread only.
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean stopping;

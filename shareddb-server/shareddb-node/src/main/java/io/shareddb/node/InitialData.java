@@ -1,9 +1,9 @@
 package io.shareddb.node;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.node.config.AccessConfig;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.member.ClusterMember;
@@ -63,7 +63,7 @@ final class InitialData implements AutoCloseable {
         this.scripts = listScripts(config.access().initialScripts());
         boolean configured = config.access().initialDatabase().isPresent() || !scripts.isEmpty();
         this.state = new AtomicReference<>(configured ? State.WAITING : State.DONE);
-        this.executor = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("initial-data", true));
+        this.executor = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("initial-data"));
     }
 
     /**

@@ -20,6 +20,7 @@ import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.RemovedException;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.raft.RaftReplicatedLog;
 import io.shareddb.log.tls.PendingConnections;
@@ -213,8 +214,7 @@ public final class SharedDbNode implements AutoCloseable {
             closer.close();
             throw e;
         }
-        joinThread = new Thread(this::join, config.nodeName() + "-join");
-        joinThread.setDaemon(true);
+        joinThread = DaemonThreads.create(config.nodeName() + "-join", this::join);
     }
 
     /** Returns a builder for a node. Nothing runs before {@link SharedDbNodeBuilder#start} is called. */

@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.audit;
 
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -36,8 +37,7 @@ public final class AuditWriter implements AutoCloseable {
         this.spool = new AuditSpool(spoolFile);
         this.auditLog = auditLog;
         this.node = node;
-        thread = new Thread(this::run, node + "-audit");
-        thread.setDaemon(true);
+        thread = DaemonThreads.create(node + "-audit", this::run);
         thread.start();
     }
 

@@ -1,6 +1,5 @@
 package io.shareddb.api.admin.backup;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.S3Store;
@@ -14,6 +13,7 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.RepeatedTask;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class BackupFeature implements AutoCloseable {
     private final Branches branches;
     private final BackupStarter starter;
     private final ScheduledExecutorService executor =
-            Executors.newScheduledThreadPool(2, new DefaultThreadFactory("backups", true));
+            Executors.newScheduledThreadPool(2, DaemonThreads.factory("backups"));
 
     /** Deletes the files that an earlier process left, and starts the schedule. */
     public BackupFeature(BackupHost host, ClusterMonitor monitor, NodeRequests nodes, OperationRegistry operations) {

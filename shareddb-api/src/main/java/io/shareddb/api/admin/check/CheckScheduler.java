@@ -4,6 +4,7 @@ import io.shareddb.api.admin.monitor.ClusterEvent;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
+import io.shareddb.log.io.DaemonThreads;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,11 +44,8 @@ public final class CheckScheduler implements AutoCloseable {
         this.monitor = monitor;
         this.operations = operations;
         this.clock = clock;
-        executor = Executors.newScheduledThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, monitor.localMember().name() + "-check-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = Executors.newScheduledThreadPool(
+                THREADS, DaemonThreads.factory(monitor.localMember().name() + "-check-timer"));
         repeat(SESSION_POLL_MILLIS, check.participant()::poll);
         repeat(SCHEDULE_POLL_MILLIS, this::startIfDue);
         DdlCheck ddlCheck = new DdlCheck(check);

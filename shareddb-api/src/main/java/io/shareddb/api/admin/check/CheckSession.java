@@ -6,6 +6,7 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.engine.check.ConsistentRead;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -40,11 +41,8 @@ final class CheckSession implements AutoCloseable {
         this.engine = engine;
         this.service = service;
         this.leader = service.status().leader();
-        this.worker = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, service.member().name() + "-check");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.worker = Executors.newSingleThreadExecutor(
+                DaemonThreads.factory(service.member().name() + "-check"));
     }
 
     String id() {

@@ -14,6 +14,7 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -120,11 +121,8 @@ public final class ClusterMonitor implements AutoCloseable {
         this.detector = new EventDetector(events, clock);
         this.leadership = new LeadershipWatch(state, clock);
 
-        this.executor = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, state.member().name() + "-monitor");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor = Executors.newSingleThreadScheduledExecutor(
+                DaemonThreads.factory(state.member().name() + "-monitor"));
         events.addListener(event -> publish(StreamMessage.of("event", event, event.id(), false)));
         operations.addListener(operation -> publish(StreamMessage.of("operation", operation, null, false)));
     }

@@ -5,6 +5,7 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.log.io.DaemonThreads;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -48,11 +49,13 @@ public final class OperationRegistry implements AutoCloseable {
      */
     public OperationRegistry(String node, Clock clock) {
         this.clock = clock;
-        this.executor = new ThreadPoolExecutor(0, MAX_RUNNING, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-            Thread thread = new Thread(task, node + "-operation");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor = new ThreadPoolExecutor(
+                0,
+                MAX_RUNNING,
+                10,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                DaemonThreads.factory(node + "-operation"));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role.loop;
 
+import io.shareddb.log.io.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -30,22 +31,11 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
      * @param name the name of the node, used in the thread names
      */
     public SingleThreadRoleExecutor(String name) {
-        roleThread = new ScheduledThreadPoolExecutor(1, task -> newDaemonThread(task, name + "-role"));
+        roleThread = new ScheduledThreadPoolExecutor(1, DaemonThreads.factory(name + "-role"));
         roleThread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         roleThread.setRemoveOnCancelPolicy(true);
         jobThreads = new ThreadPoolExecutor(
-                0,
-                4,
-                10,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                task -> newDaemonThread(task, name + "-role-job"));
-    }
-
-    private static Thread newDaemonThread(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+                0, 4, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.factory(name + "-role-job"));
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
+import io.shareddb.log.io.DaemonThreads;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -14,8 +15,6 @@ import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 /** Creates the small Connector/J connection pools with which an operator administers its engine. Stateless. */
@@ -41,7 +40,7 @@ public final class AdminPoolFactory implements DataSourceFactory {
         config.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         config.setConnectionTimeout(CONNECTION_TIMEOUT.toMillis());
         config.setInitializationFailTimeout(-1); // The engine may not be running yet.
-        config.setThreadFactory(daemonThreadFactory(port));
+        config.setThreadFactory(DaemonThreads.factory("administration-" + port));
         return new Pool(new ClosablePool(config));
     }
 
@@ -62,15 +61,6 @@ public final class AdminPoolFactory implements DataSourceFactory {
         source.setUser(account.user());
         source.setPassword(account.password());
         return source;
-    }
-
-    private static ThreadFactory daemonThreadFactory(int port) {
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, "administration-" + port + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 
     private record Pool(HikariDataSource pool) implements Connections {

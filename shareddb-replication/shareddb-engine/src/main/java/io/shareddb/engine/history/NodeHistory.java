@@ -1,6 +1,5 @@
 package io.shareddb.engine.history;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.origin.Origin;
 import io.shareddb.engine.history.origin.OriginJournal;
@@ -9,6 +8,7 @@ import io.shareddb.engine.history.search.HistoryIndex;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.RepeatedTask;
 import io.shareddb.log.position.TransactionId;
@@ -43,14 +43,14 @@ public final class NodeHistory implements AutoCloseable {
     private final CommitOutcomes outcomes;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ScheduledExecutorService maintenanceExecutor =
-            Executors.newScheduledThreadPool(2, new DefaultThreadFactory("history", true));
+            Executors.newScheduledThreadPool(2, DaemonThreads.factory("history"));
     private final ThreadPoolExecutor queryExecutor = new ThreadPoolExecutor(
             2,
             2,
             10,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
-            new DefaultThreadFactory("outcomes", true));
+            DaemonThreads.factory("outcomes"));
 
     /**
      * Creates the components. No task runs before {@link #start}. The caller must delete {@code directory} whenever the

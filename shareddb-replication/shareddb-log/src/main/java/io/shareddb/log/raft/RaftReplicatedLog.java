@@ -14,6 +14,7 @@ import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.raft.internal.PublishedLogState;
 import io.shareddb.log.raft.internal.RecordedTimings;
 import io.shareddb.log.raft.internal.SegmentCursor;
@@ -86,11 +87,8 @@ public final class RaftReplicatedLog implements ReplicatedLog {
             transport.close();
             throw e;
         }
-        ExecutorService fileExecutor = Executors.newFixedThreadPool(2, task -> {
-            Thread thread = new Thread(task, "shareddb-log-files-" + settings.self());
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService fileExecutor =
+                Executors.newFixedThreadPool(2, DaemonThreads.factory("shareddb-log-files-" + settings.self()));
         return new RaftReplicatedLog(settings, disk, transport, fileExecutor, new Random(), fileExecutor);
     }
 

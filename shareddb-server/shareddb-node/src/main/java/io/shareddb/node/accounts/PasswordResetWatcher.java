@@ -4,6 +4,7 @@ import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.node.layout.PasswordInbox;
 import java.io.IOException;
@@ -25,11 +26,8 @@ public final class PasswordResetWatcher implements AutoCloseable {
     private final PasswordInbox inbox;
     private final AuditWriter audit;
     private final Function<PasswordRequest, CompletionStage<PasswordResult>> resetPassword;
-    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread pollThread = new Thread(task, "password-requests");
-        pollThread.setDaemon(true);
-        return pollThread;
-    });
+    private final ScheduledExecutorService scheduler =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("password-requests"));
 
     public PasswordResetWatcher(
             PasswordInbox inbox,

@@ -1,9 +1,9 @@
 package io.shareddb.node.admin;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.monitor.ConnectionActivity;
 import io.shareddb.engine.monitor.EngineMetric;
 import io.shareddb.engine.monitor.StatusReader;
+import io.shareddb.log.io.DaemonThreads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class EngineMonitor implements AutoCloseable {
     private final Supplier<Optional<StatusReader>> engine;
     private final ExecutorService executor = new ThreadPoolExecutor(
-            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("engine-monitor", true));
+            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.factory("engine-monitor"));
     private final CachedQuery<Long, ConnectionActivity> connections =
             new CachedQuery<>(StatusReader::connections, Duration.ofMillis(500));
     private final CachedQuery<EngineMetric, Double> metrics =

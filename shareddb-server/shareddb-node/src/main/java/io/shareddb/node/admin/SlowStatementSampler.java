@@ -1,6 +1,7 @@
 package io.shareddb.node.admin;
 
 import io.shareddb.engine.monitor.ConnectionActivity;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.SessionActivity;
@@ -32,11 +33,7 @@ public final class SlowStatementSampler implements AutoCloseable {
         this.sessions = sessions;
         this.statistics = statistics;
         this.engine = engine;
-        timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "slow-statements");
-            thread.setDaemon(true);
-            return thread;
-        });
+        timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("slow-statements"));
         var unused = timer.scheduleWithFixedDelay(this::poll, 1, 1, TimeUnit.SECONDS);
     }
 

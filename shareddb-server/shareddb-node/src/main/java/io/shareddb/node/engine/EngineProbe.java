@@ -6,6 +6,7 @@ import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInUseException;
 import io.shareddb.engine.EngineProbeResult;
+import io.shareddb.log.io.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -93,9 +94,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
     }
 
     private void start() {
-        Thread thread = new Thread(this::run, nodeName + "-examination");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start(nodeName + "-examination", this::run);
     }
 
     @Override

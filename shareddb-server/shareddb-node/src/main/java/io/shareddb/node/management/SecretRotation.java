@@ -1,7 +1,7 @@
 package io.shareddb.node.management;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.cluster.member.StateStore;
+import io.shareddb.log.io.DaemonThreads;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -33,7 +33,7 @@ final class SecretRotation implements AutoCloseable {
     private final StateStore store;
     private final Cluster cluster;
     private final ScheduledExecutorService scheduler =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("secret-rotation", true));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("secret-rotation"));
 
     private long agreedPolls; // The number of consecutive polls with agreement. Confined to the polling thread.
 

@@ -55,6 +55,7 @@ import io.shareddb.log.RemovedException;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.FileIdentity;
@@ -297,11 +298,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private static ScheduledExecutorService newDaemonScheduler(String name) {
-        return Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        });
+        return Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(name));
     }
 
     private NettyLogTransport transport(SharedPort port, Membership membership, NodeId id, Optional<NodeTls> tls) {

@@ -6,6 +6,7 @@ import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +41,7 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
         this.log = log;
         this.archive = archive;
         this.engine = engine;
-        this.trimmer = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, nodeName + "-trimmer");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.trimmer = Executors.newSingleThreadExecutor(DaemonThreads.factory(nodeName + "-trimmer"));
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -34,7 +34,7 @@ public final class ServerCertificate implements AutoCloseable {
     private final CurrentKeyManager keyManager;
     private final SslContext context;
     private final ScheduledExecutorService scheduler =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("certificate", true));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("certificate"));
     private FileTime lastModified;
 
     private ServerCertificate(CertificateFiles files, Optional<PeerTls> peers) throws IOException {

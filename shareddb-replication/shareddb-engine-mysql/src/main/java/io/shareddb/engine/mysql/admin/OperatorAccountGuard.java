@@ -5,6 +5,7 @@ import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.log.io.DaemonThreads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,9 +54,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
         this.hosts = List.copyOf(hosts);
         this.restore = restore;
         this.onLockedOut = onLockedOut;
-        Thread thread = new Thread(this::run, "operator-guard-" + name);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("operator-guard-" + name, this::run);
     }
 
     private void run() {

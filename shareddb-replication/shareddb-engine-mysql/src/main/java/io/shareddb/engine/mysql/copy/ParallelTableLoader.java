@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.snapshot.ProgressMeter;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotFrame;
+import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashMap;
@@ -30,11 +31,7 @@ final class ParallelTableLoader implements AutoCloseable {
     private final Map<Integer, TableLoad> openLoads = new HashMap<>();
     private final Semaphore permits = new Semaphore(MAX_TABLES);
     private final Set<BulkConnection> connections = ConcurrentHashMap.newKeySet();
-    private final ExecutorService executor = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "copy-loader");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService executor = Executors.newCachedThreadPool(DaemonThreads.factory("copy-loader"));
     private volatile @Nullable Throwable failure;
 
     ParallelTableLoader(EngineAccess access, LoadDialect dialect, ProgressMeter meter) {

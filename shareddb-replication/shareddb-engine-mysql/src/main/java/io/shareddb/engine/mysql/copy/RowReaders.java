@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.copy;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -121,11 +122,8 @@ public final class RowReaders implements AutoCloseable {
                                 (TableCopy table) -> table.size().bytes())
                         .reversed())
                 .toList());
-        ExecutorService executor = Executors.newFixedThreadPool(connections.size(), task -> {
-            Thread thread = new Thread(task, "copy-reader");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService executor =
+                Executors.newFixedThreadPool(connections.size(), DaemonThreads.factory("copy-reader"));
         try {
             CompletionService<Boolean> completions = new ExecutorCompletionService<>(executor);
             for (BulkConnection connection : connections) {

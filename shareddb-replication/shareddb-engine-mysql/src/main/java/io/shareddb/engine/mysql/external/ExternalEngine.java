@@ -21,6 +21,7 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.spi.EngineOwner;
 import io.shareddb.engine.spi.ExistingData;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.position.EnginePosition;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -400,9 +401,7 @@ public final class ExternalEngine implements MySqlProcess {
         alive = false;
         access = null;
         if (wasAlive) {
-            Thread fencing = new Thread(this::fence, "fence-" + config.address());
-            fencing.setDaemon(true);
-            fencing.start();
+            DaemonThreads.start("fence-" + config.address(), this::fence);
         }
         exitFuture.complete(0);
     }

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.log.io.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -34,9 +35,7 @@ final class OwnerLease implements AutoCloseable {
         this.administration = administration;
         this.dialect = dialect;
         this.node = node;
-        Thread thread = new Thread(this::run, "lease-" + address);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("lease-" + address, this::run);
     }
 
     static boolean isHeld(AdminSession session) {

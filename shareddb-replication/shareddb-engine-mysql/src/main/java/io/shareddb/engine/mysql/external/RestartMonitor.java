@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.external;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.log.io.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;
@@ -56,9 +57,7 @@ final class RestartMonitor implements AutoCloseable {
         }
         this.startUptimeSeconds = first.uptimeSeconds();
         this.lastConnectionId = first.connectionId();
-        Thread thread = new Thread(this::run, "watch-" + name);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("watch-" + name, this::run);
     }
 
     private static Status poll(AdminSession session) {

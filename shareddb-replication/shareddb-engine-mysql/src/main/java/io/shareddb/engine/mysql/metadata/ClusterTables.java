@@ -7,6 +7,7 @@ import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.log.io.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -81,11 +82,7 @@ final class ClusterTables implements AutoCloseable {
                 10,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(MAX_QUEUED_WRITES),
-                task -> {
-                    Thread thread = new Thread(task, "cluster-tables");
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                DaemonThreads.factory("cluster-tables"),
                 new ThreadPoolExecutor.DiscardPolicy());
         backgroundWriter.allowCoreThreadTimeOut(true);
     }

@@ -14,6 +14,7 @@ import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.auth.Credential;
@@ -154,9 +155,7 @@ public final class BinlogServer implements AutoCloseable {
         if (previous != null) {
             previous.close();
         }
-        Thread thread = new Thread(() -> run(session), "relay-" + address().port());
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("relay-" + address().port(), () -> run(session));
     }
 
     private void run(BinlogDumpSession session) {

@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.flavor.DataDirectoryCopier;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotProgress;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FolderCopy;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -87,9 +88,7 @@ final class MySqlFileStage implements DataDirectoryCopier {
             cloneSession.execute("CLONE LOCAL DATA DIRECTORY = " + Quoting.string(target.toString()));
             return true;
         });
-        Thread thread = new Thread(cloneTask, "engine-clone");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("engine-clone", cloneTask);
         try {
             while (!pollCompletion(cloneTask)) {
                 listener.onProgress(FolderCopy.totalBytes(target));
