@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.shareddb.engine.history.changes.ChangeStream;
+import io.shareddb.engine.history.changes.ChangeStream.Column;
+import io.shareddb.engine.history.changes.ChangeStream.Table;
 import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.history.outcome.TrackedTransaction;
@@ -26,12 +29,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,6 +161,51 @@ class IndexedHistoryTest {
         assertThat(transactions).map(stateOf).containsExactly("committed", "pending", "pending");
         fixture.openEpoch(1, 2, "0-1-2");
         assertThat(transactions).map(stateOf).containsExactly("committed", "rolled back", "rolled back");
+    }
+
+    @Test
+    void changeStreamSendsTheSchemaOfASelectedTableOnce() throws Exception {
+        commit(insert("t", 1, 2), insert("r", 7, 1));
+        commit(insert("t", 3, 1));
+        RecordingListener listener = new RecordingListener(new ArrayList<>());
+        ChangeStream stream = decoder.openStream("d.t");
+        for (long next = 1; next <= seq; next++) {
+            stream.decode(
+                    TransactionHistory.find(fixture.archive, next, SEARCH_TIMEOUT)
+                            .orElseThrow(),
+                    listener);
+        }
+        assertThat(listener.records())
+                .containsExactly(
+                        "t with key [column 1]",
+                        "t: null -> {column 1=1}",
+                        "t: null -> {column 1=2}",
+                        "t: null -> {column 1=3}");
+    }
+
+    private record RecordingListener(List<String> records) implements ChangeStream.Listener {
+        @Override
+        public void onSchema(Table table, List<Column> columns, List<String> key) {
+            records.add(table.name() + " with key " + key);
+        }
+
+        @Override
+        public void onRow(
+                Table table,
+                @Nullable Map<String, @Nullable Object> before,
+                @Nullable Map<String, @Nullable Object> after) {
+            records.add(table.name() + ": " + before + " -> " + after);
+        }
+
+        @Override
+        public void onStatement(String database, String sql) {
+            records.add(sql);
+        }
+
+        @Override
+        public void onOmitted(@Nullable Table table, String reason) {
+            records.add(reason);
+        }
     }
 
     private HistoryIndex index() throws IOException {
